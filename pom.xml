@@ -374,8 +374,6 @@
         <mesh.test.forks>1</mesh.test.forks>
         <mesh.test.patience>3</mesh.test.patience>
         <spotless.check.skip>false</spotless.check.skip>
-        <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
-        <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
       </properties>
     </profile>
     <profile>

@@ -118,7 +118,6 @@
         <mesh.chaos.seed/>
         <mesh.chaos.duration>180</mesh.chaos.duration>
         <mesh.chaos.plant/>
-        <mesh.chaos.netlab/>
       </properties>
       <build>
         <plugins>
@@ -133,7 +132,6 @@
                 <mesh.chaos.seed>${mesh.chaos.seed}</mesh.chaos.seed>
                 <mesh.chaos.duration>${mesh.chaos.duration}</mesh.chaos.duration>
                 <mesh.chaos.plant>${mesh.chaos.plant}</mesh.chaos.plant>
-                <mesh.chaos.netlab>${mesh.chaos.netlab}</mesh.chaos.netlab>
               </systemPropertyVariables>
             </configuration>
           </plugin>

@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
     description = {
       "Runs a mesh of 3 system nodes, 4 hosts and a client in network namespaces, disturbs it by a",
       "schedule that a seed makes, and judges what became of its procs and messages.",
-      "Needs root, and netlab: ../shared/lab/netlab, or what the environment variable",
-      "NETLAB_PROGRAM names."
+      "Needs root, python3, iproute2, nftables and iptables."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {"0:passed", "1:failed", "2:no run: usage, or this machine can't"},
@@ -80,7 +79,7 @@ final class ChaosMain implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     try {
-      return run(Netlab.find());
+      return run(Netlab.open());
     } catch (Netlab.Missing e) {
       System.out.println("RESULT skipped: " + e.getMessage());
       return SKIPPED;

@@ -1,8 +1,8 @@
 package io.rankmesh.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rankmesh.testing.Prerequisites;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,9 @@ class ChaosTrial {
             .setCaseInsensitiveEnumValuesAllowed(true)
             .execute(arguments.toArray(String[]::new));
 
-    assumeTrue(exit != ChaosMain.SKIPPED, "no run: see what it printed");
+    if (exit == ChaosMain.SKIPPED) {
+      throw Prerequisites.missing("the chaos run could not start: see its output");
+    }
     assertThat(exit).as("exit code of the run").isZero();
   }
 

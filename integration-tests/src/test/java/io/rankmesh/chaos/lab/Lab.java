@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** All machines of a run. Closing the lab removes them. */
 public final class Lab implements AutoCloseable {
@@ -44,9 +45,9 @@ public final class Lab implements AutoCloseable {
       FactLog log,
       Timeline timeline)
       throws IOException {
-    netlab.up();
+    netlab.up(Stream.of(Machine.values()).map(Machine::toString).toList());
     Files.createDirectories(run.resolve("nodes"));
-    Programs programs = Programs.prepare(run, systems, settings, netlab::addressOf);
+    Programs programs = Programs.prepare(run, systems, settings, machine -> netlab.addressOf(machine.toString()));
     RunProcesses marked = new RunProcesses();
     Fleet fleet = new Fleet(netlab, programs, marked, run, plant, log, timeline, systems);
     return new Lab(netlab, marked, run, fleet);

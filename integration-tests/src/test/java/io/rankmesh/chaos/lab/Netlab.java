@@ -12,24 +12,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The program that creates machines as network namespaces and disturbs the network between them.
- * Its path is given by the system property {@code mesh.chaos.netlab} or the environment variable
- * {@code NETLAB_PROGRAM}, or it is searched in the usual places.
+ * A lab of {@code integration-tests/netlab}: machines in network namespaces, and faults of the
+ * network between them. Each JVM has its own lab, named after its pid.
  */
 public final class Netlab implements AutoCloseable {
-  private static final String PROPERTY = "mesh.chaos.netlab";
-  private static final String VARIABLE = "NETLAB_PROGRAM";
-  private static final String LAB = "chaos";
+  private final List<String> program =
+      List.of(
+          Path.of(System.getProperty("mesh.checkout"), "integration-tests/netlab/netlab").toString(),
+          "--quiet",
+          "--lab",
+          "mesh" + ProcessHandle.current().pid());
 
-  /** The default paths beside the checkout, relative to its root or to one of its modules. */
-  private static final List<String> USUAL =
-      List.of("../shared/lab/netlab", "../../shared/lab/netlab");
-
-  private final List<String> program;
-
-  private Netlab(String program) {
-    this.program = List.of(program, "-q", "-l", LAB);
-  }
+  private Netlab() {}
 
   /** The reason why a run is not possible on this machine. */
   public static final class Missing extends Exception {
@@ -41,49 +35,33 @@ public final class Netlab implements AutoCloseable {
   }
 
   /**
-   * Finds the program.
+   * Returns a lab without machines.
    *
-   * @throws Missing if there is no program, or this machine or user cannot create namespaces
+   * @throws Missing if this machine or user cannot create namespaces and filter their packets
    */
-  public static Netlab find() throws Missing {
-    String name =
-        Stream.of(System.getProperty(PROPERTY), System.getenv(VARIABLE))
-            .filter(path -> path != null && !path.isBlank())
-            .findFirst()
-            .or(() -> USUAL.stream().filter(path -> Files.isExecutable(Path.of(path))).findFirst())
-            .orElseThrow(
-                () ->
-                    new Missing(
-                        "neither -D"
-                            + PROPERTY
-                            + " nor "
-                            + VARIABLE
-                            + " names netlab, and it is not in "
-                            + USUAL.get(0)));
-    if (!Files.isExecutable(Path.of(name))) {
-      throw new Missing(name + " is no program");
-    }
-    Netlab netlab = new Netlab(name);
+  public static Netlab open() throws Missing {
+    Netlab netlab = new Netlab();
     try {
       netlab.run("check");
     } catch (UncheckedIOException e) {
-      throw new Missing("this machine, or this user, can't have labs: " + e.getMessage());
+      throw new Missing(
+          "netlab needs root, python3, iproute2 and nftables: " + e.getCause().getMessage());
     }
     return netlab;
   }
 
-  /** Creates the machines and removes those of an earlier run. */
-  void up() {
+  /** Creates the machines, in place of any earlier ones. */
+  public void up(List<String> machines) {
     run("down");
-    run("up", Arrays.stream(Machine.values()).map(Machine::toString).toArray(String[]::new));
+    run("up", machines.toArray(String[]::new));
   }
 
-  String addressOf(Machine machine) {
-    return run("ip", machine.toString()).strip();
+  public String addressOf(String machine) {
+    return run("ip", machine).strip();
   }
 
   /** Returns the command prefix that runs a command on this machine. */
-  List<String> on(String machine) {
+  public List<String> on(String machine) {
     List<String> words = new ArrayList<>(program);
     words.addAll(List.of("exec", machine));
     return words;
@@ -94,7 +72,7 @@ public final class Netlab implements AutoCloseable {
    *
    * @return the output of the program
    */
-  String run(String verb, String... arguments) {
+  public String run(String verb, String... arguments) {
     List<String> command = new ArrayList<>(program);
     command.add(verb);
     command.addAll(List.of(arguments));

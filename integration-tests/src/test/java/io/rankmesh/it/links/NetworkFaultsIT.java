@@ -2,6 +2,8 @@ package io.rankmesh.it.links;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.chaos.lab.Netlab;
+import io.rankmesh.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -18,30 +21,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Faults of the network between two hosts of a lab. */
 @Tag("faults")
-@EnabledIfEnvironmentVariable(
-    named = "NETLAB_PROGRAM",
-    matches = ".+",
-    disabledReason = "NETLAB_PROGRAM names no program that makes hosts and breaks networks")
 class NetworkFaultsIT {
   private static final String[] RETURNS_SOON = {
     "mesh.link.delivery-timeout=5s", "mesh.link.lease=1500ms"
   };
 
+  private static Netlab lab;
+
   @TempDir Path books;
   private Trial trial;
 
+  @BeforeAll
+  static void openLab() {
+    try {
+      lab = Netlab.open();
+    } catch (Netlab.Missing e) {
+      throw Prerequisites.missing(e.getMessage());
+    }
+  }
+
   @BeforeEach
   void makeHosts() {
-    lab("up", "2");
+    lab.up(List.of("h1", "h2"));
   }
 
   private void start(String... settings) {
-    trial =
-        new Trial(
-            books,
-            new Trial.Place(List.of(program(), "exec", "h1"), "10.99.0.11"),
-            new Trial.Place(List.of(program(), "exec", "h2"), "10.99.0.12"),
-            settings);
+    trial = new Trial(books, place("h1"), place("h2"), settings);
   }
 
   @AfterEach
@@ -49,7 +54,7 @@ class NetworkFaultsIT {
     if (trial != null) {
       trial.close();
     }
-    lab("down");
+    lab.close();
   }
 
   @Test
@@ -57,7 +62,7 @@ class NetworkFaultsIT {
   void connectionsThatAreReset() {
     start();
     for (int reset = 0; reset < 5; reset++) {
-      lab("reset", "h1");
+      lab.run("reset", "h1");
       trial.awaitFlow();
     }
 
@@ -69,9 +74,9 @@ class NetworkFaultsIT {
   @DisplayName("RT-5: each message has one outcome when every fifth packet is lost")
   void everyFifthPacketIsLost() {
     start();
-    lab("loss", "h1", "20");
+    lab.run("loss", "h1", "20");
     trial.awaitFlow();
-    lab("heal");
+    lab.run("heal");
 
     trial.account().check();
   }
@@ -81,9 +86,9 @@ class NetworkFaultsIT {
       "RT-5: each message has one outcome when the network is cut until messages are returned")
   void theNetworkIsCut() {
     start(RETURNS_SOON);
-    lab("isolate", "h1");
+    lab.run("isolate", "h1");
     trial.awaitReturns();
-    lab("heal");
+    lab.run("heal");
 
     trial.account().check();
   }
@@ -94,26 +99,14 @@ class NetworkFaultsIT {
           + "returned")
   void nothingReachesTheSender() {
     start(RETURNS_SOON);
-    lab("oneway", "h1", "h2");
+    lab.run("oneway", "h1", "h2");
     trial.awaitReturns();
-    lab("heal");
+    lab.run("heal");
 
     trial.account().check();
   }
 
-  private static void lab(String... verb) {
-    List<String> command = new ArrayList<>(List.of(program()));
-    command.addAll(List.of(verb));
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(process.onExit().join().exitValue()).as(command + ": " + said).isZero();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static String program() {
-    return System.getenv("NETLAB_PROGRAM");
+  private static Trial.Place place(String host) {
+    return new Trial.Place(lab.on(host), lab.addressOf(host));
   }
 }

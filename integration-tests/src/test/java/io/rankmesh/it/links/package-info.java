@@ -2,7 +2,6 @@
  * Links between two nodes under faults: each message has an outcome (RT-5).
  *
  * <p>{@link io.rankmesh.it.links.LinkFaultsIT} runs on any machine. {@link
- * io.rankmesh.it.links.NetworkFaultsIT} needs a program that creates hosts and disturbs the network
- * between them. Its path is in the environment variable {@code NETLAB_PROGRAM}.
+ * io.rankmesh.it.links.NetworkFaultsIT} needs root, for {@link io.rankmesh.chaos.lab.Netlab}.
  */
 package io.rankmesh.it.links;
