@@ -76,7 +76,7 @@ class ApiTest extends HttpTest {
             "/api/v1/hosts/{node}/drain",
             stop);
     assertSucceeds(api, restart, post(path(world, "/ranks/0/restart"), ""));
-    assertSucceeds(api, stop, post(path(world, "/stop"), "{\"timeoutSeconds\": 3}"));
+    assertSucceeds(api, stop, post(path(world, "/stop"), "{\"timeoutSeconds\": 120}"));
     HttpResponse<String> missing = get(path(world, ""));
     assertThat(missing.statusCode()).isEqualTo(404);
     assertValid(api, content(api.at("/paths").get(stop).get("post"), "default"), missing);

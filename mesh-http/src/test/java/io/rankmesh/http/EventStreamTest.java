@@ -54,12 +54,13 @@ class EventStreamTest extends HttpTest {
       throw new IOException("the stream has ended");
     }
 
-    JsonNode next(String event) throws IOException {
+    /** Skips to an event of a world. Events that the first state includes may follow that state. */
+    void skipTo(String event, World world) throws IOException {
       JsonNode next = next();
-      while (!next.path("event").asText().equals(event)) {
+      while (!next.path("event").asText().equals(event)
+          || !next.path("world").asText().equals(world.id().name())) {
         next = next();
       }
-      return next;
     }
 
     @Override
@@ -78,8 +79,8 @@ class EventStreamTest extends HttpTest {
       assertThat(state.get("event").asText()).isEqualTo("current");
       assertThat(state.get("worlds").findValuesAsText("name")).contains(first.id().name());
       World second = mesh.world("slot=1");
-      assertThat(reader.next("created").get("world").asText()).isEqualTo(second.id().name());
-      reader.next("live");
+      reader.skipTo("created", second);
+      reader.skipTo("live", second);
       seen = reader.id;
     }
 
@@ -103,7 +104,11 @@ class EventStreamTest extends HttpTest {
       assertThat(reader.next().get("worlds")).hasSize(1);
       mesh.world("slot=1");
       Waiting.get(wanted.stop());
-      assertThat(reader.next("stopped").get("world").asText()).isEqualTo(wanted.id().name());
+      JsonNode event;
+      do {
+        event = reader.next();
+        assertThat(event.get("world").asText()).isEqualTo(wanted.id().name());
+      } while (!event.get("event").asText().equals("stopped"));
     }
   }
 

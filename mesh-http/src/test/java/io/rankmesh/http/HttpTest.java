@@ -67,14 +67,6 @@ abstract class HttpTest {
             .build());
   }
 
-  /** Returns the file of a program if it is installed. */
-  static Optional<File> program(String name) {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .map(folder -> new File(folder, name))
-        .filter(File::canExecute)
-        .findFirst();
-  }
-
   static JsonNode json(HttpResponse<String> answer) {
     return json(answer.body());
   }

@@ -1,13 +1,16 @@
 package io.rankmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import java.io.IOException;
@@ -25,7 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
@@ -38,31 +43,31 @@ class MetricsTest extends HttpTest {
     super(mesh);
   }
 
+  /** The metrics cover the whole mesh, which the tests share. */
+  @AfterEach
+  void stopWorlds(Mesh api) {
+    Waiting.get(api.snapshot(SnapshotFilter.all())).worlds().forEach(world -> Waiting.get(api.stop(world.world())));
+  }
+
   @Test
   @DisplayName("HT-10: metrics count ranks by state, and their ends and restarts")
   void countsRanks() {
+    get("/metrics"); // the server replies once it has subscribed to the events that it counts
     World world = mesh.world(WorldSpec.named("counted").shape("slot=2").procsPerHost(2).respawn());
     mesh.kill(world, 1);
 
-    Waiting.until(
-        "restart",
-        () -> get("/metrics").body().contains("mesh_rank_restarts_total{world=\"counted\"} 1\n"));
-    Waiting.until(
-        "metrics of the new rank",
-        () ->
-            get("/metrics")
-                .body()
-                .contains("mesh_world_ranks{world=\"counted\",state=\"ALIVE\"} 2\n"));
-
-    assertThat(get("/metrics").body())
+    Waiting.untilAsserted(() -> assertThat(get("/metrics").body())
+        .contains("mesh_rank_restarts_total{world=\"counted\"} 1\n")
+        .contains("mesh_world_ranks{world=\"counted\",state=\"ALIVE\"} 2\n")
         .containsPattern("mesh_rank_exits_total\\{world=\"counted\",cause=\"[A-Z_]+\"} 1\n")
         .contains("mesh_rank_exits_total{world=\"counted\",cause=\"NOT_STARTED\"} 0\n")
         .contains("mesh_control_plane_up 1\n", "mesh_hosts{state=\"USED\"} 1\n")
         .containsPattern("mesh_control_plane_epoch [1-9]")
-        .contains("mesh_envelopes_total{result=\"delivered\"}", "mesh_envelopes_waiting ");
+        .contains("mesh_envelopes_total{result=\"delivered\"}", "mesh_envelopes_waiting "));
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HT-10: metrics are valid for Prometheus")
   void metricsAreValidForPrometheus() throws IOException {
     mesh.world("slot=2");
@@ -91,6 +96,7 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HT-13: each alert fires for its problem, once for all nodes")
   void alertsFire() throws IOException {
     promtool("", "check", "rules", MONITORING.resolve("alerts.yml").toString());
@@ -99,8 +105,8 @@ class MetricsTest extends HttpTest {
 
   /** Runs a command of Prometheus, which must not fail. */
   private static void promtool(String input, String... arguments) throws IOException {
-    assumeTrue(program("promtool").isPresent(), "promtool of Prometheus is not installed");
-    List<String> command = new ArrayList<>(List.of("promtool"));
+    List<String> command = new ArrayList<>();
+    command.add(Prerequisites.program("promtool", "prometheus").toString());
     command.addAll(List.of(arguments));
     Process promtool = new ProcessBuilder(command).redirectErrorStream(true).start();
     promtool.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
@@ -170,7 +176,7 @@ class MetricsTest extends HttpTest {
           akka.actor.typed.ActorSystem.create(
               akka.actor.typed.javadsl.Behaviors.empty(),
               "mesh",
-              io.rankmesh.NodeConfig.withRoles().address("127.0.0.1", 0).load()));
+              io.rankmesh.NodeConfig.withRoles().address("127.0.0.1", 0).over(ConfigFactory.parseString("mesh.http.ready-timeout = 50ms"))));
     }
 
     @Override

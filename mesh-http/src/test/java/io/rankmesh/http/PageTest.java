@@ -1,10 +1,10 @@
 package io.rankmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.WorldId;
@@ -43,17 +43,14 @@ class PageTest extends HttpTest {
 
   @BeforeEach
   void open() {
-    assumeTrue(
-        program("chromedriver").isPresent() && program("chromium").isPresent(),
-        "Chromium is not installed (Debian: chromium and chromium-driver)");
     SELENIUM.setLevel(Level.SEVERE); // warns about every version of Chromium that it does not know
     browser =
         new ChromeDriver(
             new ChromeDriverService.Builder()
-                .usingDriverExecutable(program("chromedriver").orElseThrow())
+                .usingDriverExecutable(Prerequisites.program("chromedriver", "chromium-driver").toFile())
                 .build(),
             new ChromeOptions()
-                .setBinary(program("chromium").orElseThrow())
+                .setScriptTimeout(Waiting.LIMIT).setBinary(Prerequisites.program("chromium", "chromium").toFile())
                 // Chromium has no sandbox for root, and containers have little shared memory.
                 .addArguments("--headless=new", "--no-sandbox", "--disable-dev-shm-usage"));
   }
@@ -141,7 +138,7 @@ class PageTest extends HttpTest {
     see("#rank-name", "train[1]");
     press(Keys.ESCAPE);
 
-    assertThat(browser.executeScript(FOCUSED)).isEqualTo("train[1] alive");
+    Waiting.untilAsserted(() -> assertThat(browser.executeScript(FOCUSED)).isEqualTo("train[1] alive"));
   }
 
   @Test
@@ -177,8 +174,8 @@ class PageTest extends HttpTest {
     setOffline(false);
 
     see("#summary", "All is well");
-    assertThat(browser.executeScript("return document.querySelector('#connection').textContent"))
-        .isEqualTo("");
+    String notice = "return document.querySelector('#connection').textContent";
+    Waiting.untilAsserted(() -> assertThat(browser.executeScript(notice)).isEqualTo(""));
   }
 
   private void setOffline(boolean isOffline) {

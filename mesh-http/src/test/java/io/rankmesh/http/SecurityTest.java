@@ -12,6 +12,7 @@ import io.rankmesh.testkit.TestMesh;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ServerSocketChannel;
@@ -141,7 +142,7 @@ class SecurityTest extends HttpTest {
   void limitsConnections() throws IOException {
     List<Socket> idle = new ArrayList<>();
     try {
-      for (int i = 0; i < 1_000; i++) {
+      for (int i = 0; i <= settings("address = 0").maxConnections(); i++) {
         idle.add(connect());
       }
       assertThat(idle.get(idle.size() - 1).getInputStream().read()).isEqualTo(-1);
@@ -200,30 +201,49 @@ class SecurityTest extends HttpTest {
     return HttpSettings.from(config.withFallback(ConfigFactory.defaultReference()));
   }
 
-  /** A server that gives clients one second for a request, and has no token. */
+  @Test
+  @DisplayName("HT-9: clients that send slowly delay no other")
+  void servesOthersBesideSlowClients() throws IOException {
+    List<Socket> slow = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      slow.add(startRequest(connect()));
+    }
+
+    assertThat(get("/alive").statusCode()).isEqualTo(200);
+
+    for (Socket socket : slow) {
+      socket.close();
+    }
+  }
+
+  private static Socket startRequest(Socket socket) throws IOException {
+    socket.getOutputStream().write("GET /alive HTTP/1.1\r\nHos".getBytes(StandardCharsets.UTF_8));
+    return socket;
+  }
+
   @Nested
-  @MeshTest(settings = {"mesh.http.address = 0", "mesh.http.request-timeout = 1s"})
+  @MeshTest(settings = {"mesh.http.address = 0", "mesh.http.request-timeout = 100ms"})
   class WithShortTimeout extends HttpTest {
     WithShortTimeout(TestMesh mesh) {
       super(mesh);
     }
 
     @Test
-    @DisplayName("HT-9: a client that sends slowly is disconnected, and delays no other")
+    @DisplayName("HT-9: a client that sends slowly is disconnected")
     void disconnectsSlowClients() throws IOException {
-      List<Socket> slow = new ArrayList<>();
-      for (int i = 0; i < 100; i++) {
-        Socket socket = connect();
-        socket
-            .getOutputStream()
-            .write("GET /alive HTTP/1.1\r\nHos".getBytes(StandardCharsets.UTF_8));
-        slow.add(socket);
+      try (Socket slow = startRequest(connect())) {
+        assertThat(slow.getInputStream().read()).isEqualTo(-1);
+      } catch (SocketException e) { // the timeout expired before the server read anything
+        assertThat(e).hasMessageContaining("reset");
       }
-      assertThat(get("/alive").statusCode()).isEqualTo(200);
-      for (Socket socket : slow) {
-        assertThat(socket.getInputStream().read()).isEqualTo(-1);
-        socket.close();
-      }
+    }
+  }
+
+  @Nested
+  @MeshTest(settings = "mesh.http.address = 0")
+  class WithoutToken extends HttpTest {
+    WithoutToken(TestMesh mesh) {
+      super(mesh);
     }
 
     @Test

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Short runs of the benchmark, which measures in real time. */
+@Tag("faults")
 class LinkTest {
   private static final Case SENT = new Case(100, 2);
   private static final Plan SHORT =
@@ -46,7 +48,6 @@ class LinkTest {
   }
 
   @Test
-  @Tag("faults")
   void isMeasuredInTwoJvms() throws Exception {
     Run run = Run.of(Contestant.RAW_BINARY, SENT, SHORT, OptionalDouble.of(1_000));
 
