@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.util.Timeout;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.Effect;
@@ -22,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import scala.reflect.ClassTag;
 
 /**
  * Runs the effects that the core has decided on, and returns the answers to {@link SystemActor}.
@@ -190,7 +193,7 @@ final class EffectRunner {
   }
 
   private void spawn(Effect.SpawnProcs spawn) {
-    context.ask(
+    ask(
         SpawnProcReply.class,
         host(spawn.host().agent()),
         setup.settings().spawnAnswer(),
@@ -202,7 +205,7 @@ final class EffectRunner {
                 spawn.shape(),
                 spawn.rendezvous(),
                 answer),
-        (reply, silence) -> new SpawnAnswered(spawn, Optional.ofNullable(reply)));
+        reply -> new SpawnAnswered(spawn, reply));
   }
 
   /** A proc outside the cluster is reached through its host, which has a connection to it. */
@@ -219,21 +222,21 @@ final class EffectRunner {
   }
 
   private void endProcs(Effect.EndProcs end) {
-    context.ask(
+    ask(
         Ack.class,
         host(end.host().agent()),
         setup.settings().spawnAnswer(),
         (ActorRef<Ack> answer) -> new HostMessage.EndProcs(epoch, end.procs(), answer),
-        (reply, silence) -> silence == null ? new EndAnswered() : new EndSilent(end));
+        reply -> reply.isPresent() ? new EndAnswered() : new EndSilent(end));
   }
 
   private void findPort(Effect.FindPort find) {
-    context.ask(
+    ask(
         HostMessage.FreePort.class,
         host(find.host().agent()),
         setup.settings().spawnAnswer(),
         (ActorRef<HostMessage.FreePort> answer) -> new HostMessage.FindPort(epoch, answer),
-        (found, silence) -> new PortAnswered(find, Optional.ofNullable(found)));
+        found -> new PortAnswered(find, found));
   }
 
   /**
@@ -241,7 +244,7 @@ final class EffectRunner {
    * answer does not name the world.
    */
   private void stopOnHost(Effect stop, HostNode host, Optional<WorldId> world, Duration timeout) {
-    context.ask(
+    ask(
         HostStopResult.class,
         host(host.agent()),
         setup.settings().limits().grace(timeout),
@@ -249,8 +252,28 @@ final class EffectRunner {
             world.isPresent()
                 ? new HostMessage.StopWorld(epoch, world.get(), timeout, REASON, answer)
                 : new HostMessage.Stop(epoch, timeout, REASON, answer),
-        (result, silence) ->
-            silence == null ? new HostStopped(world, result) : new HostSilent(stop));
+        result -> result.isPresent() ? new HostStopped(world, result.get()) : new HostSilent(stop));
+  }
+
+  /**
+   * Asks a host. The reply is empty after the timeout. Akka's Java API would pass the reply through
+   * the JVM's common pool, where later messages and timers can overtake it.
+   */
+  private <R> void ask(
+      Class<R> type,
+      ActorRef<HostMessage> host,
+      Duration timeout,
+      Function<ActorRef<R>, HostMessage> request,
+      Function<Optional<R>, Object> toMessage) {
+    context
+        .asScala()
+        .<HostMessage, R>ask(
+            host,
+            request::apply,
+            reply ->
+                toMessage.apply(reply.isSuccess() ? Optional.of(reply.get()) : Optional.empty()),
+            Timeout.create(timeout),
+            ClassTag.apply(type));
   }
 
   /** Logs an event at INFO, or at DEBUG if it concerns a high rank. */
