@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * -Dmesh.simulation.seed=7} runs only that one and prints its complete log.
  */
 class SimulationTest {
-  private static final int SCHEDULES = Integer.getInteger("mesh.simulation.schedules", 800);
+  private static final int SCHEDULES = Integer.getInteger("mesh.simulation.schedules", 250);
   private static final Long SEED = Long.getLong("mesh.simulation.seed");
   private static final int LINES = 60;
 
@@ -25,9 +26,20 @@ class SimulationTest {
       run(SEED).trace(Integer.MAX_VALUE).forEach(System.out::println);
       return;
     }
+    runSeeds(0, SCHEDULES);
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("SA-19: worlds survive in further histories")
+  void worldsSurviveInFurtherHistories() {
+    runSeeds(SCHEDULES, 750);
+  }
+
+  private static void runSeeds(long first, int count) {
     Set<String> seen = new TreeSet<>();
     long lost = 0;
-    for (long seed = 0; seed < SCHEDULES; seed++) {
+    for (long seed = first; seed < first + count; seed++) {
       Set<String> inThisRun = run(seed).seen();
       seen.addAll(inThisRun);
       lost += inThisRun.contains("all copies lost") ? 1 : 0;
@@ -41,7 +53,7 @@ class SimulationTest {
         .contains("Resized", "grow: Resized", "grow: Refused", "shrink: Resized")
         .contains("drain BEGIN: Draining", "drain BEGIN: Refused", "drain FORCE: Draining")
         .contains("restored", "restore time over", "superseded", "records from hosts");
-    assertThat(lost).as("runs that lost all copies").isLessThan(SCHEDULES / 20);
+    assertThat(lost).as("runs that lost all copies").isLessThan(count / 20);
   }
 
   private static Simulation run(long seed) {
