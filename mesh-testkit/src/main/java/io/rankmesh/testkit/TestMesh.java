@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A mesh for tests, whose ranks can fail on request. The control plane and the hosts run in this
@@ -54,8 +55,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class TestMesh implements AutoCloseable {
   private static final Config DEFAULTS = ConfigFactory.parseResources("mesh-testkit.conf");
 
-  /** Time for the actors of a killed rank in this JVM to stop. */
-  private static final Duration END_TIMEOUT = Duration.ofSeconds(30);
+  /** Time for the hosts to join, and for the actors of a killed rank in this JVM to stop. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final LocalMesh local;
   private final AtomicInteger worlds = new AtomicInteger();
@@ -78,7 +81,7 @@ public final class TestMesh implements AutoCloseable {
   }
 
   /**
-   * Starts a mesh with several hosts.
+   * Starts a mesh with several hosts, and waits until all have joined.
    *
    * @param settings in the format of {@code application.conf}, which they override
    */
@@ -87,7 +90,25 @@ public final class TestMesh implements AutoCloseable {
         ConfigFactory.parseString(settings)
             .withFallback(ConfigFactory.defaultApplication())
             .withFallback(DEFAULTS);
-    return new TestMesh(LocalMesh.start(hosts, all, types));
+    TestMesh started = new TestMesh(LocalMesh.start(hosts, all, types));
+    try {
+      started.awaitHosts(hosts);
+    } catch (RuntimeException e) {
+      started.close();
+      throw e;
+    }
+    return started;
+  }
+
+  private void awaitHosts(int hosts) {
+    long start = System.nanoTime();
+    while (value(mesh().snapshot(SnapshotFilter.all())).idleHosts().size() < hosts) {
+      if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+        throw new IllegalStateException(
+            "not all %d hosts have joined within %d s".formatted(hosts, TIMEOUT.toSeconds()));
+      }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
   }
 
   /** Returns the mesh. Other applications attach to it at {@link Mesh#address()}. */
@@ -138,7 +159,7 @@ public final class TestMesh implements AutoCloseable {
       ActorRef agent =
           Adapter.toClassic(
               ActorRefResolver.get(system()).resolveActorRef(proc.address().reference()));
-      value(Patterns.gracefulStop(agent, END_TIMEOUT, PoisonPill.getInstance()));
+      value(Patterns.gracefulStop(agent, TIMEOUT, PoisonPill.getInstance()));
     } else {
       ProcessHandle process = process(proc);
       process.destroyForcibly();

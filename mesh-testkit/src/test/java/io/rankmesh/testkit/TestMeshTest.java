@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /** Faults of ranks in this JVM, on two hosts. Each test has its own world. */
-@MeshTest(hosts = 2, settings = "mesh.host.labels { zone = a }")
+@MeshTest(hosts = 2, settings = "mesh.client.inspect-timeout = 1s")
 class TestMeshTest {
   private final TestMesh mesh;
 
