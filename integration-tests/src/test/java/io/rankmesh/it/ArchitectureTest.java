@@ -196,6 +196,22 @@ class ArchitectureTest {
     assertThat(others).isEmpty();
   }
 
+  /** The packages are those that the profile {@code release} leaves out of the Javadoc. */
+  @Test
+  void showsOnlyDocumentedTypesInProtocolsAndTheTestKit() {
+    var undocumented =
+        resideInAnyPackage(
+            packages("internal..", "protocol.code", "protocol.settings", "protocol.wire"));
+    var documented = resideInAnyPackage(packages("protocol..", "testkit")).and(not(undocumented));
+    assertThat(
+            MAIN.that(documented).stream()
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .flatMap(type -> type.getMembers().stream())
+                .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC)))
+        .isNotEmpty()
+        .noneMatch(member -> member.getAllInvolvedRawTypes().stream().anyMatch(undocumented));
+  }
+
   @Test
   void hasNoCycleAmongInternalPackages() {
     slices().matching("io.rankmesh.internal.(**)").should().beFreeOfCycles().check(MAIN);
