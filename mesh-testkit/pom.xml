@@ -11,7 +11,7 @@
 
   <artifactId>mesh-testkit</artifactId>
   <name>Rankmesh :: TestKit</name>
-  <description>A mesh for tests, whose ranks can fail on request.</description>
+  <description>A mesh for tests, whose ranks can fail on request, and fixtures for Akka's TestKit.</description>
 
   <dependencies>
     <dependency>
@@ -28,7 +28,6 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.rankmesh</groupId>

@@ -9,13 +9,13 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 
 /** Adds up numbers. The first recipient of a cast adds the number once, the second twice, etc. */
-final class Tally {
-  static final ActorType<Add, Params> TYPE =
+public final class Tally {
+  public static final ActorType<Add, Params> TYPE =
       ActorType.of("tally", Add.class, Params.class, Tally::create);
 
-  record Params(long total) implements MeshSerializable {}
+  public record Params(long total) implements MeshSerializable {}
 
-  record Add(long number, ActorRef<Long> replyTo) implements MeshSerializable {}
+  public record Add(long number, ActorRef<Long> replyTo) implements MeshSerializable {}
 
   static Behavior<Add> create(SpawnContext where, Params params) {
     return Behaviors.receiveMessage(

@@ -61,6 +61,7 @@ class TallyTest {
     Documentation.assertJavaIsPartOf(
         "docs/testing.md",
         Path.of("src/test/java/io/rankmesh/testkit/Tally.java"),
-        Path.of("src/test/java/io/rankmesh/testkit/TallyTest.java"));
+        Path.of("src/test/java/io/rankmesh/testkit/TallyTest.java"),
+        Path.of("src/test/java/com/example/ProtocolsTest.java"));
   }
 }

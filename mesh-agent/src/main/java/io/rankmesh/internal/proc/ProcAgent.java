@@ -202,7 +202,7 @@ public final class ProcAgent {
             context.spawn(
                 SystemJoin.create(setup, atLeast, context.getSelf()),
                 "join.system-" + atLeast,
-                DISPATCHER));
+                DispatcherSelector.sameAsParent()));
   }
 
   private void onJoinAgain(ProcMessage.JoinAgain again) {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -143,7 +144,8 @@ final class Supervisor {
                 agent.tell(acknowledged);
                 return Behaviors.same();
               });
-      ackReceiver = Optional.of(context.spawnAnonymous(behavior, ProcAgent.DISPATCHER));
+      ackReceiver =
+          Optional.of(context.spawnAnonymous(behavior, DispatcherSelector.sameAsParent()));
     }
     return ackReceiver.get();
   }

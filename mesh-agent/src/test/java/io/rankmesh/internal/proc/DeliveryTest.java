@@ -18,6 +18,7 @@ import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Receiver;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
@@ -44,7 +45,7 @@ class DeliveryTest {
 
   @BeforeAll
   static void startKit() {
-    kit = TestKits.create(TestProc.config());
+    kit = TestKits.create(ManualScheduler.config());
   }
 
   @AfterAll

@@ -18,6 +18,7 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.system.StopReply.Stopped;
 import io.rankmesh.testing.TestKits;
@@ -93,7 +94,7 @@ class MessagePartsTest {
         LongStream.range(0, nodes / 2)
             .mapToObj(i -> Long.MAX_VALUE - i)
             .collect(Collectors.toSet());
-    List<Unbind> parts = MessageParts.of(new Unbind(TestPlane.EPOCH, TRAIN, ended, removed));
+    List<Unbind> parts = MessageParts.of(new Unbind(new Epoch(7), TRAIN, ended, removed));
 
     Set<Long> received = new HashSet<>();
     Set<Long> receivedRemoved = new HashSet<>();

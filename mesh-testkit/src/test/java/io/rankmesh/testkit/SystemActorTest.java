@@ -1,17 +1,17 @@
-package io.rankmesh.internal.controlplane;
+package io.rankmesh.testkit;
 
-import static io.rankmesh.internal.controlplane.TestPlane.EPOCH;
-import static io.rankmesh.internal.controlplane.TestPlane.EVICTION;
-import static io.rankmesh.internal.controlplane.TestPlane.GRACE;
-import static io.rankmesh.internal.controlplane.TestPlane.SPAWN_ANSWER;
-import static io.rankmesh.internal.controlplane.TestPlane.TRAIN;
-import static io.rankmesh.internal.controlplane.TestPlane.life;
+import static io.rankmesh.testkit.TestPlane.EPOCH;
+import static io.rankmesh.testkit.TestPlane.EVICTION;
+import static io.rankmesh.testkit.TestPlane.GRACE;
+import static io.rankmesh.testkit.TestPlane.SPAWN_ANSWER;
+import static io.rankmesh.testkit.TestPlane.TRAIN;
+import static io.rankmesh.testkit.TestPlane.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRefResolver;
+import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
@@ -19,6 +19,7 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
@@ -33,6 +34,7 @@ import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldSupervisionReply;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
@@ -49,7 +51,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class SystemActorTest {
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
   private static final ProcId PROC = TRAIN.proc(0);
 
   private TestPlane plane;
@@ -100,15 +102,16 @@ class SystemActorTest {
   @DisplayName(
       "SA-8: a snapshot contains the id of the run, the versions of the nodes and the matching worlds")
   void aSnapshotHasTheWorldsThatMatch() {
+    plane.hostUp("h", KIT.createTestProbe());
     assertThat(plane.snapshot())
         .isEqualTo(
             new SystemSnapshot(
                 List.of(),
                 List.of(),
-                "run-1",
+                "test",
                 EPOCH.value(),
                 true,
-                Optional.of(List.of(TestMembership.NODE))));
+                Optional.of(List.of(new NodeVersion("h", false, "0.1.0")))));
     plane.create(TRAIN, 1);
     plane.create(new WorldId("eval"), 1);
 
@@ -127,12 +130,12 @@ class SystemActorTest {
     plane.proc(PROC, "n");
     assertThat(supervision()).isEqualTo(new WorldSupervisionReply.Supervised(TRAIN, List.of()));
 
-    plane.membership.says(new MembershipEvent.NodeUnreachable(TestPlane.node("n")));
+    plane.membership.publish(new MembershipEvent.NodeUnreachable(TestPlane.node("n")));
     assertThat(((WorldSupervisionReply.Supervised) supervision()).unhealthy())
         .singleElement()
         .satisfies(state -> assertThat(state.health()).isEqualTo(new ProcHealth.Expired(false)));
 
-    plane.membership.says(new MembershipEvent.NodeReachable(TestPlane.node("n")));
+    plane.membership.publish(new MembershipEvent.NodeReachable(TestPlane.node("n")));
     assertThat(supervision()).isEqualTo(new WorldSupervisionReply.Supervised(TRAIN, List.of()));
   }
 
@@ -176,7 +179,7 @@ class SystemActorTest {
     plane.system.tell(new HostReport.ProcExited(PROC, plane.start(), exit(1)));
 
     assertThat(plane.snapshot().worlds().get(0).status()).isInstanceOf(WorldStatus.Unhealthy.class);
-    assertThat(plane.membership.downed()).containsExactly("n");
+    assertThat(plane.downed).containsExactly("n");
   }
 
   @Test
@@ -191,7 +194,7 @@ class SystemActorTest {
     assertThat(plane.snapshot().worlds().get(0).procs())
         .singleElement()
         .satisfies(proc -> assertThat(proc.health()).isEqualTo(new ProcHealth.Exited(exit(1))));
-    assertThat(plane.membership.downed()).containsExactly("bad-node");
+    assertThat(plane.downed).containsExactly("bad-node");
   }
 
   @Test
@@ -229,15 +232,12 @@ class SystemActorTest {
     plane.create(TRAIN, 2);
     plane.proc(PROC, "n0");
     TestProbe<ProcMessage> survivor = plane.proc(TRAIN.proc(1), "n1");
-    plane.membership.says(new MembershipEvent.NodeUnreachable(TestPlane.node("n0")));
-    plane.snapshot();
+    plane.membership.publish(new MembershipEvent.NodeUnreachable(TestPlane.node("n0")));
 
     plane.timePasses(EVICTION.minusMillis(1));
-    plane.snapshot();
-    survivor.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(survivor);
     plane.timePasses(Duration.ofMillis(1));
     survivor.expectMessageClass(ProcMessage.Stop.class);
-    plane.snapshot();
     plane.timePasses(GRACE.plusSeconds(3));
     assertThat(plane.snapshot().worlds()).isEmpty();
   }
@@ -253,9 +253,8 @@ class SystemActorTest {
     assertThat(second.procs()).isEqualTo(first.procs());
 
     second.replyTo().tell(new SpawnProcReply.Starting(TRAIN));
-    plane.snapshot();
     plane.timePasses(SPAWN_ANSWER.multipliedBy(2));
-    host.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(host);
   }
 
   @Test
@@ -292,7 +291,7 @@ class SystemActorTest {
     TestProbe<ProcMessage> next = plane.proc(other, "n2");
     asker.expectMessage(new Unbind(EPOCH, other, Set.of(), Set.of()));
     asker.expectMessage(new UpdateAddress(EPOCH, other, life(plane.start()), addressOf(next)));
-    answered.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(answered);
   }
 
   @Test

@@ -1,9 +1,9 @@
-package io.rankmesh.internal.controlplane;
+package io.rankmesh.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.Done;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -11,7 +11,7 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.controlplane.core.Limits;
+import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
@@ -24,6 +24,7 @@ import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Incarnation;
@@ -33,40 +34,66 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A SystemActor with a manual clock, in a simulated cluster. */
+/** A {@link TestSystemActor} with takeovers, a slow store, and procs that have their own node. */
 final class TestPlane {
   static final WorldId TRAIN = new WorldId("train");
-  static final Epoch EPOCH = new Epoch(7);
+  static final Epoch EPOCH = new Epoch(1);
   static final Duration GRACE = Duration.ofSeconds(8);
   static final Duration GREETING_INTERVAL = Duration.ofMillis(200);
   static final Duration EVICTION = Duration.ofSeconds(30);
   static final Duration SPAWN_ANSWER = Duration.ofSeconds(2);
   static final Duration LEASE = Duration.ofSeconds(20);
   static final Duration RESTORE_TIME = Duration.ofSeconds(5);
-  static final Duration RETRY = Duration.ofSeconds(1);
   static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
 
-  final TestMembership membership = new TestMembership();
-  final TestStore store;
+  /** The nodes that were downed, in order. Downing fails for names that start with bad-. */
+  final List<String> downed = new CopyOnWriteArrayList<>();
+
+  final ScriptedMembership membership =
+      new ScriptedMembership() {
+        @Override
+        public void down(ClusterNode node) {
+          downed.add(node.address());
+          if (node.address().startsWith("bad-")) {
+            throw new IllegalStateException("can't down " + node);
+          }
+        }
+      };
+  final SlowStore store;
   final AtomicInteger superseded = new AtomicInteger();
   final AtomicInteger ends = new AtomicInteger();
-  final AtomicReference<Instant> clock =
-      new AtomicReference<>(Instant.parse("2026-11-21T12:00:00Z"));
   final ActorRef<SystemMessage> system;
   private final ActorTestKit kit;
+  private final TestSystemActor fixture;
+
+  static final class SlowStore extends MemoryStore {
+    private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+
+    /** Delays the replies to saves until the test completes the result. */
+    CompletableFuture<Void> hold() {
+      released = new CompletableFuture<>();
+      return released;
+    }
+
+    @Override
+    public CompletionStage<Done> save(Epoch by, List<WorldRecord> worlds) {
+      return super.save(by, worlds).thenCombine(released, (done, ignored) -> done);
+    }
+  }
 
   TestPlane(ActorTestKit kit) {
-    this(kit, new TestStore(EPOCH, "run-1"));
+    this(kit, new SlowStore());
   }
 
   /** Starts the next control plane, with the records of the previous one. */
@@ -74,40 +101,23 @@ final class TestPlane {
     this(kit, before.store);
   }
 
-  private TestPlane(ActorTestKit kit, TestStore store) {
+  private TestPlane(ActorTestKit kit, SlowStore store) {
     this.kit = kit;
     this.store = store;
-    SystemSettings settings =
-        new SystemSettings(
-            new Limits(
-                GRACE,
-                Duration.ofSeconds(6),
-                EVICTION,
-                Duration.ofSeconds(5),
-                RETRY,
-                2_000,
-                Duration.ofHours(1)),
-            GREETING_INTERVAL,
-            SPAWN_ANSWER,
-            LEASE,
-            RESTORE_TIME,
-            100_000);
-    this.system =
-        kit.spawn(
-            SystemActor.create(
-                new ControlPlaneSetup(
-                    store,
-                    clock::get,
-                    membership,
-                    settings,
-                    ends::incrementAndGet,
-                    error -> superseded.incrementAndGet())));
+    this.fixture =
+        new TestSystemActor(
+            kit, store, membership, ends::incrementAndGet, error -> superseded.incrementAndGet());
+    this.system = fixture.ref();
   }
 
-  /** Advances the timers and the clock. */
   void timePasses(Duration time) {
-    clock.updateAndGet(now -> now.plus(time));
-    ManualTime.get(kit.system()).timePasses(time);
+    fixture.timePasses(time);
+  }
+
+  /** Asserts that the earlier messages to the control plane cause no message to these probes. */
+  void expectNoMessage(TestProbe<?>... probes) {
+    timePasses(Duration.ZERO);
+    Probes.expectEmpty(probes);
   }
 
   // Hosts
@@ -118,7 +128,7 @@ final class TestPlane {
   }
 
   HostNode announcement(String node, Optional<HostId> dedicated, TestProbe<HostMessage> agent) {
-    return new HostNode(node, new Incarnation(1, 1), dedicated, addressOf(agent.ref()));
+    return new HostNode(node, life(start()), dedicated, addressOf(agent.ref()));
   }
 
   private ProcAddress addressOf(ActorRef<?> agent) {
@@ -131,13 +141,12 @@ final class TestPlane {
   }
 
   void hostUp(String node, TestProbe<HostMessage> agent) {
-    membership.says(new MembershipEvent.HostUp(node(node), addressOf(agent.ref()), "0.1.0"));
+    membership.publish(new MembershipEvent.HostUp(node(node), addressOf(agent.ref()), "0.1.0"));
   }
 
   /** Adds a pool host that has announced itself. */
   TestProbe<HostMessage> host(String node) {
-    TestProbe<HostMessage> agent = kit.createTestProbe(HostMessage.class);
-    isGreeted(node, agent);
+    TestProbe<HostMessage> agent = fixture.hostUp(node);
     snapshot();
     return agent;
   }
@@ -151,7 +160,7 @@ final class TestPlane {
 
   /** Sets the nodes of the cluster. */
   void present(String... nodes) {
-    membership.says(
+    membership.publish(
         new MembershipEvent.Members(
             Arrays.stream(nodes).map(TestPlane::node).collect(Collectors.toSet())));
   }
@@ -213,7 +222,7 @@ final class TestPlane {
   }
 
   SystemSnapshot snapshot() {
-    return snapshot(SnapshotFilter.all());
+    return fixture.snapshot();
   }
 
   /** Returns a snapshot. The control plane has handled all earlier messages. */
@@ -269,7 +278,7 @@ final class TestPlane {
 
   /** Returns the start number of the next proc, which is constant while the clock stands still. */
   long start() {
-    return clock.get().toEpochMilli();
+    return fixture.now().toEpochMilli();
   }
 
   /** Adds a proc that has joined from this node. */

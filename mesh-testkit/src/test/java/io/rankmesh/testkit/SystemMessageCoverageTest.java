@@ -1,11 +1,10 @@
-package io.rankmesh.internal.controlplane;
+package io.rankmesh.testkit;
 
-import static io.rankmesh.internal.controlplane.TestPlane.TRAIN;
+import static io.rankmesh.testkit.TestPlane.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.UnhandledMessage;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
@@ -17,6 +16,7 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that SystemActor handles each message of its protocol. Add each new message here. */
 class SystemMessageCoverageTest {
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
   private static final ProcId PROC = TRAIN.proc(0);
   private static final ProcExit EXIT = new ProcExit(new ProcExit.Outcome.Exited(0), List.of());
   private static final ProcStarts ONE = new ProcStarts(TRAIN, RankSet.range(0, 1), 1);
@@ -104,9 +104,8 @@ class SystemMessageCoverageTest {
   void eachListedMessageIsHandled(SystemMessage message) {
     TestProbe<UnhandledMessage> unhandled = KIT.createUnhandledMessageProbe();
     PLANE.system.tell(message);
-    PLANE.snapshot();
 
-    unhandled.expectNoMessage(Duration.ZERO);
+    PLANE.expectNoMessage(unhandled);
     unhandled.stop();
   }
 

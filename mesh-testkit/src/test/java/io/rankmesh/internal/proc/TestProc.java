@@ -3,7 +3,6 @@ package io.rankmesh.internal.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -14,7 +13,6 @@ import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
@@ -27,99 +25,68 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.testkit.Probes;
+import io.rankmesh.testkit.TestProcAgent;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicReference;
 
-/** One proc, {@code train[3]}, with a manual clock. */
+/** A {@link TestProcAgent} for {@code train[3]}, with shortcuts for {@link Worker}s. */
 final class TestProc implements AutoCloseable {
   static final ProcId ID = ProcId.parse("train[3]");
-  static final Incarnation INCARNATION = new Incarnation(7, 42);
-  static final String NODE = "akka://mesh@127.0.0.1:25520";
-  static final ClusterNode MEMBER = new ClusterNode(NODE, 42);
-  static final long PID = 4711;
+  static final Incarnation INCARNATION = TestProcAgent.INCARNATION;
   static final Shape SHAPE = Shape.parse("host=2,gpu=4");
   static final Epoch EPOCH = new Epoch(5);
-  static final Duration ABORT_GRACE = Duration.ofMillis(500);
-  static final ProcSettings SETTINGS =
-      new ProcSettings(
-          ProcMode.JOINING,
-          Duration.ofSeconds(25),
-          Duration.ofSeconds(10),
-          ABORT_GRACE,
-          Duration.ofMillis(250),
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(60),
-          Duration.ofMillis(100),
-          2,
-          2,
-          "mesh.proc.default-actor-dispatcher");
+  static final ProcSettings SETTINGS = ProcSettings.from(ConfigFactory.load(config()));
+  static final Duration ABORT_GRACE = SETTINGS.abortGrace();
 
+  final TestProcAgent fixture;
   final TestProbe<SystemMessage> system;
   final TestProbe<HostMessage> host;
-  final Queue<Integer> exitCodes = new ConcurrentLinkedQueue<>();
+  final Iterable<Integer> exitCodes;
   final ActorRef<ProcMessage> agent;
   final PayloadCodec codec;
-  final Time time;
-
-  /** The current time of the proc. ManualTime only controls timers. */
-  final AtomicReference<Instant> clock = new AtomicReference<>(NOW);
-
-  static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
+  final Time time = new Time();
 
   private final ActorTestKit kit;
   private final CountDownLatch released = new CountDownLatch(1);
 
   TestProc(ActorTestKit kit, ActorType<?, ?>... types) {
-    this(kit, ProcMode.JOINING, types);
+    this(kit, "", types);
   }
 
-  TestProc(ActorTestKit kit, ProcMode mode, ActorType<?, ?>... types) {
-    this(kit, mode, SETTINGS, types);
+  TestProc(ActorTestKit kit, ProcMode mode) {
+    this(kit, "mesh.proc.join = " + (mode == ProcMode.JOINING));
   }
 
-  TestProc(ActorTestKit kit, ProcMode mode, ProcSettings settings, ActorType<?, ?>... types) {
+  TestProc(ActorTestKit kit, String settings, ActorType<?, ?>... types) {
+    ActorType<?, ?>[] all = Arrays.copyOf(types, types.length + 1);
+    all[types.length] = Worker.TYPE;
     this.kit = kit;
-    this.time = new Time();
+    this.fixture = TestProcAgent.spawn(kit, ID, SHAPE, settings, all);
+    this.system = fixture.controlPlane();
+    this.host = fixture.host();
+    this.exitCodes = () -> fixture.exitCode().stream().iterator();
+    this.agent = fixture.ref();
     this.codec = new PayloadCodec(kit.system());
-    this.host = kit.createTestProbe(HostMessage.class);
-    this.system = kit.createTestProbe(SystemMessage.class);
-    ProcSetup setup =
-        new ProcSetup(
-            ID,
-            mode,
-            INCARNATION,
-            NODE,
-            MEMBER,
-            PID,
-            Labels.of("role", "test"),
-            ActorTypes.of(List.of(Worker.TYPE)).with(List.of(types)),
-            Optional.of(host.getRef()),
-            system.getRef(),
-            settings,
-            clock::get,
-            exitCodes::add);
-    this.agent = kit.spawn(ProcAgent.create(setup));
   }
 
-  /** Returns settings with manual time and a thread for each blocked actor. */
+  /** Returns settings with manual time, small limits and a thread for each blocked actor. */
   static Config config() {
     return ManualScheduler.config()
         .withFallback(
             ConfigFactory.parseString(
                 """
                 mesh.proc.default-actor-dispatcher.elastic-executor.threads-min = 8
+                mesh.proc { join-interval-max = 1s, outgoing-queue = 2, terminated-retention = 2 }
+                mesh.host.labels.role = test
+                mesh.link.delivery-timeout = 1h
                 """));
   }
 
@@ -150,32 +117,23 @@ final class TestProc implements AutoCloseable {
 
   /** Controls the timers of the proc. The proc first handles all earlier messages. */
   final class Time {
-    private final ManualTime timers = ManualTime.get(kit.system());
-
     void timePasses(Duration amount) {
-      actors();
-      timers.timePasses(amount);
+      fixture.timePasses(amount);
     }
 
     void expectNoMessageFor(Duration amount, TestProbe<?>... probes) {
       timePasses(amount);
-      actors();
-      for (TestProbe<?> probe : probes) {
-        probe.expectNoMessage(Duration.ZERO);
-      }
+      Probes.expectEmpty(probes);
     }
   }
 
-  /** Advances the clock and the timers of the proc. */
   void pass(Duration amount) {
-    actors();
-    clock.updateAndGet(now -> now.plus(amount));
-    time.timePasses(amount);
+    fixture.timePasses(amount);
   }
 
   /** Starts a worker with this name. */
   ActorRef<Worker.Order> worker(String name) {
-    return running(spawn("worker", name));
+    return fixture.spawnActor(name, Worker.TYPE, new Worker.Params("hello"));
   }
 
   static ActorRef<Worker.Order> running(TestProbe<GspawnResult> caller) {

@@ -1,18 +1,18 @@
-package io.rankmesh.internal.controlplane;
+package io.rankmesh.testkit;
 
-import static io.rankmesh.internal.controlplane.TestPlane.LEASE;
-import static io.rankmesh.internal.controlplane.TestPlane.TRAIN;
-import static io.rankmesh.internal.controlplane.TestPlane.life;
+import static io.rankmesh.testkit.TestPlane.LEASE;
+import static io.rankmesh.testkit.TestPlane.TRAIN;
+import static io.rankmesh.testkit.TestPlane.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionTest {
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
   private static final WorldId EVAL = new WorldId("eval");
 
   private TestPlane plane;
@@ -82,7 +82,7 @@ class SubscriptionTest {
     assertThat(current().snapshot().worlds()).isEmpty();
     subscriber.expectMessage(new WorldEvent.Created(EVAL, Shape.of(1)));
     subscriber.expectMessage(new WorldEvent.Stopped(EVAL));
-    subscriber.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(subscriber);
   }
 
   @Test
@@ -96,8 +96,7 @@ class SubscriptionTest {
     current();
     current();
     subscriber.expectMessage(new WorldEvent.Created(TRAIN, Shape.of(1)));
-    plane.snapshot();
-    subscriber.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(subscriber);
   }
 
   @Test
@@ -107,15 +106,13 @@ class SubscriptionTest {
     current();
     plane.timePasses(LEASE.minusMillis(1));
     subscribe(SnapshotFilter.all());
-    plane.snapshot();
     plane.timePasses(LEASE.minusMillis(1));
     plane.create(TRAIN, 1);
     subscriber.expectMessage(new WorldEvent.Created(TRAIN, Shape.of(1)));
 
     plane.timePasses(Duration.ofMillis(1));
     plane.create(EVAL, 1);
-    plane.snapshot();
-    subscriber.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(subscriber);
   }
 
   @Test

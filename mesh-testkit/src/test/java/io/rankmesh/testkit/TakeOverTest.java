@@ -1,26 +1,27 @@
-package io.rankmesh.internal.controlplane;
+package io.rankmesh.testkit;
 
-import static io.rankmesh.internal.controlplane.TestPlane.TRAIN;
+import static io.rankmesh.testkit.TestPlane.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Saves before actions, and the takeover by another control plane (SA-19). */
 class TakeOverTest {
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
   private static final ProcId PROC = TRAIN.proc(0);
 
   @AfterAll
@@ -33,13 +34,12 @@ class TakeOverTest {
   void requestsAreSentAfterTheSave() {
     TestPlane plane = new TestPlane(KIT);
     TestProbe<HostMessage> host = plane.host("h");
-    plane.store.hold();
+    CompletableFuture<Void> saved = plane.store.hold();
     TestProbe<UpsertWorldReply> caller = KIT.createTestProbe(UpsertWorldReply.class);
     plane.system.tell(TestPlane.upsert(TRAIN, 1, Labels.none()).apply(caller.ref()));
 
-    caller.expectNoMessage();
-    host.expectNoMessage();
-    plane.store.release();
+    plane.expectNoMessage(caller, host);
+    saved.complete(null);
     caller.expectMessage(new UpsertWorldReply.Accepted(TRAIN));
     host.expectMessageClass(HostMessage.SpawnProc.class);
     assertThat(plane.store.records())
@@ -60,11 +60,11 @@ class TakeOverTest {
 
     TestPlane next = new TestPlane(KIT, first);
     var waiting = next.askSnapshot(SnapshotFilter.all());
-    waiting.expectNoMessage();
+    next.expectNoMessage(waiting);
     next.present("h", "n");
     next.isGreeted("h", host);
     HostMessage.SpawnProc repeated = host.expectMessageClass(HostMessage.SpawnProc.class);
-    waiting.expectNoMessage();
+    next.expectNoMessage(waiting);
     next.proc(PROC, "n");
 
     assertThat(waiting.receiveMessage().worlds().get(0).status()).isEqualTo(new WorldStatus.Live());
@@ -85,7 +85,7 @@ class TakeOverTest {
     TestPlane next = new TestPlane(KIT, first);
     next.isGreeted("h", host);
     var waiting = next.askSnapshot(SnapshotFilter.all());
-    waiting.expectNoMessage();
+    next.expectNoMessage(waiting);
     next.timePasses(TestPlane.RESTORE_TIME);
 
     assertThat(waiting.receiveMessage().worlds().get(0).status())
@@ -97,13 +97,11 @@ class TakeOverTest {
   void aSupersededControlPlaneSendsNothing() {
     TestPlane first = new TestPlane(KIT);
     TestProbe<HostMessage> host = first.host("h");
-    new TestPlane(KIT, first).snapshot(); // answered after the takeover
+    new TestPlane(KIT, first);
     TestProbe<UpsertWorldReply> caller = KIT.createTestProbe(UpsertWorldReply.class);
     first.system.tell(TestPlane.upsert(TRAIN, 1, Labels.none()).apply(caller.ref()));
 
-    caller.expectNoMessage();
-    host.expectNoMessage();
-    first.askSnapshot(SnapshotFilter.all()).expectNoMessage();
+    first.expectNoMessage(caller, host, first.askSnapshot(SnapshotFilter.all()));
     assertThat(first.superseded).hasValue(1);
   }
 }

@@ -1,20 +1,21 @@
-package io.rankmesh.internal.controlplane;
+package io.rankmesh.testkit;
 
-import static io.rankmesh.internal.controlplane.TestPlane.EPOCH;
-import static io.rankmesh.internal.controlplane.TestPlane.GREETING_INTERVAL;
-import static io.rankmesh.internal.controlplane.TestPlane.TRAIN;
+import static io.rankmesh.testkit.TestPlane.EPOCH;
+import static io.rankmesh.testkit.TestPlane.GREETING_INTERVAL;
+import static io.rankmesh.testkit.TestPlane.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.ProcAddress;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class HostGreetingTest {
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
 
   private TestPlane plane;
   private TestProbe<HostMessage> agent;
@@ -53,16 +54,14 @@ class HostGreetingTest {
     assertThat(first.epoch()).isEqualTo(EPOCH);
     for (int i = 0; i < 3; i++) {
       plane.timePasses(GREETING_INTERVAL.minusMillis(1));
-      agent.expectNoMessage(Duration.ZERO);
+      plane.expectNoMessage(agent);
       plane.timePasses(Duration.ofMillis(1));
       assertThat(greeting()).isEqualTo(first);
     }
 
     first.replyTo().tell(plane.announcement("h", Optional.empty(), agent));
-    plane.snapshot();
     plane.timePasses(GREETING_INTERVAL.multipliedBy(3));
-    plane.snapshot();
-    agent.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(agent);
   }
 
   @Test
@@ -76,7 +75,7 @@ class HostGreetingTest {
     HostMessage.SpawnProc spawn = announced.expectMessageClass(HostMessage.SpawnProc.class);
     assertThat(spawn.epoch()).isEqualTo(EPOCH);
     assertThat(spawn.procs()).isEqualTo(new ProcStarts(TRAIN, RankSet.range(0, 2), plane.start()));
-    agent.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(agent);
   }
 
   @Test
@@ -84,11 +83,10 @@ class HostGreetingTest {
   void aRemovedNodeReceivesNoFurtherRequests() {
     hostIsUp("h");
     greeting();
-    plane.membership.says(new MembershipEvent.NodeRemoved(TestPlane.node("h")));
-    plane.snapshot();
+    plane.membership.publish(new MembershipEvent.NodeRemoved(TestPlane.node("h")));
     plane.timePasses(GREETING_INTERVAL.multipliedBy(2));
 
-    agent.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(agent);
   }
 
   @Test
@@ -97,7 +95,7 @@ class HostGreetingTest {
     plane.create(TRAIN, 1);
     hostIsUp("h");
     HostMessage.Announce greeting = greeting();
-    plane.membership.says(new MembershipEvent.NodeRemoved(TestPlane.node("h")));
+    plane.membership.publish(new MembershipEvent.NodeRemoved(TestPlane.node("h")));
     greeting.replyTo().tell(plane.announcement("h", Optional.empty(), agent));
 
     assertThat(plane.snapshot(SnapshotFilter.world(TRAIN)).worlds().get(0).hosts()).isEmpty();
@@ -131,8 +129,8 @@ class HostGreetingTest {
   @DisplayName("HA-6: a host on the control plane's own node is found even if it starts later")
   void aHostThatStartsLaterIsFound() {
     ProcAddress later = new ProcAddress(plane.systemActorPath("late-host"));
-    plane.membership.says(new MembershipEvent.HostUp(TestPlane.node("h"), later, "0.1.0"));
-    plane.snapshot();
+    plane.membership.publish(new MembershipEvent.HostUp(TestPlane.node("h"), later, "0.1.0"));
+    plane.timePasses(GREETING_INTERVAL);
 
     KIT.system()
         .systemActorOf(

@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.JoinReply;
@@ -60,6 +61,7 @@ class ProcJoinTest {
   @Test
   @DisplayName("SA-2: a proc sends its Join immediately, with its identity and address")
   void joinsImmediately() {
+    String node = kit.system().address().toString();
     Join join = nextJoin();
 
     assertThat(join)
@@ -69,9 +71,9 @@ class ProcJoinTest {
             new Join(
                 TestProc.ID,
                 TestProc.INCARNATION,
-                TestProc.NODE,
-                TestProc.MEMBER,
-                TestProc.PID,
+                node,
+                new ClusterNode(node, TestProc.INCARNATION.nodeUid()),
+                ProcessHandle.current().pid(),
                 Labels.of("role", "test"),
                 ProcLifecycle.MANAGED_BY_SYSTEM,
                 proc.agent,

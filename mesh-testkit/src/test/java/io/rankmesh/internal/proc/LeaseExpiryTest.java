@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ConfigureReply;
@@ -78,11 +77,7 @@ class LeaseExpiryTest {
   @DisplayName("PA-12: with orphan-timeout = 0, actors outlive their lease")
   void leasesCanBeIgnored() {
     proc.close();
-    ProcSettings settings =
-        ProcSettings.from(
-            ConfigFactory.parseString("mesh.proc.orphan-timeout = 0s")
-                .withFallback(ConfigFactory.load()));
-    proc = new TestProc(kit, ProcMode.JOINING, settings);
+    proc = new TestProc(kit, "mesh.proc.orphan-timeout = 0s");
     leasedWorker("trainer", SECOND);
 
     proc.pass(Duration.ofHours(1));

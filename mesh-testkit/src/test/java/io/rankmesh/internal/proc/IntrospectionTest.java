@@ -61,7 +61,7 @@ class IntrospectionTest {
                     "worker",
                     new Status.Running(),
                     Optional.empty(),
-                    TestProc.NOW)));
+                    proc.fixture.now())));
   }
 
   @Test
@@ -76,7 +76,7 @@ class IntrospectionTest {
                     "worker",
                     new Status.Failed("java.lang.IllegalStateException: on fire"),
                     Optional.empty(),
-                    TestProc.NOW)));
+                    proc.fixture.now())));
   }
 
   @Test
@@ -94,7 +94,7 @@ class IntrospectionTest {
                 List.of(TestProc.actor("failed")),
                 2,
                 1,
-                TestProc.NOW));
+                proc.fixture.now()));
   }
 
   @Test
@@ -136,7 +136,7 @@ class IntrospectionTest {
         .isEqualTo(
             new IntrospectReply.ActorNode(
                 new ActorInfo(
-                    AGENT, "mesh agent", new Status.Running(), Optional.empty(), TestProc.NOW)));
+                    AGENT, "mesh agent", new Status.Running(), Optional.empty(), proc.fixture.now())));
     assertThat(TestProc.error(proc.spawn("worker", "proc_agent"))).contains("the name is in use");
   }
 

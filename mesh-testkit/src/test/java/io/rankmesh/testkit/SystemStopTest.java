@@ -1,15 +1,14 @@
-package io.rankmesh.internal.controlplane;
+package io.rankmesh.testkit;
 
-import static io.rankmesh.internal.controlplane.TestPlane.EPOCH;
-import static io.rankmesh.internal.controlplane.TestPlane.GRACE;
-import static io.rankmesh.internal.controlplane.TestPlane.PROC_TIMEOUT;
-import static io.rankmesh.internal.controlplane.TestPlane.TRAIN;
-import static io.rankmesh.internal.controlplane.TestPlane.life;
-import static io.rankmesh.internal.controlplane.TestPlane.worlds;
+import static io.rankmesh.testkit.TestPlane.EPOCH;
+import static io.rankmesh.testkit.TestPlane.GRACE;
+import static io.rankmesh.testkit.TestPlane.PROC_TIMEOUT;
+import static io.rankmesh.testkit.TestPlane.TRAIN;
+import static io.rankmesh.testkit.TestPlane.life;
+import static io.rankmesh.testkit.TestPlane.worlds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldSnapshot;
@@ -21,6 +20,7 @@ import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class SystemStopTest {
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
   private static final WorldId EVAL = new WorldId("eval");
   private static final ProcId PROC = TRAIN.proc(0);
 
@@ -91,8 +91,7 @@ class SystemStopTest {
   void aCallerThatWaitsReceivesTheResult() {
     TestProbe<StopReply> caller = plane.stop(worlds(TRAIN), true);
     procAnswers();
-    plane.snapshot();
-    caller.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(caller);
     worldStopped(stopWorld());
 
     assertThat(outcome(caller).stopped()).containsExactly(PROC);
@@ -106,10 +105,9 @@ class SystemStopTest {
   void theGraceEndsIt() {
     TestProbe<StopReply> caller = plane.stop(worlds(TRAIN), true);
     stopWorld();
-    plane.snapshot();
     plane.timePasses(GRACE.minusMillis(1));
     assertThat(plane.snapshot().worlds()).hasSize(1);
-    caller.expectNoMessage(Duration.ZERO);
+    plane.expectNoMessage(caller);
 
     plane.timePasses(Duration.ofMillis(1));
     assertThat(outcome(caller).unanswered()).containsExactly("proc train[0] on n", "host on h");
@@ -155,9 +153,7 @@ class SystemStopTest {
   void theSystemEndsAfterTheGrace() {
     TestProbe<StopReply> caller = plane.stop(new StopScope.Everything(), true);
     host.expectMessageClass(HostMessage.Stop.class);
-    plane.snapshot();
     plane.timePasses(GRACE.minusMillis(1));
-    plane.snapshot();
     assertThat(plane.ends).hasValue(0);
 
     plane.timePasses(Duration.ofMillis(1));

@@ -1,0 +1,157 @@
+package io.rankmesh.testkit;
+
+import akka.actor.Identify;
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Adapter;
+import akka.dispatch.Dispatcher;
+import akka.dispatch.Dispatchers;
+import akka.dispatch.MessageDispatcher;
+import akka.dispatch.MessageDispatcherConfigurator;
+import akka.pattern.Patterns;
+import akka.testkit.ExplicitlyTriggeredScheduler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Keeps actors in step with the manual time of an {@link ActorTestKit}.
+ *
+ * <p>Akka's {@link ManualTime} does not wait for actors, so it can skip a timer that an actor is
+ * about to set. The actors under test therefore share a dispatcher with one thread, and time
+ * advances only while that thread is idle.
+ */
+final class Lockstep {
+  private static final String DISPATCHER = "mesh-testkit-dispatcher";
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
+  private final ActorTestKit kit;
+  private final ExplicitlyTriggeredScheduler scheduler;
+  private final Duration timeout;
+  private final SingleThread thread;
+
+  Lockstep(ActorTestKit kit) {
+    if (!(kit.system().classicSystem().scheduler()
+        instanceof ExplicitlyTriggeredScheduler manual)) {
+      throw new IllegalArgumentException(
+          "the ActorTestKit has no manual time; use ActorTestKit.create(ManualTime.config())");
+    }
+    this.kit = kit;
+    this.scheduler = manual;
+    this.timeout = Duration.ofNanos(kit.timeout().duration().toNanos());
+    Dispatchers dispatchers = kit.system().classicSystem().dispatchers();
+    // Only the first registration has an effect, so all fixtures of a kit share the thread.
+    dispatchers.registerConfigurator(DISPATCHER, new Configurator(dispatchers));
+    this.thread = ((Configurator) dispatchers.lookup(DISPATCHER).configurator()).executor;
+  }
+
+  <T> ActorRef<T> spawn(Behavior<T> behavior) {
+    return kit.spawn(behavior, DispatcherSelector.fromConfig(DISPATCHER));
+  }
+
+  Instant now() {
+    return START.plusMillis(scheduler.currentTimeMs());
+  }
+
+  /** Returns a future that completes when the actor has handled all earlier messages, or is dead. */
+  CompletableFuture<?> ping(ActorRef<?> actor) {
+    return Patterns.ask(Adapter.toClassic(actor), new Identify(0), timeout).toCompletableFuture();
+  }
+
+  /** Waits until the actors have handled all messages, including those to each other. */
+  void awaitIdle() {
+    thread.awaitIdle();
+  }
+
+  /** Fires the timers that become due. The actors handle each before the next one fires. */
+  void timePasses(Duration amount) {
+    if (amount.isNegative()) {
+      throw new IllegalArgumentException("amount must be >= 0, was " + amount);
+    }
+    awaitIdle();
+    thread.isPassingTime.set(true);
+    try {
+      ManualTime.get(kit.system()).timePasses(amount);
+    } finally {
+      thread.isPassingTime.remove();
+    }
+    awaitIdle();
+  }
+
+  /** Waits in real time, up to the default timeout of the kit. */
+  <T> T await(Future<T> result) {
+    try {
+      return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new AssertionError(
+          "the actor under test did not respond within %d ms; on a slow machine, raise %s"
+              .formatted(timeout.toMillis(), "akka.actor.testkit.typed.timefactor"),
+          e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while waiting for the actor under test", e);
+    }
+  }
+
+  private final class SingleThread extends ThreadPoolExecutor {
+    private final ThreadLocal<Boolean> isPassingTime = ThreadLocal.withInitial(() -> false);
+
+    SingleThread(ThreadFactory threads) {
+      super(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+    }
+
+    /** Timers fire on the thread that passes the time. Blocking that thread stops the clock. */
+    @Override
+    public void execute(Runnable mailbox) {
+      super.execute(mailbox);
+      if (isPassingTime.get()) {
+        awaitIdle();
+      }
+    }
+
+    void awaitIdle() {
+      Future<Boolean> isIdle;
+      do {
+        isIdle = CompletableFuture.supplyAsync(getQueue()::isEmpty, super::execute);
+      } while (!await(isIdle));
+    }
+
+    /** Akka calls this whenever the dispatcher has no actors. An idle thread exits by itself. */
+    @Override
+    public void shutdown() {}
+  }
+
+  private final class Configurator extends MessageDispatcherConfigurator {
+    private final SingleThread executor;
+    private final MessageDispatcher dispatcher;
+
+    Configurator(Dispatchers dispatchers) {
+      super(dispatchers.defaultDispatcherConfig(), dispatchers.prerequisites());
+      MessageDispatcher defaults = dispatchers.defaultGlobalDispatcher();
+      executor = new SingleThread(prerequisites().threadFactory());
+      dispatcher =
+          new Dispatcher(
+              this,
+              DISPATCHER,
+              defaults.throughput(),
+              defaults.throughputDeadlineTime(),
+              (id, threads) -> () -> executor,
+              defaults.shutdownTimeout());
+    }
+
+    @Override
+    public MessageDispatcher dispatcher() {
+      return dispatcher;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.rankmesh.testkit;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.admin.NodeVersion;
+import io.rankmesh.internal.controlplane.Membership;
+import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.protocol.host.ClusterNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/** A cluster whose membership changes only when the test publishes an event. */
+class ScriptedMembership implements Membership {
+  private final CompletableFuture<ActorRef<MembershipEvent>> subscriber = new CompletableFuture<>();
+  private final Map<String, MembershipEvent.HostUp> hosts = new TreeMap<>();
+
+  @Override
+  public void subscribe(ActorRef<MembershipEvent> actor) {
+    subscriber.complete(actor);
+  }
+
+  @Override
+  public synchronized List<NodeVersion> nodes() {
+    return hosts.values().stream()
+        .map(host -> new NodeVersion(host.node().address(), false, host.version()))
+        .toList();
+  }
+
+  @Override
+  public void down(ClusterNode node) {}
+
+  Future<?> whenSubscribed() {
+    return subscriber;
+  }
+
+  /** Returns the node of a host that is up and has not been removed. */
+  synchronized Optional<ClusterNode> host(String address) {
+    return Optional.ofNullable(hosts.get(address)).map(MembershipEvent.HostUp::node);
+  }
+
+  synchronized void publish(MembershipEvent event) {
+    if (event instanceof MembershipEvent.HostUp up) {
+      hosts.put(up.node().address(), up);
+    } else if (event instanceof MembershipEvent.NodeRemoved removed) {
+      hosts.remove(removed.node().address());
+    }
+    subscriber.join().tell(event);
+  }
+}

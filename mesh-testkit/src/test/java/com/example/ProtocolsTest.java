@@ -1,0 +1,65 @@
+package com.example;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.Status;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostMessage.SpawnProc;
+import io.rankmesh.protocol.proc.ResourceMessage.GetState;
+import io.rankmesh.protocol.proc.ResourceName;
+import io.rankmesh.protocol.proc.ResourceState;
+import io.rankmesh.testkit.Tally;
+import io.rankmesh.testkit.Tally.Add;
+import io.rankmesh.testkit.Tally.Params;
+import io.rankmesh.testkit.TestProcAgent;
+import io.rankmesh.testkit.TestSystemActor;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The examples of docs/testing.md for SystemActor and ProcAgent. They use only the public API. */
+class ProtocolsTest {
+  private final ActorTestKit kit =
+      ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
+
+  @AfterEach
+  void shutDown() {
+    kit.shutdownTestKit();
+  }
+
+  @Test
+  void evictsTheWorldOfARemovedHost() {
+    TestSystemActor system = TestSystemActor.spawn(kit);
+    TestProbe<HostMessage> host = system.hostUp("a");
+    system.createWorld("train", "gpu=2", 2);
+    system.startProcs("a", host.expectMessageClass(SpawnProc.class));
+    assertInstanceOf(WorldStatus.Live.class, system.snapshot().worlds().get(0).status());
+
+    system.hostRemoved("a");
+    assertInstanceOf(WorldStatus.Unhealthy.class, system.snapshot().worlds().get(0).status());
+
+    system.timePasses(Duration.ofSeconds(30)); // mesh.system.world-eviction-timeout
+    assertEquals(List.of(), system.snapshot().worlds());
+  }
+
+  @Test
+  void spawnsAnActorByNameAndReportsItsState() {
+    TestProcAgent agent = TestProcAgent.spawn(kit, Tally.TYPE);
+    ActorRef<Add> votes = agent.spawnActor("votes", Tally.TYPE, new Params(40));
+
+    TestProbe<ResourceState> state = kit.createTestProbe();
+    agent.ref().tell(new GetState(new ResourceName("votes"), state.ref()));
+    assertEquals(new Status.Running(), state.receiveMessage().status());
+
+    TestProbe<Long> total = kit.createTestProbe();
+    votes.tell(new Add(2, total.ref()));
+    total.expectMessage(42L);
+  }
+}
