@@ -1,6 +1,7 @@
 package io.rankmesh.report;
 
 import io.rankmesh.actor.Status;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.HostProcs.HostProc;
@@ -225,7 +226,10 @@ public final class ProcReport {
   }
 
   private static Json json(ActorInfo actor) {
-    return ActorReport.State.of(actor).addTo(new Json().with("actor", actor.actor()));
+    return ActorReport.State.of(actor)
+        .addTo(new Json().with("actor", actor.actor()))
+        .with("childCount", actor.children().map(ActorChildren::count).orElse(0))
+        .with("children", actor.children().map(ActorChildren::names).orElse(List.of()));
   }
 
   private static boolean isRunning(ActorInfo actor) {
@@ -267,15 +271,18 @@ public final class ProcReport {
     String up = proc.uptime().map(time -> ", up " + Words.time(time)).orElse("");
     String status = proc.status(inspection.silence());
     Tree tree = new Tree(proc.info().proc() + "  pid " + proc.info().pid() + up + ", " + status);
-    for (ActorInfo actor : actors(proc)) {
-      tree.add(
-          new Tree(
-              "%s  %s  %s"
-                  .formatted(
-                      actor.actor(), actor.actorType(), ActorReport.State.of(actor).text())));
-    }
+    actors(proc).forEach(actor -> tree.add(tree(actor)));
     long shown = actors(proc).stream().filter(ProcReport::isRunning).count();
     long hidden = proc.agent().map(ProcSnapshot::liveActors).orElse(0) - shown;
     return hidden > 0 ? tree.add(new Tree("and " + hidden + " more running actors")) : tree;
+  }
+
+  private static Tree tree(ActorInfo actor) {
+    String state = ActorReport.State.of(actor).text();
+    Tree tree = new Tree("%s  %s  %s".formatted(actor.actor(), actor.actorType(), state));
+    List<String> shown = actor.children().map(ActorChildren::names).orElse(List.of());
+    shown.forEach(child -> tree.add(new Tree(child)));
+    int hidden = actor.children().map(ActorChildren::count).orElse(0) - shown.size();
+    return hidden > 0 ? tree.add(new Tree("and " + hidden + " more")) : tree;
   }
 }

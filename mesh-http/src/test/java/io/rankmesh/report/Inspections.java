@@ -1,6 +1,7 @@
 package io.rankmesh.report;
 
 import io.rankmesh.actor.Status;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs;
@@ -41,7 +42,13 @@ final class Inspections {
                       actor(
                           "bad", new Status.Failed("IllegalStateException: boom\n  in step 7"), ""),
                       actor("busy", new Status.Running(), "handling Learn for 12 s, at Net.fit"),
-                      actor("fine", new Status.Running(), ""),
+                      new ActorInfo(
+                          Scenes.TRAIN.proc(0).actor("fine", 0),
+                          "learner",
+                          new Status.Running(),
+                          Optional.empty(),
+                          Optional.of(new ActorChildren(5, List.of("loader", "writer"))),
+                          NOW),
                       actor("past", new Status.Stopped(), "")))),
           Map.of(
               Scenes.NODE,
@@ -62,6 +69,7 @@ final class Inspections {
         "learner",
         status,
         Optional.of(activity).filter(text -> !text.isEmpty()),
+        Optional.empty(),
         NOW);
   }
 

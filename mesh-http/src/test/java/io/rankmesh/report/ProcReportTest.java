@@ -103,6 +103,9 @@ class ProcReportTest {
             │   │   │     in step 7
             │   │   ├── train[0].busy[0]  learner  RUNNING, handling Learn for 12 s, at Net.fit
             │   │   ├── train[0].fine[0]  learner  RUNNING
+            │   │   │   ├── loader
+            │   │   │   ├── writer
+            │   │   │   └── and 3 more
             │   │   ├── train[0].past[0]  learner  STOPPED
             │   │   └── and 1 more running actors
             │   └── train[1]  pid 12, FAILED: exited with code 3
@@ -136,8 +139,10 @@ class ProcReportTest {
         .contains(
             "'failedActors':1,'actors':[{'actor':'train[0].bad[0]','type':'learner',"
                 .concat("'status':'FAILED','cause':'IllegalStateException: boom\\n  in step 7',")
-                .concat("'activity':null,'asOf':'2026-11-21T17:00:07Z'},")
-                .replace('\'', '"'));
+                .concat("'activity':null,'asOf':'2026-11-21T17:00:07Z',")
+                .concat("'childCount':0,'children':[]},")
+                .replace('\'', '"'))
+        .contains("\"childCount\":5,\"children\":[\"loader\",\"writer\"]");
   }
 
   @Test

@@ -10,6 +10,12 @@ import java.util.Optional;
  *
  * @param activity set when the actor takes long to handle a message: which message, for how long,
  *     and the position in its code
+ * @param children set when the actor has live children
  */
 public record ActorInfo(
-    ActorId actor, String actorType, Status status, Optional<String> activity, Instant asOf) {}
+    ActorId actor,
+    String actorType,
+    Status status,
+    Optional<String> activity,
+    Optional<ActorChildren> children,
+    Instant asOf) {}

@@ -4,12 +4,16 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.CastPoint;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -34,6 +38,7 @@ final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
 
   private final ActorId actor;
   private final AtomicReference<Thread> inside = new AtomicReference<>();
+  private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
   private Class<?> handling; // written before and read after "inside"
   private long since;
   private long threadId;
@@ -58,6 +63,7 @@ final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
 
   @Override
   public Behavior<M> aroundStart(TypedActorContext<Object> context, PreStartTarget<M> target) {
+    started = Optional.of(Adapter.toClassic(context.asJava()));
     return run(null, () -> target.start(context));
   }
 
@@ -139,6 +145,18 @@ final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
             + Duration.ofNanos(nanos).toSeconds()
             + " s"
             + UserCode.firstOf(stack).map(where -> ", at " + where).orElse(""));
+  }
+
+  /**
+   * Returns the children of the actor, if any. May be called on any thread, also while the actor is
+   * blocked: the classic context reads an immutable collection from a volatile field, whereas the
+   * typed one rejects other threads.
+   */
+  Optional<ActorChildren> children() {
+    List<String> names = new ArrayList<>();
+    started.ifPresent(
+        context -> context.children().foreach(child -> names.add(child.path().name())));
+    return names.isEmpty() ? Optional.empty() : Optional.of(new ActorChildren(names.size(), names));
   }
 
   /**

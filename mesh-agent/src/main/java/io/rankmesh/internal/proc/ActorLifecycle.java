@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.Ports;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
@@ -313,6 +314,11 @@ final class ActorLifecycle {
   /** Describes what an actor is doing if it has been busy for a second or longer. */
   Optional<String> activity(ActorId actor) {
     return Optional.ofNullable(children.get(actor)).flatMap(child -> child.guard().activity());
+  }
+
+  /** Returns the children that an actor has spawned itself, if any. */
+  Optional<ActorChildren> childrenOf(ActorId actor) {
+    return Optional.ofNullable(children.get(actor)).flatMap(child -> child.guard().children());
   }
 
   /** Returns the actors that have not ended. May be called on any thread. */

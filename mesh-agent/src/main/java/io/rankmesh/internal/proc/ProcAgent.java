@@ -98,7 +98,9 @@ public final class ProcAgent {
             actors,
             watchers,
             new PayloadCodec(context.getSystem()));
-    introspection = new Introspection(setup.proc(), ledger, events, retention, actors::activity);
+    introspection =
+        new Introspection(
+            setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
     supervisor = new Supervisor(context, timers, setup, events);
     stop = new ProcStop(context, timers, setup, ledger, actors, epochs, new ArrayList<>());
     handle = new LocalProc(setup.proc(), context.getSelf().narrow(), actors);

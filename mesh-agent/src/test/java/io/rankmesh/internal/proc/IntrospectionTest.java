@@ -4,18 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Status;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.internal.link.Links;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.IntrospectReply.ProcNode;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.StopActorResult;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,15 +66,15 @@ class IntrospectionTest {
   @DisplayName("PA-17: a query returns a running actor")
   void aQueryReturnsARunningActor() {
     proc.worker("a");
-    assertThat(query(TestProc.actor("a")))
-        .isEqualTo(
-            new IntrospectReply.ActorNode(
-                new ActorInfo(
-                    TestProc.actor("a"),
-                    "worker",
-                    new Status.Running(),
-                    Optional.empty(),
-                    TestProc.NOW)));
+    ActorInfo idle =
+        new ActorInfo(
+            TestProc.actor("a"),
+            "worker",
+            new Status.Running(),
+            Optional.empty(),
+            Optional.empty(),
+            TestProc.NOW);
+    Waiting.untilAsserted(() -> assertThat(info("a")).isEqualTo(idle));
   }
 
   @Test
@@ -75,6 +88,7 @@ class IntrospectionTest {
                     TestProc.actor("a"),
                     "worker",
                     new Status.Failed("java.lang.IllegalStateException: on fire"),
+                    Optional.empty(),
                     Optional.empty(),
                     TestProc.NOW)));
   }
@@ -92,6 +106,7 @@ class IntrospectionTest {
                 List.of(AGENT, TestProc.actor("runs"), TestProc.actor("failed")),
                 List.of(AGENT),
                 List.of(TestProc.actor("failed")),
+                Optional.empty(),
                 2,
                 1,
                 TestProc.NOW));
@@ -136,7 +151,8 @@ class IntrospectionTest {
         .isEqualTo(
             new IntrospectReply.ActorNode(
                 new ActorInfo(
-                    AGENT, "mesh agent", new Status.Running(), Optional.empty(), TestProc.NOW)));
+                    AGENT, "mesh agent", new Status.Running(), Optional.empty(),
+                    Optional.empty(), TestProc.NOW)));
     assertThat(TestProc.error(proc.spawn("worker", "proc_agent"))).contains("the name is in use");
   }
 
@@ -150,6 +166,133 @@ class IntrospectionTest {
     ProcNode after = (ProcNode) query(TestProc.ID);
     assertThat(after.children()).contains(TestProc.actor("extra")).hasSize(before + 1);
     assertThat(query(TestProc.actor("extra"))).isInstanceOf(IntrospectReply.ActorNode.class);
+  }
+
+  @Test
+  @DisplayName("PA-17: queries show the children that an actor spawns itself, until they stop")
+  void showsTheLiveChildrenOfAnActor() {
+    ActorRef<Task> parent = parent("sieve");
+    assertThat(info("sieve").children()).isEmpty();
+
+    spawnChildren(parent, List.of("three", "five"));
+
+    ActorChildren both = new ActorChildren(2, List.of("five", "three"));
+    assertThat(info("sieve").children()).contains(both);
+    assertThat(snapshot().actors().get(0).children()).contains(both);
+    assertThat(((ProcNode) query(TestProc.ID)).childrenOfActors())
+        .contains(Map.of(TestProc.actor("sieve"), both));
+
+    parent.tell(context -> context.stop(context.getChild("five").orElseThrow()));
+
+    ActorChildren rest = new ActorChildren(1, List.of("three"));
+    Waiting.untilAsserted(() -> assertThat(info("sieve").children()).contains(rest));
+  }
+
+  @Test
+  @DisplayName("PA-17: a query shows a child while the handler that has spawned it is blocked")
+  void showsTheChildrenOfABlockedActor() {
+    CountDownLatch spawned = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
+    parent("sieve")
+        .tell(
+            context -> {
+              context.spawn(Behaviors.empty(), "three");
+              spawned.countDown();
+              Waiting.await(released);
+            });
+    Waiting.await(spawned);
+
+    ActorInfo blocked = info("sieve");
+    released.countDown();
+
+    assertThat(blocked.children()).contains(new ActorChildren(1, List.of("three")));
+  }
+
+  @Test
+  @DisplayName("PA-17: replies count all children of an actor, and fit one message")
+  void listsALimitedNumberOfChildren() {
+    List<String> names = IntStream.range(0, 25).mapToObj(i -> i + "x".repeat(200)).toList();
+    for (int i = 0; i < ProcSnapshot.MAX_ACTORS; i++) {
+      spawnChildren(parent("sieve" + i), names);
+    }
+
+    ActorChildren children = info("sieve0").children().orElseThrow();
+    assertThat(children.count()).isEqualTo(25);
+    assertThat(children.names()).hasSize(20).startsWith("0" + "x".repeat(56) + "...");
+    ProcNode node = (ProcNode) query(TestProc.ID);
+    assertThat(node.childrenOfActors().orElseThrow()).hasSize(ProcNode.MAX_PARENTS);
+    int limit = Links.get(kit.system()).settings().messageBytes();
+    assertThat(proc.codec.encode(node).bytes().length).isLessThan(limit);
+    assertThat(proc.codec.encode(snapshot()).bytes().length).isLessThan(limit);
+  }
+
+  @Test
+  @DisplayName("PA-20: 200 rounds of spawn and stop complete while another thread queries the proc")
+  void concurrentQueriesDoNotStallSpawnsAndStops() {
+    AtomicBoolean done = new AtomicBoolean();
+    CountDownLatch querying = new CountDownLatch(1);
+    TestProbe<IntrospectReply> client = proc.probe(IntrospectReply.class);
+    Runnable queryUntilDone =
+        () -> {
+          while (!done.get()) {
+            proc.agent.tell(new IntrospectMessage.Query(TestProc.ID, client.getRef()));
+            assertThat(client.expectMessageClass(ProcNode.class).actorCount()).isBetween(1, 2);
+            querying.countDown();
+          }
+        };
+    CompletableFuture<Void> queries =
+        CompletableFuture.runAsync(queryUntilDone, task -> new Thread(task).start());
+
+    try {
+      Waiting.await(querying);
+      for (int round = 0; round < 200; round++) {
+        ActorId actor = TestProc.actor("churn" + round);
+        spawnChildren(parent(actor.name()), List.of("a", "b"));
+        proc.stopActor(actor, Waiting.LIMIT).expectMessage(new StopActorResult.Success(actor));
+      }
+    } finally {
+      done.set(true);
+    }
+
+    Waiting.get(queries);
+    ProcNode after = (ProcNode) query(TestProc.ID);
+    assertThat(after.actorCount()).isEqualTo(1);
+    assertThat(after.childrenOfActors()).isEmpty();
+  }
+
+  /** Code that an actor runs with its context. */
+  private interface Task {
+    void run(ActorContext<Task> context);
+  }
+
+  private ActorRef<Task> parent(String name) {
+    Behavior<Task> behavior =
+        Behaviors.receive(
+            (context, task) -> {
+              task.run(context);
+              return Behaviors.same();
+            });
+    return Waiting.get(proc.local().spawn(name, Task.class, behavior));
+  }
+
+  private static void spawnChildren(ActorRef<Task> parent, List<String> names) {
+    CountDownLatch spawned = new CountDownLatch(1);
+    parent.tell(
+        context -> {
+          names.forEach(name -> context.spawn(Behaviors.empty(), name));
+          spawned.countDown();
+        });
+    Waiting.await(spawned);
+  }
+
+  private ActorInfo info(String name) {
+    return ((IntrospectReply.ActorNode) query(TestProc.actor(name))).info();
+  }
+
+  private ProcSnapshot snapshot() {
+    TestProbe<ProcSnapshot> caller = proc.probe(ProcSnapshot.class);
+    proc.agent.tell(new ProcMessage.Snapshot(caller.getRef()));
+    return caller.receiveMessage();
   }
 
   private void fail(String name) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -102,9 +103,10 @@ class LogContextTest {
     MDC.put("user", "ada");
     MDC.put("mesh.rank", "7");
     OWN.info("before");
-    guard.aroundStart(
+    guard.aroundSignal(
         null,
-        context -> {
+        PostStop.instance(),
+        (context, signal) -> {
           OWN.info("inside");
           return Behaviors.empty();
         });

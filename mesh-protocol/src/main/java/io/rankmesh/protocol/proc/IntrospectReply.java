@@ -1,12 +1,15 @@
 package io.rankmesh.protocol.proc;
 
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Answer to an introspection query. */
 public sealed interface IntrospectReply extends MeshSerializable {
@@ -17,6 +20,8 @@ public sealed interface IntrospectReply extends MeshSerializable {
    * @param children live and terminated actors; at most {@value #MAX_CHILDREN}
    * @param systemChildren the children that belong to the mesh itself
    * @param stoppedChildren terminated actors that the proc still remembers
+   * @param childrenOfActors the children that actors have spawned themselves, for at most {@value
+   *     #MAX_PARENTS} parents; set when there are any
    * @param stoppedRetentionCap maximum number of terminated actors that the proc remembers
    * @param failedActorCount number of failed actors; the proc is poisoned if it is more than 0
    */
@@ -26,12 +31,16 @@ public sealed interface IntrospectReply extends MeshSerializable {
       List<ActorId> children,
       List<ActorId> systemChildren,
       List<ActorId> stoppedChildren,
+      Optional<Map<ActorId, ActorChildren>> childrenOfActors,
       int stoppedRetentionCap,
       int failedActorCount,
       Instant asOf)
       implements IntrospectReply {
     /** Limits the size of the message. */
     public static final int MAX_CHILDREN = 1000;
+
+    /** Limits the size of the message. */
+    public static final int MAX_PARENTS = 50;
 
     public boolean poisoned() {
       return failedActorCount > 0;

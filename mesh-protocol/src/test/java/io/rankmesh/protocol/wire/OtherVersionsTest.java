@@ -44,6 +44,7 @@ class OtherVersionsTest {
                   "trainer",
                   new Status.Running(),
                   Optional.empty(),
+                Optional.empty(),
                   Instant.EPOCH)));
 
   private static MeshWire wire;
@@ -88,6 +89,7 @@ class OtherVersionsTest {
                 ActorId.parse("train[3].trainer[0]"),
                 "trainer",
                 new Status.Failed("out of memory"),
+                Optional.empty(),
                 Optional.empty(),
                 Instant.EPOCH));
     ObjectNode tree = wire.tree(node);

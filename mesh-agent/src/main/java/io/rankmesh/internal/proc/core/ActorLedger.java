@@ -385,6 +385,7 @@ public final class ActorLedger {
                     entry.origin.actorType(),
                     entry.failure.<Status>map(Status.Failed::new).orElse(new Status.Stopped()),
                     Optional.empty(),
+                    Optional.empty(),
                     entry.changedAt))
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.proc.core;
 
 import io.rankmesh.actor.Status;
+import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.protocol.proc.IntrospectReply;
@@ -12,8 +13,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,13 +24,15 @@ import java.util.stream.Stream;
  *
  * @param retention maximum number of ended actors that can be described
  * @param activity describes what currently blocks a live actor, if anything
+ * @param children returns the children that a live actor has spawned, if any
  */
 public record Introspection(
     ProcId proc,
     ActorLedger ledger,
     SupervisionEvents events,
     int retention,
-    Function<ActorId, Optional<String>> activity) {
+    Function<ActorId, Optional<String>> activity,
+    Function<ActorId, Optional<ActorChildren>> children) {
 
   /** Describes the proc or one of its actors. Returns NotFound for any other name (PA-21). */
   public IntrospectReply query(MeshName name, Instant now) {
@@ -56,9 +61,19 @@ public record Introspection(
             .toList(),
         List.of(agent),
         ended.stream().limit(ProcNode.MAX_CHILDREN).toList(),
+        childrenOf(live),
         retention,
         events.failedActors(),
         now);
+  }
+
+  private Optional<Map<ActorId, ActorChildren>> childrenOf(List<ActorId> parents) {
+    Map<ActorId, ActorChildren> byParent =
+        parents.stream()
+            .flatMap(parent -> children.apply(parent).map(own -> Map.entry(parent, own)).stream())
+            .limit(ProcNode.MAX_PARENTS)
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    return byParent.isEmpty() ? Optional.empty() : Optional.of(byParent);
   }
 
   /**
@@ -90,6 +105,7 @@ public record Introspection(
                     live.getValue(),
                     new Status.Running(),
                     activity.apply(live.getKey()),
+                    children.apply(live.getKey()),
                     now));
   }
 
@@ -98,6 +114,7 @@ public record Introspection(
         proc.actor(ActorLedger.AGENT, 0),
         "mesh agent",
         new Status.Running(),
+        Optional.empty(),
         Optional.empty(),
         now);
   }
