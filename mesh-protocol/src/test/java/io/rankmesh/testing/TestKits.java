@@ -10,6 +10,7 @@ public final class TestKits {
       ConfigFactory.parseString(
           """
           akka.stdout-loglevel = off
+          akka.actor.creation-timeout = %1$d ms
           akka.actor.testkit.typed {
             single-expect-default = %1$d ms
             default-timeout = %1$d ms

@@ -186,9 +186,9 @@ final class LinkEndpoint {
     private Behavior<Command> answer() {
       LinkAck ack = receiver.ack(System.nanoTime());
       if (ack != null && sender != null) {
+        count(); // first, so that the statistics include all that is acknowledged
         sender.tell(new AckMessage(ack, announceSelf ? self : ""));
         announceSelf = false;
-        count();
       }
       if (receiver.isBusy() && !timers.isTimerActive(Tick.class)) {
         timers.startSingleTimer(Tick.class, new Tick(), ackDelay);

@@ -51,8 +51,8 @@ class ActorErrorsTest {
               throw new StackOverflowError();
             });
 
-    LoggingTestKit.error("failed and was stopped")
-        .expect(kit.system(), () -> kit.spawn(failing, ELASTIC));
+    LoggingTestKit.error("/user/failing: failed and was stopped")
+        .expect(kit.system(), () -> kit.spawn(failing, "failing", ELASTIC));
 
     kit.spawn(worker(heard.getRef()), ELASTIC).tell("hello");
     heard.expectMessage("hello");

@@ -45,7 +45,6 @@ import org.junit.jupiter.api.Test;
 /** Casts that nodes forward: node 0 to nodes 2 and 3, node 1 to node 4. Each node has one rank. */
 class CastTreeTest {
   private static final int NODES = 5;
-  private static final int NONE = -1;
   private static final Shape SHAPE = Shape.parse("gpu=" + NODES);
 
   private static final AtomicInteger WORLDS = new AtomicInteger();
@@ -65,7 +64,7 @@ class CastTreeTest {
   @BeforeAll
   static void startNodes() {
     here = node();
-    lasting = Stream.generate(() -> node("mesh.link.lease = 1s")).limit(NODES).toList();
+    lasting = Stream.generate(CastTreeTest::node).limit(NODES).toList();
   }
 
   @AfterAll
@@ -85,13 +84,10 @@ class CastTreeTest {
     return node;
   }
 
-  /**
-   * Starts a rank on each node. The node of rank {@code mortal} is new, so that the test can end
-   * it.
-   */
-  private void startRanks(int mortal) {
+  /** Starts a rank on each node. The given nodes replace the shared ones for their ranks. */
+  private void startRanks(Map<Integer, TestNode> own) {
     for (int rank = 0; rank < NODES; rank++) {
-      nodes.add(rank == mortal ? node() : lasting.get(rank));
+      nodes.add(own.getOrDefault(rank, lasting.get(rank)));
       TestProbe<Object> probe = here.probe(Object.class);
       heard.add(probe);
       String value = "<" + rank + ">";
@@ -121,7 +117,7 @@ class CastTreeTest {
   @Test
   @DisplayName("AM-3: each member receives each forwarded cast once and in order")
   void eachMemberReceivesEachCastInOrder() {
-    startRanks(NONE);
+    startRanks(Map.of());
     List<List<Integer>> expected = new ArrayList<>();
     IntStream.range(0, NODES).forEach(rank -> expected.add(new ArrayList<>()));
     List<Slice> slices =
@@ -151,7 +147,7 @@ class CastTreeTest {
   @Test
   @DisplayName("AM-3, RT-5: members behind a lost forwarding node receive each cast once")
   void membersBehindALostNodeReceiveEachCastOnce() {
-    startRanks(0);
+    startRanks(Map.of(0, node()));
     for (int i = 0; i < 100; i++) {
       caster.cast(all(), i);
     }
@@ -183,7 +179,7 @@ class CastTreeTest {
   @DisplayName(
       "AM-3, RT-5: a cast is returned only for the lost node if that node forwards to no others")
   void aCastIsReturnedForALostLeafOnly() {
-    startRanks(2);
+    startRanks(Map.of(2, node()));
     long lost = nodes.get(2).uid();
     nodes.get(2).close();
     nodes.get(0).links.ended(lost);
@@ -200,7 +196,7 @@ class CastTreeTest {
   @Test
   @DisplayName("AM-4: answers are combined in rank order on the way up the tree")
   void answersAreCombinedOnTheWayUp() {
-    startRanks(NONE);
+    startRanks(Map.of());
 
     Waiting.until(
         "the answers of the nodes 2 and 3 as one",
@@ -215,7 +211,7 @@ class CastTreeTest {
   @Test
   @DisplayName("AM-4: a slow member does not delay the answers of the others")
   void aSlowMemberDelaysNoOthers() {
-    startRanks(NONE);
+    startRanks(Map.of());
     CountDownLatch slow = new CountDownLatch(1);
     held.put(2, slow);
 
@@ -229,7 +225,8 @@ class CastTreeTest {
   @Test
   @DisplayName("AM-4: members behind a lost node answer the caller directly")
   void membersBehindALostNodeAnswerDirectly() {
-    startRanks(0);
+    // A node waits for one lease before it answers directly.
+    startRanks(Map.of(0, node(), 2, node(TestNode.SHORT_LEASE), 3, node(TestNode.SHORT_LEASE)));
     CountDownLatch afterTheLoss = new CountDownLatch(1);
     held.put(2, afterTheLoss);
     held.put(3, afterTheLoss);

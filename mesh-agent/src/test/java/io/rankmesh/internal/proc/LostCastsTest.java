@@ -31,13 +31,14 @@ class LostCastsTest {
   private TestNode here;
   private TestNode there;
   private CastWorld world;
+  private TestProbe<Heard> three;
 
   /** Starts two nodes with these settings, and a listener on rank 3. */
   private void start(String... settings) {
     here = new TestNode(settings);
     there = new TestNode(settings);
     world = new CastWorld(here, there);
-    world.listen(3, Integer.class);
+    three = world.listen(3, Integer.class);
   }
 
   @AfterEach
@@ -132,8 +133,7 @@ class LostCastsTest {
     world.caster.cast(world.of(members), 0);
     world.caster.cast(world.of(members), 1);
     assertThat(reasons(2)).hasSize(2).hasOnlyElementsOfTypes(StaleIncarnation.class);
-    Waiting.untilAsserted(
-        () -> assertThat(here.statsOf(there).orElseThrow().waiting()).isEqualTo(1));
+    here.awaitInMailboxes(there, 1);
 
     here.links.ended(there.uid());
 
@@ -165,8 +165,8 @@ class LostCastsTest {
     for (int i = 0; i < count; i++) {
       world.caster.cast(world.of(List.of(new Run<>(1, 2, 1L), new Run<>(3, 4, 1L))), i);
     }
-    Waiting.untilAsserted(
-        () -> assertThat(here.statsOf(there).orElseThrow().waiting()).isEqualTo(count - 1));
+    three.receiveSeveralMessages(count);
+    here.awaitInMailboxes(there, count - 1);
   }
 
   private ActorId actor(int rank) {

@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.admin.LinkStats;
@@ -171,12 +170,8 @@ class LostNodesTest {
 
     client.send(port, 1); // sent to the node that has ended
     assertThat(near.returned.receiveMessage().reason()).isEqualTo(new Unknown());
-    Waiting.untilAsserted(
-        () -> {
-          client.send(port, 2);
-          assertThat(near.returned.receiveMessage().reason())
-              .isInstanceOfAny(NodeRemoved.class, StaleIncarnation.class);
-        });
+    client.send(port, 2);
+    assertThat(near.returned.receiveMessage().reason()).isInstanceOf(NodeRemoved.class);
     client.send(port, 3);
     near.expectAsks(far);
     near.hears(far);
@@ -193,8 +188,7 @@ class LostNodesTest {
       client.send(far.actor("stuck"), i);
     }
     Waiting.await(entered);
-    Waiting.untilAsserted(
-        () -> assertThat(here.statsOf(there).orElseThrow().waiting()).isEqualTo(count - 1));
+    here.awaitInMailboxes(there, count - 1);
   }
 
   private Behavior<Integer> stuck(CountDownLatch entered) {

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -67,6 +68,11 @@ class MessagesByNameTest {
     near.hears(far);
     client = near.client();
     numbers = there.probe(Integer.class);
+  }
+
+  @AfterEach
+  void nothingIsLeft() {
+    here.awaitOutcomes();
   }
 
   @Test
@@ -284,8 +290,7 @@ class MessagesByNameTest {
     far.spawn("stopping", Integer.class, stopAt(2, released));
     ActorId stopping = far.actor("stopping");
     send(0, 10, stopping.inbox());
-    Waiting.untilAsserted(
-        () -> assertThat(here.statsOf(there).orElseThrow().waiting()).isEqualTo(9));
+    here.awaitInMailboxes(there, 9);
 
     released.countDown();
 

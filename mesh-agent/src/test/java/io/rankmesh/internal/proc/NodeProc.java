@@ -68,6 +68,8 @@ final class NodeProc {
   void join() {
     Join join = (Join) system.receiveMessage();
     join.replyTo().tell(new JoinReply.Joined(id, EPOCH));
+    system.expectTerminated(join.replyTo()); // has passed the reply to the agent
+    settle();
   }
 
   /** Sends the addresses of those procs to this one, as the control plane does. */
@@ -87,14 +89,7 @@ final class NodeProc {
 
   /** Expects a request for the address of that proc at the control plane. */
   void expectAsks(NodeProc other) {
-    SystemMessage message = system.receiveMessage();
-    while (!(message instanceof Resolve)) { // the Join was repeated before its reply arrived
-      message = system.receiveMessage();
-    }
-    Resolve expected = new Resolve(id, other.id, agent);
-    if (!message.equals(expected)) {
-      throw new AssertionError("expected " + expected + ", got " + message);
-    }
+    system.expectMessage(new Resolve(id, other.id, agent));
   }
 
   /** Waits until the agent has handled all earlier messages. */

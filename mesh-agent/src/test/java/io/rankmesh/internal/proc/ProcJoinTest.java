@@ -89,6 +89,7 @@ class ProcJoinTest {
     }
 
     first.replyTo().tell(JOINED);
+    proc.host.expectMessageClass(ProcReady.class);
 
     proc.time.expectNoMessageFor(Duration.ofHours(1), proc.system);
     assertThat(proc.actors()).isEmpty();

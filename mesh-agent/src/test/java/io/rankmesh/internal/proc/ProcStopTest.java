@@ -213,6 +213,7 @@ class ProcStopTest {
     Duration hour = Duration.ofHours(1);
     proc.stubbornWorker("wedged");
     TestProbe<GspawnResult> spawning = proc.spawn("slow", "slow");
+    Waiting.await(constructing);
     TestProbe<StopActorResult> stopping = proc.stopActor(WEDGED, hour);
     TestProbe<ProcStopResult> caller = proc.stop(TWO_SECONDS);
     assertThat(proc.actors()).hasSize(2);

@@ -72,14 +72,18 @@ class ResolvingTest {
   @DisplayName(
       "RT-1: a proc requests an unknown address from the control plane until it is answered")
   void theAddressRequestIsRepeated() {
-    ProcClient client = near.client();
-    client.send(port, "1");
-    near.expectAsks(far);
-    client.send(port, "2");
-    near.expectAsks(far);
-    near.hears(far);
+    try (TestNode repeating = new TestNode("mesh.proc.retry-interval = 20ms")) {
+      NodeProc sender = repeating.proc(world + "[2]");
+      ProcClient client = sender.client();
 
-    expect("1", "2");
+      client.send(port, "1");
+      sender.expectAsks(far);
+      sender.expectAsks(far);
+      client.send(port, "2");
+      sender.hears(far);
+
+      expect("1", "2");
+    }
   }
 
   @Test
@@ -114,11 +118,10 @@ class ResolvingTest {
 
       for (NodeProc sender : List.of(resolving, waiting)) {
         assertThat(sender.returned.receiveMessage().reason())
-            .isEqualTo(new TimedOut(Duration.ofSeconds(1)));
+            .isEqualTo(new TimedOut(Duration.ofMillis(100)));
       }
       resolving.hears(far);
-      resolving.client().send(port, "2");
-      expect("2");
+      assertThat(hasty.statsOf(there).orElseThrow().posted()).as("not sent later").isZero();
     }
   }
 

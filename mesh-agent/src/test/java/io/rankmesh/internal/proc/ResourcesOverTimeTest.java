@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Status;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
@@ -178,14 +180,14 @@ class ResourcesOverTimeTest {
   @Test
   @DisplayName("PA-24: an ended subscriber is removed, and the others stay subscribed")
   void anEndedSubscriberIsRemoved() {
-    TestProbe<ResourceState> gone = resources.stream(NAME);
+    // It stops first, so that the agent's watch reports the termination before the next request.
+    ActorRef<ResourceState> gone = kit.spawn(Behaviors.empty());
+    kit.stop(gone);
     TestProbe<ResourceState> stays = resources.stream(NAME);
-    assertThat(gone.receiveMessage().generation()).isZero();
     assertThat(stays.receiveMessage().generation()).isZero();
-    var deadLetters = kit.createDeadLetterProbe();
-    gone.stop();
-    proc.system.expectTerminated(gone.getRef());
+    proc.agent.tell(new ResourceMessage.StreamState(NAME, gone));
     proc.awaitForgotten();
+    var deadLetters = kit.createDeadLetterProbe();
 
     resources.create(NAME, "worker");
 

@@ -10,16 +10,18 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.NodeLinks;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import java.util.Optional;
 
 /** A node with procs that other nodes in this JVM can reach through Artery. */
 final class TestNode implements AutoCloseable {
-  /** Settings for links that return messages soon when the other node does not answer. */
-  static final String SHORT_TIMEOUT = "mesh.link { delivery-timeout = 1s, lease = 400ms }";
+  /** Settings that return messages soon. Only for tests in which no message has to arrive. */
+  static final String SHORT_TIMEOUT =
+      "mesh.link { delivery-timeout = 100ms, lease = 40ms }, mesh.proc.retry-interval = 20ms";
 
-  /** Settings for links whose lease expires soon without a renewal. */
+  /** Settings for a lease that expires soon. Messages that miss it are resent, not returned. */
   static final String SHORT_LEASE = "mesh.link.lease = 400ms";
 
   /**
@@ -30,27 +32,37 @@ final class TestNode implements AutoCloseable {
       "akka.remote.artery.advanced.shutdown-flush-timeout = %d ms"
           .formatted(Waiting.LIMIT.toMillis());
 
+  /** A test reaches none of these deadlines, unless it overrides them. */
+  private static final String DEFAULTS =
+      """
+      akka.actor.provider = remote
+      akka.io.tcp.register-timeout = 1h
+      akka.stream.materializer { creation-timeout = 1h, subscription-timeout.timeout = 1h }
+      akka.remote.artery {
+        transport = tcp
+        canonical { hostname = "127.0.0.1", port = %d }
+        bind.bind-timeout = 1h
+        advanced {
+          handshake-timeout = 1h
+          tcp.connection-timeout = 1h
+          shutdown-flush-timeout = 10ms
+        }
+      }
+      mesh.link { delivery-timeout = 1h, lease = 2m }
+      mesh.proc { start-actor-timeout = 1h, join-interval = 1h, retry-interval = 1h }
+      """;
+
   final ActorTestKit kit;
   final Links links;
 
   TestNode(String... settings) {
-    this(0, settings);
+    this(ReservedPorts.next(), settings);
   }
 
-  /** Starts a node at this port of this machine; 0 selects a free port. */
+  /** Starts a node at the port of one that has stopped. */
   TestNode(int port, String... settings) {
-    String config =
-        """
-        akka.actor.provider = remote
-        akka.remote.artery.transport = tcp
-        akka.remote.artery.advanced.shutdown-flush-timeout = 10ms
-        akka.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
-        """;
-    this.kit =
-        ActorTestKit.create(
-            "mesh",
-            TestKits.patient(
-                ConfigFactory.parseString(config.formatted(port) + String.join("\n", settings))));
+    String config = DEFAULTS.formatted(port) + String.join("\n", settings);
+    this.kit = ActorTestKit.create("mesh", TestKits.patient(ConfigFactory.parseString(config)));
     this.links = Links.get(kit.system());
   }
 
@@ -98,6 +110,16 @@ final class TestNode implements AutoCloseable {
                 .allSatisfy(
                     link ->
                         assertThat(link.begun() + link.returnedCount()).isEqualTo(link.posted())));
+  }
+
+  /** Waits until this many messages are in mailboxes of the peer, and none is in transit. */
+  void awaitInMailboxes(TestNode peer, int count) {
+    Waiting.untilAsserted(
+        () -> {
+          LinkStats link = statsOf(peer).orElseThrow();
+          assertThat(link.waiting()).isEqualTo(count);
+          assertThat(link.begun() + link.returnedCount() + count).isEqualTo(link.posted());
+        });
   }
 
   @Override
