@@ -146,7 +146,8 @@ public final class TestProcAgent {
    * due time.
    *
    * <p>This method does not wait for the actors that the agent has spawned, because they may block.
-   * The timeouts of {@code mesh.link} are measured in real time.
+   * If one must react before a timeout, wait for its reaction before that much time passes. The
+   * timeouts of {@code mesh.link} are measured in real time.
    */
   public void timePasses(Duration amount) {
     // An agent that has exited handles no messages, but stays alive while one of its actors blocks.

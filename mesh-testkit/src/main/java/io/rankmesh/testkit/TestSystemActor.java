@@ -179,7 +179,8 @@ public final class TestSystemActor {
   /**
    * Accepts a request that a host has received, and lets its procs join from the node of that host.
    *
-   * @return a probe for the agent of each proc, in rank order
+   * @return a probe for the agent of each proc, in rank order. Requests to stop these procs go to
+   *     their host.
    * @throws AssertionError with the reason if a proc is refused
    */
   public List<TestProbe<ProcMessage>> startProcs(String host, HostMessage.SpawnProc request) {

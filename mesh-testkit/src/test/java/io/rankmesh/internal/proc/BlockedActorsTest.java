@@ -85,7 +85,7 @@ class BlockedActorsTest {
   void aBlockedActorIsInterruptedWhenItsProcStops() {
     ActorRef<Worker.Order> wedged = proc.wedgedWorker("wedged");
     var caller = proc.stop(Duration.ofMillis(1));
-    proc.time.timePasses(Duration.ofMillis(1));
+    proc.timePasses(Duration.ofMillis(1));
 
     proc.system.expectTerminated(wedged);
     assertThat(caller.receiveMessage().aborted()).containsExactly(TestProc.actor("wedged"));

@@ -11,7 +11,6 @@ import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.ReportSupervision;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -53,8 +52,8 @@ class FailureReportsTest {
     join();
     fail("a", "b", "c");
 
-    proc.time.expectNoMessageFor(TestProc.SETTINGS.reportDelay().minusMillis(1), proc.system);
-    proc.time.timePasses(Duration.ofMillis(1));
+    proc.expectNoMessageFor(TestProc.SETTINGS.reportDelay().minusMillis(1), proc.system);
+    proc.timePasses(Duration.ofMillis(1));
 
     ReportSupervision update = proc.system.expectMessageClass(ReportSupervision.class);
     assertThat(update.state().proc()).isEqualTo(TestProc.ID);
@@ -70,10 +69,10 @@ class FailureReportsTest {
   void aReportIsRepeatedUntilAcknowledged() {
     join();
     fail("a");
-    proc.time.timePasses(TestProc.SETTINGS.reportDelay());
+    proc.timePasses(TestProc.SETTINGS.reportDelay());
     ReportSupervision first = proc.system.expectMessageClass(ReportSupervision.class);
     fail("b");
-    proc.time.timePasses(SECOND);
+    proc.timePasses(SECOND);
     assertThat(proc.system.expectMessageClass(ReportSupervision.class)).isEqualTo(first);
 
     first.replyTo().tell(new Ack());
@@ -83,7 +82,7 @@ class FailureReportsTest {
         .extracting(ActorSupervisionEvent::actor)
         .containsExactly(TestProc.actor("b"));
     second.replyTo().tell(new Ack());
-    Waiting.untilAsserted(() -> proc.time.expectNoMessageFor(SECOND, proc.system));
+    proc.expectNoMessageFor(SECOND, proc.system);
   }
 
   @Test
@@ -105,7 +104,7 @@ class FailureReportsTest {
     proc.worker("leaving").tell(new Worker.Leave());
     proc.awaitActors();
 
-    proc.time.expectNoMessageFor(Duration.ofMinutes(1), proc.system);
+    proc.expectNoMessageFor(Duration.ofMinutes(1), proc.system);
   }
 
   private void join() {

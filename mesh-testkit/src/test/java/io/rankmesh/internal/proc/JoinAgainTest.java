@@ -15,7 +15,6 @@ import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.ReportSupervision;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -69,7 +68,7 @@ class JoinAgainTest {
     assertThat(again).usingRecursiveComparison().ignoringFields("replyTo").isEqualTo(first);
     assertThat(proc.report(worker).text()).isEqualTo("hello");
     assertThat(proc.exitCodes).isEmpty();
-    proc.time.expectNoMessageFor(HOUR, proc.system, proc.host);
+    proc.expectNoMessageFor(HOUR, proc.system, proc.host);
   }
 
   @Test
@@ -85,8 +84,8 @@ class JoinAgainTest {
     again.replyTo().tell(refused(OLD));
 
     for (int pauseMs : new int[] {250, 500, 1000, 1000}) {
-      proc.time.expectNoMessageFor(Duration.ofMillis(pauseMs - 1), proc.system, proc.host);
-      proc.time.timePasses(Duration.ofMillis(1));
+      proc.expectNoMessageFor(Duration.ofMillis(pauseMs - 1), proc.system, proc.host);
+      proc.timePasses(Duration.ofMillis(1));
       assertThat(nextJoin()).isEqualTo(again);
     }
     joined(again, NEW);
@@ -140,8 +139,7 @@ class JoinAgainTest {
     proc.agent.tell(new JoinAgain(NEW));
     proc.agent.tell(new JoinAgain(OLD));
 
-    proc.actors();
-    proc.time.expectNoMessageFor(HOUR, proc.system, proc.host);
+    proc.expectNoMessageFor(HOUR, proc.system, proc.host);
   }
 
   @Test
@@ -158,8 +156,7 @@ class JoinAgainTest {
     joined(last, new Epoch(8));
 
     proc.agent.tell(new JoinAgain(new Epoch(8)));
-    proc.actors();
-    proc.time.expectNoMessageFor(HOUR, proc.system, proc.host);
+    proc.expectNoMessageFor(HOUR, proc.system, proc.host);
   }
 
   @Test
@@ -182,11 +179,10 @@ class JoinAgainTest {
         .extracting(ActorSupervisionEvent::actor)
         .containsExactly(TestProc.actor("a"), TestProc.actor("b"));
     unheard.replyTo().tell(new Ack()); // of the older one
-    proc.actors();
-    proc.time.timePasses(Duration.ofSeconds(1));
+    proc.timePasses(Duration.ofSeconds(1));
     proc.system.expectMessage(all);
     all.replyTo().tell(new Ack());
-    Waiting.untilAsserted(() -> proc.time.expectNoMessageFor(Duration.ofSeconds(1), proc.system));
+    proc.expectNoMessageFor(Duration.ofSeconds(1), proc.system);
   }
 
   @Test
@@ -195,7 +191,7 @@ class JoinAgainTest {
     try (TestProc waiting = new TestProc(kit, ProcMode.CONFIGURED)) {
       waiting.agent.tell(new JoinAgain(NEW));
       waiting.actors();
-      waiting.time.expectNoMessageFor(HOUR, waiting.system);
+      waiting.expectNoMessageFor(HOUR, waiting.system);
     }
   }
 
@@ -224,6 +220,6 @@ class JoinAgainTest {
   private void fail(String name) {
     proc.worker(name).tell(new Worker.Fail(new IllegalStateException("on fire")));
     proc.awaitActors();
-    proc.time.timePasses(TestProc.SETTINGS.reportDelay());
+    proc.timePasses(TestProc.SETTINGS.reportDelay());
   }
 }

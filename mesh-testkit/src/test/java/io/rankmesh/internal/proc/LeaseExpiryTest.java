@@ -64,12 +64,12 @@ class LeaseExpiryTest {
     leasedWorker("patient", LEASE.multipliedBy(9));
     proc.worker("logger");
 
-    proc.pass(HALF);
+    proc.timePasses(HALF);
     assertThat(proc.actors()).as("its time is not over").hasSize(3);
-    proc.pass(HALF);
+    proc.timePasses(HALF);
 
     proc.awaitActors("logger", "patient");
-    proc.pass(Duration.ofMinutes(2));
+    proc.timePasses(Duration.ofMinutes(2));
     proc.awaitActors("logger", "patient");
   }
 
@@ -80,7 +80,7 @@ class LeaseExpiryTest {
     proc = new TestProc(kit, "mesh.proc.orphan-timeout = 0s");
     leasedWorker("trainer", SECOND);
 
-    proc.pass(Duration.ofHours(1));
+    proc.timePasses(Duration.ofHours(1));
 
     proc.awaitActors("trainer");
   }
@@ -90,13 +90,13 @@ class LeaseExpiryTest {
   void eachKeepaliveRenewsTheLease() {
     leasedWorker("trainer", LEASE);
     for (int i = 0; i < 20; i++) {
-      proc.pass(Duration.ofSeconds(20));
+      proc.timePasses(Duration.ofSeconds(20));
       proc.agent.tell(new KeepAlive("trainer", Optional.empty(), LEASE));
     }
     assertThat(proc.actors()).containsExactly(TestProc.actor("trainer"));
 
     proc.agent.tell(new KeepAlive("trainer", Optional.empty(), SECOND));
-    proc.pass(HALF);
+    proc.timePasses(HALF);
 
     proc.awaitActors();
   }
@@ -110,7 +110,7 @@ class LeaseExpiryTest {
     }
     proc.worker("nobody");
 
-    proc.pass(Duration.ofMinutes(5));
+    proc.timePasses(Duration.ofMinutes(5));
 
     proc.awaitActors("logger", "nobody");
   }
@@ -122,7 +122,7 @@ class LeaseExpiryTest {
     proc.awaitActors();
     proc.worker("trainer");
 
-    proc.pass(Duration.ofMinutes(5));
+    proc.timePasses(Duration.ofMinutes(5));
     proc.awaitActors("trainer");
   }
 
@@ -132,9 +132,9 @@ class LeaseExpiryTest {
     leasedWorker("trainer", SECOND);
     proc.wedge("trainer");
 
-    proc.pass(HALF);
+    proc.timePasses(HALF);
     assertThat(proc.actors()).hasSize(1);
-    proc.pass(TestProc.SETTINGS.stopActorTimeout());
+    proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
 
     proc.awaitActors();
     assertThat(proc.failedActors()).isZero();
@@ -145,9 +145,9 @@ class LeaseExpiryTest {
   void aKeepaliveDoesNotCancelAStop() {
     leasedWorker("trainer", SECOND);
     proc.wedge("trainer");
-    proc.pass(HALF);
+    proc.timePasses(HALF);
     proc.agent.tell(new KeepAlive("trainer", Optional.empty(), Duration.ofHours(1)));
-    proc.pass(TestProc.SETTINGS.stopActorTimeout());
+    proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
 
     proc.awaitActors();
   }
@@ -157,7 +157,7 @@ class LeaseExpiryTest {
   void anOrphanStopsNormally() {
     TestProbe<ActorSupervisionEvent> supervisor = supervisor();
     leasedWorker("trainer", SECOND);
-    proc.pass(HALF);
+    proc.timePasses(HALF);
 
     ActorSupervisionEvent event = supervisor.receiveMessage();
     assertThat(event.actor()).isEqualTo(TestProc.actor("trainer"));

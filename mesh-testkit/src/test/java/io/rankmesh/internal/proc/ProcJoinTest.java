@@ -85,15 +85,15 @@ class ProcJoinTest {
   void repeatsItsJoinUntilAnswered() {
     Join first = nextJoin();
     for (int pauseMs : List.of(250, 500, 1000, 1000)) {
-      proc.time.expectNoMessageFor(Duration.ofMillis(pauseMs).minus(TICK), proc.system);
-      proc.time.timePasses(TICK);
+      proc.expectNoMessageFor(Duration.ofMillis(pauseMs).minus(TICK), proc.system);
+      proc.timePasses(TICK);
       assertThat(nextJoin()).isEqualTo(first);
     }
 
     first.replyTo().tell(JOINED);
     proc.host.expectMessageClass(ProcReady.class);
 
-    proc.time.expectNoMessageFor(Duration.ofHours(1), proc.system);
+    proc.expectNoMessageFor(Duration.ofHours(1), proc.system);
     assertThat(proc.actors()).isEmpty();
     assertThat(proc.exitCodes).isEmpty();
   }
@@ -151,12 +151,12 @@ class ProcJoinTest {
     ProcReady first = proc.host.expectMessageClass(ProcReady.class);
     assertThat(first.proc()).isEqualTo(new ProcStart(TestProc.ID, TestProc.INCARNATION.start()));
 
-    proc.time.timePasses(TestProc.SETTINGS.joinInterval());
+    proc.timePasses(TestProc.SETTINGS.joinInterval());
     proc.host.expectMessage(first);
     first.replyTo().tell(new Ack());
 
     proc.system.expectTerminated(first.replyTo());
-    proc.time.expectNoMessageFor(Duration.ofHours(1), proc.host);
+    proc.expectNoMessageFor(Duration.ofHours(1), proc.host);
   }
 
   private Join nextJoin() {

@@ -193,7 +193,7 @@ class ProcSpawnTest {
     var caller = proc.spawn("slow", "snail");
     Waiting.await(constructing);
 
-    proc.time.timePasses(TestProc.SETTINGS.startActorTimeout());
+    proc.timePasses(TestProc.SETTINGS.startActorTimeout());
 
     assertThat(TestProc.error(caller)).startsWith("train[3].snail: did not start in 25 s: ");
     proc.awaitActors();

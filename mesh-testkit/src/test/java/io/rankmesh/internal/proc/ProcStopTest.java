@@ -89,9 +89,9 @@ class ProcStopTest {
     TestProbe<ProcStopResult> caller = proc.stop(TWO_SECONDS);
     proc.awaitActors("wedged");
 
-    proc.time.expectNoMessageFor(TWO_SECONDS.minus(TICK), caller);
+    proc.expectNoMessageFor(TWO_SECONDS.minus(TICK), caller);
     assertThat(proc.exitCodes).isEmpty();
-    proc.time.timePasses(TICK);
+    proc.timePasses(TICK);
 
     caller.expectMessage(done(List.of(A), List.of(WEDGED)));
     proc.release();
@@ -111,7 +111,7 @@ class ProcStopTest {
             () -> {
               proc.agent.tell(new ResourceMessage.StopAll("the test says so"));
               proc.awaitActors("wedged");
-              proc.time.timePasses(TestProc.SETTINGS.stopActorTimeout());
+              proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
               proc.awaitEnd();
               return null;
             });
@@ -123,8 +123,7 @@ class ProcStopTest {
     proc.wedgedWorker("wedged");
 
     proc.stop(TICK);
-    proc.actors();
-    proc.time.timePasses(TICK);
+    proc.timePasses(TICK);
 
     Waiting.untilAsserted(() -> assertThat(proc.exitCodes).containsExactly(0));
   }
@@ -136,10 +135,9 @@ class ProcStopTest {
     TestProbe<ProcStopResult> first = proc.stop(TWO_SECONDS);
     TestProbe<ProcStopResult> second = proc.stop(Duration.ZERO);
     TestProbe<ProcStopResult> third = proc.stop(Duration.ofHours(1));
-    proc.actors();
 
-    proc.time.expectNoMessageFor(TWO_SECONDS.minus(TICK), first, second, third);
-    proc.time.timePasses(TICK);
+    proc.expectNoMessageFor(TWO_SECONDS.minus(TICK), first, second, third);
+    proc.timePasses(TICK);
 
     for (TestProbe<ProcStopResult> caller : List.of(first, second, third)) {
       caller.expectMessage(done(List.of(), List.of(WEDGED)));
@@ -172,7 +170,7 @@ class ProcStopTest {
     proc.stop(new Epoch(4), TestProc.INCARNATION, Duration.ZERO)
         .expectMessage(ignored("it is from epoch 4, but the control plane is now in epoch 5"));
 
-    proc.time.expectNoMessageFor(TWO_SECONDS.minus(TICK), caller);
+    proc.expectNoMessageFor(TWO_SECONDS.minus(TICK), caller);
     proc.release();
     caller.expectMessage(done(List.of(WEDGED), List.of()));
   }
@@ -196,10 +194,9 @@ class ProcStopTest {
     proc.wedgedWorker("wedged");
     proc.agent.tell(new ResourceMessage.StopAll("the test says so"));
     TestProbe<ProcStopResult> caller = proc.stop(Duration.ZERO);
-    proc.actors();
 
-    proc.time.expectNoMessageFor(TestProc.SETTINGS.stopActorTimeout().minus(TICK), caller);
-    proc.time.timePasses(TICK);
+    proc.expectNoMessageFor(TestProc.SETTINGS.stopActorTimeout().minus(TICK), caller);
+    proc.timePasses(TICK);
 
     caller.expectMessage(done(List.of(), List.of(WEDGED)));
     proc.release();
@@ -218,11 +215,11 @@ class ProcStopTest {
     TestProbe<ProcStopResult> caller = proc.stop(TWO_SECONDS);
     assertThat(proc.actors()).hasSize(2);
 
-    proc.time.timePasses(TWO_SECONDS);
+    proc.timePasses(TWO_SECONDS);
     assertThat(TestProc.error(spawning))
         .isEqualTo("train[3].slow: did not start: interrupted because it did not stop in time");
-    proc.time.expectNoMessageFor(TestProc.ABORT_GRACE.minus(TICK), stopping, caller);
-    proc.time.timePasses(TICK);
+    proc.expectNoMessageFor(TestProc.ABORT_GRACE.minus(TICK), stopping, caller);
+    proc.timePasses(TICK);
 
     stopping.expectMessage(new StopActorResult.Timeout(WEDGED, hour));
     caller.expectMessage(
@@ -241,11 +238,9 @@ class ProcStopTest {
   void anActorThatCannotBeInterruptedIsNamed() {
     proc.stubbornWorker("wedged");
     TestProbe<ProcStopResult> caller = proc.stop(TWO_SECONDS);
-    proc.actors();
 
-    proc.time.timePasses(TWO_SECONDS);
-    proc.actors();
-    proc.time.timePasses(TestProc.ABORT_GRACE);
+    proc.timePasses(TWO_SECONDS);
+    proc.timePasses(TestProc.ABORT_GRACE);
 
     assertThat(caller.receiveMessage().running()).containsExactly(WEDGED);
     Waiting.untilAsserted(() -> assertThat(proc.exitCodes).containsExactly(1));

@@ -199,7 +199,7 @@ class ResourcesOfAProcTest {
     resources.stop(NAME);
     assertThat(resources.state(NAME).status()).isEqualTo(new Status.Stopping());
 
-    proc.time.timePasses(TestProc.SETTINGS.stopActorTimeout());
+    proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
 
     assertThat(resources.state(NAME).status())
         .isEqualTo(new Status.Timeout(TestProc.SETTINGS.stopActorTimeout()));

@@ -70,9 +70,9 @@ class ResourcesOverTimeTest {
     resources.awaitStatus(OTHER, new Status.Running());
     resources.keepAlive(NAME, Duration.ofSeconds(90));
 
-    resources.pass(MINUTE);
+    proc.timePasses(MINUTE);
     assertThat(resources.state(NAME).status()).isEqualTo(new Status.Running());
-    resources.pass(MINUTE);
+    proc.timePasses(MINUTE);
 
     resources.awaitStatus(NAME, new Status.Stopped());
     assertThat(resources.state(OTHER).status()).isEqualTo(new Status.Running());
@@ -88,7 +88,7 @@ class ResourcesOverTimeTest {
     proc.agent.tell(new ActorSupervisionEvent(TestProc.actor(NAME.value()), cause, Instant.EPOCH));
     assertThat(resources.state(NAME).status()).isInstanceOf(Status.Failed.class);
 
-    resources.pass(MINUTE);
+    proc.timePasses(MINUTE.dividedBy(2)); // until the first check, which stops the actor
 
     resources.awaitStatus(NAME, new Status.Stopped());
     proc.awaitActors();
@@ -102,7 +102,7 @@ class ResourcesOverTimeTest {
     for (int i = 0; i < 5; i++) {
       assertThat(resources.keepAlive(NAME, Duration.ofSeconds(90)).status())
           .isEqualTo(new Status.Running());
-      resources.pass(MINUTE);
+      proc.timePasses(MINUTE);
     }
     assertThat(resources.state(NAME).status()).isEqualTo(new Status.Running());
     assertThat(resources.keepAlive(OTHER, MINUTE).status()).isEqualTo(new Status.NotExist());
@@ -167,9 +167,8 @@ class ResourcesOverTimeTest {
     proc.wedgeStubbornly("trainer");
     TestProbe<ResourceState> stream = resources.stream(NAME);
     proc.agent.tell(new ResourceMessage.StopAll("a test"));
-    proc.actors();
 
-    proc.time.timePasses(TestProc.SETTINGS.stopActorTimeout());
+    proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
 
     assertThat(
             TestResources.statuses(

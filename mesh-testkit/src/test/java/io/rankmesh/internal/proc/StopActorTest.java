@@ -130,15 +130,14 @@ class StopActorTest {
     var trainer = proc.wedgedWorker("trainer");
     TestProbe<StopActorResult> hasty = proc.stopActor(TRAINER, SECOND);
     TestProbe<StopActorResult> patient = proc.stopActor(TRAINER, THREE_SECONDS);
-    proc.actors();
 
-    proc.time.timePasses(SECOND);
+    proc.timePasses(SECOND);
 
     hasty.expectMessage(new Aborted(TRAINER));
     patient.expectMessage(new Aborted(TRAINER));
     proc.system.expectTerminated(trainer);
     assertThat(proc.actors()).isEmpty();
-    proc.time.expectNoMessageFor(Duration.ofHours(1), hasty, patient);
+    proc.expectNoMessageFor(Duration.ofHours(1), hasty, patient);
   }
 
   @Test
@@ -146,8 +145,7 @@ class StopActorTest {
   void anInterruptedActorHasNotFailed() {
     proc.wedgedWorker("trainer");
     TestProbe<StopActorResult> caller = proc.stopActor(TRAINER, Duration.ZERO);
-    proc.actors();
-    proc.time.timePasses(Duration.ofMillis(1));
+    proc.timePasses(Duration.ofMillis(1));
     caller.expectMessage(new Aborted(TRAINER));
 
     assertThat(proc.failedActors()).isZero();
@@ -162,15 +160,14 @@ class StopActorTest {
     TestProbe<StopActorResult> hasty = proc.stopActor(TRAINER, SECOND);
     TestProbe<StopActorResult> patient = proc.stopActor(TRAINER, THREE_SECONDS);
     TestProbe<StopActorResult> lucky = proc.stopActor(TRAINER, Duration.ofHours(1));
-    proc.actors();
 
-    proc.pass(SECOND);
+    proc.timePasses(SECOND);
     hasty.expectNoMessage(Duration.ZERO);
-    proc.pass(TestProc.ABORT_GRACE);
+    proc.timePasses(TestProc.ABORT_GRACE);
     hasty.expectMessage(new Timeout(TRAINER, SECOND));
     patient.expectNoMessage(Duration.ZERO);
-    proc.pass(SECOND.multipliedBy(2).minus(TestProc.ABORT_GRACE));
-    proc.pass(TestProc.ABORT_GRACE);
+    proc.timePasses(SECOND.multipliedBy(2).minus(TestProc.ABORT_GRACE));
+    proc.timePasses(TestProc.ABORT_GRACE);
     patient.expectMessage(new Timeout(TRAINER, THREE_SECONDS));
     lucky.expectNoMessage(Duration.ZERO);
     assertThat(proc.actors()).containsExactly(TRAINER);
@@ -178,7 +175,7 @@ class StopActorTest {
     proc.release();
     lucky.expectMessage(new Aborted(TRAINER));
     assertThat(proc.actors()).isEmpty();
-    proc.time.expectNoMessageFor(Duration.ofHours(1), hasty, patient, lucky);
+    proc.expectNoMessageFor(Duration.ofHours(1), hasty, patient, lucky);
   }
 
   @Test
@@ -190,11 +187,11 @@ class StopActorTest {
     proc.stopActor(TRAINER, SECOND, caller.getRef());
     proc.stopActor(LOGGER, THREE_SECONDS, caller.getRef());
 
-    proc.pass(SECOND);
-    proc.pass(TestProc.ABORT_GRACE);
+    proc.timePasses(SECOND);
+    proc.timePasses(TestProc.ABORT_GRACE);
     caller.expectMessage(new Timeout(TRAINER, SECOND));
-    proc.pass(SECOND.multipliedBy(2).minus(TestProc.ABORT_GRACE));
-    proc.pass(TestProc.ABORT_GRACE);
+    proc.timePasses(SECOND.multipliedBy(2).minus(TestProc.ABORT_GRACE));
+    proc.timePasses(TestProc.ABORT_GRACE);
     caller.expectMessage(new Timeout(LOGGER, THREE_SECONDS));
   }
 
@@ -209,8 +206,8 @@ class StopActorTest {
     proc.stopActor(LOGGER, SECOND, caller.getRef());
     caller.expectMessage(new Success(LOGGER));
 
-    proc.pass(SECOND);
-    proc.pass(TestProc.ABORT_GRACE);
+    proc.timePasses(SECOND);
+    proc.timePasses(TestProc.ABORT_GRACE);
 
     caller.expectMessage(new Timeout(TRAINER, SECOND));
   }
@@ -223,8 +220,8 @@ class StopActorTest {
     proc.stopActor(TRAINER, SECOND, caller.getRef());
     proc.stopActor(TRAINER, SECOND, caller.getRef());
 
-    proc.pass(SECOND);
-    proc.pass(TestProc.ABORT_GRACE);
+    proc.timePasses(SECOND);
+    proc.timePasses(TestProc.ABORT_GRACE);
 
     caller.expectMessage(new Timeout(TRAINER, SECOND));
     caller.expectMessage(new Timeout(TRAINER, SECOND));

@@ -52,7 +52,6 @@ final class TestProc implements AutoCloseable {
   final Iterable<Integer> exitCodes;
   final ActorRef<ProcMessage> agent;
   final PayloadCodec codec;
-  final Time time = new Time();
 
   private final ActorTestKit kit;
   private final CountDownLatch released = new CountDownLatch(1);
@@ -115,20 +114,13 @@ final class TestProc implements AutoCloseable {
     return running(caller);
   }
 
-  /** Controls the timers of the proc. The proc first handles all earlier messages. */
-  final class Time {
-    void timePasses(Duration amount) {
-      fixture.timePasses(amount);
-    }
-
-    void expectNoMessageFor(Duration amount, TestProbe<?>... probes) {
-      timePasses(amount);
-      Probes.expectEmpty(probes);
-    }
+  void timePasses(Duration amount) {
+    fixture.timePasses(amount);
   }
 
-  void pass(Duration amount) {
-    fixture.timePasses(amount);
+  void expectNoMessageFor(Duration amount, TestProbe<?>... probes) {
+    timePasses(amount);
+    Probes.expectEmpty(probes);
   }
 
   /** Starts a worker with this name. */

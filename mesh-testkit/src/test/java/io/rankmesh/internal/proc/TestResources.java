@@ -85,9 +85,4 @@ final class TestResources {
     proc.worker(name).tell(new Worker.Fail(new IllegalStateException("on fire")));
     proc.awaitActors();
   }
-
-  void pass(Duration time) {
-    proc.pass(time);
-    proc.actors();
-  }
 }
