@@ -29,11 +29,8 @@ import java.util.stream.Collectors;
  * stands still by missing renewals of its lease ({@link ParentWatch}).
  */
 public final class ChildProcess {
-  /**
-   * Time to read the remaining output after the end of the process. A grandchild can keep the pipe
-   * open.
-   */
-  static final long OUTPUT_GRACE_MS = 1000;
+  /** Time that orphans get to write their last output after the end of the process. */
+  private static final long OUTPUT_GRACE_MS = 1000;
 
   private static final long CHECK_MS = 50;
   private static final int SIGNAL_BASE = 128;
@@ -63,6 +60,7 @@ public final class ChildProcess {
    *
    * @param owner the proc of the process
    * @param output completes when the output of the process has been read
+   * @param outputTimeout maximum time to wait for the output after the orphans have been killed
    * @param endOrphans kills the processes that this one has left running
    * @param tail the last lines of its stderr
    * @param oomKills the processes that were killed because memory had run out
@@ -71,6 +69,7 @@ public final class ChildProcess {
       Process process,
       ProcessOwner owner,
       CompletableFuture<Void> output,
+      Duration outputTimeout,
       Supplier<CompletionStage<Void>> endOrphans,
       OutputLog tail,
       OomKills oomKills) {
@@ -91,9 +90,11 @@ public final class ChildProcess {
                   }
                   return endOfTerminated();
                 })
-            .thenCompose(ended -> output.completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
+            .thenCompose(ended -> output.copy().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
             .thenCompose(read -> endOrphans.get())
-            .thenApply(alone -> exitNow())
+            .thenCompose(
+                alone -> output.completeOnTimeout(null, outputTimeout.toMillis(), MILLISECONDS))
+            .thenApply(read -> exitNow())
             .minimalCompletionStage();
   }
 
@@ -191,8 +192,7 @@ public final class ChildProcess {
   /**
    * Returns the exit of the process. The stage always completes normally. It completes after the
    * process has ended, its output has been read, and its remaining descendants have been killed.
-   * Output is read until 1 s after the end of the process at the latest. Dependent actions must not
-   * block.
+   * A blocked output delays it by a limited time. Dependent actions must not block.
    *
    * <p>The JVM reports an end by signal n as exit code 128 + n. A shell reports the end of its own
    * child in the same way, so the two cases cannot be distinguished. Codes 129 to 159 (signals 1 to

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
  */
 public final class ProcLauncher implements AutoCloseable {
   private final OutputForwarder output;
+  private final Duration outputTimeout;
   private final int stderrTailLines;
   private final String marks = UUID.randomUUID() + ".";
   private final AtomicLong launches = new AtomicLong();
@@ -29,7 +30,7 @@ public final class ProcLauncher implements AutoCloseable {
   /**
    * Creates a launcher that forwards the output of children to {@code sink}.
    *
-   * @param outputTimeout maximum time that children wait for a blocked sink
+   * @param outputTimeout maximum time that children, and their exits, wait for a blocked sink
    * @param stderrTailLines number of stderr lines in an exit; together they have at most 16,384
    *     characters
    * @param orphanGrace time in whole seconds that children get to end after this JVM has ended, and
@@ -38,6 +39,7 @@ public final class ProcLauncher implements AutoCloseable {
   public ProcLauncher(
       OutputSink sink, Duration outputTimeout, int stderrTailLines, Duration orphanGrace) {
     this.output = new OutputForwarder(sink, outputTimeout);
+    this.outputTimeout = outputTimeout;
     this.stderrTailLines = stderrTailLines;
     this.guard = new ChildGuard(marks, orphanGrace);
   }
@@ -120,7 +122,8 @@ public final class ProcLauncher implements AutoCloseable {
       CompletableFuture<Void> forwarded =
           CompletableFuture.allOf(stdout, stderr).thenCompose(read -> output.flush());
       ChildProcess child =
-          new ChildProcess(process, owner, forwarded, () -> orphans.end(mark), tail, oomKills);
+          new ChildProcess(
+              process, owner, forwarded, outputTimeout, () -> orphans.end(mark), tail, oomKills);
       watched = true;
       return child;
     } finally {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
+import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,11 +16,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProcLauncherTest {
@@ -56,6 +60,25 @@ class ProcLauncherTest {
     ChildProcess child = children.launch(launcher, "for i in 1 2 3 4; do echo $i >&2; done");
 
     assertThat(exitOf(child)).isEqualTo(new ProcExit(new Exited(0), List.of("3", "4")));
+  }
+
+  @Test
+  @DisplayName("HA-4: an exit has the last lines of stderr even if the host reads them late")
+  @EnabledOnOs(OS.LINUX)
+  void anExitWaitsForOutputThatIsReadLate() throws Exception {
+    CompletableFuture<String> orphan = new CompletableFuture<>();
+    ProcLauncher late =
+        Children.patient(
+            (proc, stream, text) -> {
+              if (orphan.complete(text)) { // blocks until the grace period of orphans has expired
+                ProcessHandle.of(Long.parseLong(text)).ifPresent(Processes::awaitEnd);
+              }
+            });
+
+    ChildProcess child =
+        children.launch(late, "exec >&2; sleep 600 & echo $!; yes '' | head -n 40000; echo last");
+
+    assertThat(exitOf(child).stderrTail()).endsWith("last");
   }
 
   @Test
@@ -99,8 +122,12 @@ class ProcLauncherTest {
     assertThatExceptionOfType(IOException.class)
         .isThrownBy(() -> children.launch(Map.of(), "/no/such/program"));
 
-    assertThat(ProcessHandle.current().children().map(child -> child.info().commandLine()))
-        .anySatisfy(command -> assertThat(command.orElse("")).contains("mesh-guard"));
+    Waiting.until(
+        "a guard",
+        () ->
+            ProcessHandle.current()
+                .children()
+                .anyMatch(child -> child.info().commandLine().orElse("").contains("mesh-guard")));
   }
 
   @Test
@@ -126,14 +153,14 @@ class ProcLauncherTest {
   void readsTenMegabytesOfLines() throws Exception {
     AtomicLong bytes = new AtomicLong();
     ProcLauncher counting =
-        Children.patient((proc, stream, text) -> bytes.addAndGet(text.length() + 1));
+        Children.patient((proc, stream, text) -> bytes.addAndGet(text.length()));
 
     ChildProcess child =
         children.launch(
             counting, "yes 0123456789012345678901234567890 | head -c " + TEN_MB + "; exit 4");
 
     assertThat(exitOf(child).outcome()).isEqualTo(new Exited(4));
-    assertThat(bytes).hasValue(TEN_MB);
+    assertThat(bytes).hasValue(TEN_MB / 32 * 31); // without line ends
   }
 
   @Test
