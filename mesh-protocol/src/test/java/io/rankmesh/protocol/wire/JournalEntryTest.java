@@ -7,8 +7,6 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,17 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JournalEntryTest {
   private static final Instant TIME = Instant.parse("2026-12-24T03:04:05.678901Z");
 
-  private static MeshWire wire;
-
-  @BeforeAll
-  static void start() {
-    wire = new MeshWire();
-  }
-
-  @AfterAll
-  static void stop() {
-    wire.stop();
-  }
+  private static final MeshWire wire = MeshWire.SHARED;
 
   static Stream<Class<?>> events() {
     return ProtocolTypes.variants(WorldEvent.class).stream();

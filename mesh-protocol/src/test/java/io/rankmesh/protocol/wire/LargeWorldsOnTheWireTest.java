@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,18 +34,12 @@ class LargeWorldsOnTheWireTest {
   private static final int FRAME_BYTES = 256 * 1024;
   private static final int RANKS = 200_000;
   private static final WorldId TRAIN = new WorldId("train");
-  private static MeshWire wire;
+  private static final MeshWire wire = MeshWire.SHARED;
   private static ActorRef<?> someone;
 
   @BeforeAll
   static void start() {
-    wire = new MeshWire();
     someone = wire.someone();
-  }
-
-  @AfterAll
-  static void stop() {
-    wire.stop();
   }
 
   /** Returns adjacent ranks, and ranks that are scattered as much as possible. */

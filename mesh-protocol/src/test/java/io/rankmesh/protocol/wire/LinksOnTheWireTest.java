@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -21,17 +19,7 @@ class LinksOnTheWireTest {
 
   private static final long MUCH = Long.MAX_VALUE / 100;
 
-  private static MeshWire wire;
-
-  @BeforeAll
-  static void start() {
-    wire = new MeshWire();
-  }
-
-  @AfterAll
-  static void stop() {
-    wire.stop();
-  }
+  private static final MeshWire wire = MeshWire.SHARED;
 
   @Test
   @DisplayName("RT-5: the maximum number of links fits into a frame with all counters")

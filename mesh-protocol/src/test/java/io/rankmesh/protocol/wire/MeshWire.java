@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.testing.TestKits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -25,8 +26,11 @@ final class MeshWire {
   /** Identifier of mesh-cbor, which is part of the wire format. */
   static final int MESH_CBOR = 7370617;
 
+  /** Shared by all tests, because Jackson takes long to inspect the messages. */
+  static final MeshWire SHARED = new MeshWire();
+
   private final ActorTestKit kit =
-      ActorTestKit.create(
+      TestKits.create(
           ConfigFactory.parseString(
               "akka { loglevel = off, stdout-loglevel = off, actor.allow-java-serialization = off }"));
   private final Serialization serialization = SerializationExtension.get(kit.system());
@@ -36,9 +40,7 @@ final class MeshWire {
   private final ActorRef<?> someone = kit.createTestProbe().getRef();
   private final Samples samples = new Samples(someone);
 
-  void stop() {
-    kit.shutdownTestKit();
-  }
+  private MeshWire() {}
 
   ActorSystem<?> system() {
     return kit.system();

@@ -16,8 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,17 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Serializes each message of the protocol in each variant with mesh-cbor. */
 class MessagesOnTheWireTest {
-  private static MeshWire wire;
-
-  @BeforeAll
-  static void start() {
-    wire = new MeshWire();
-  }
-
-  @AfterAll
-  static void stop() {
-    wire.stop();
-  }
+  private static final MeshWire wire = MeshWire.SHARED;
 
   static Stream<Arguments> messages() {
     return ProtocolTypes.messages().stream()

@@ -26,7 +26,6 @@ import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -36,18 +35,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NamesOnTheWireTest {
-  private static MeshWire wire;
+  private static final MeshWire wire = MeshWire.SHARED;
   private static ObjectMapper mapper;
 
   @BeforeAll
   static void start() {
-    wire = new MeshWire();
     mapper = wire.mapper();
-  }
-
-  @AfterAll
-  static void stop() {
-    wire.stop();
   }
 
   static Stream<Arguments> texts() {

@@ -20,8 +20,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,17 +45,7 @@ class OtherVersionsTest {
                 Optional.empty(),
                   Instant.EPOCH)));
 
-  private static MeshWire wire;
-
-  @BeforeAll
-  static void start() {
-    wire = new MeshWire();
-  }
-
-  @AfterAll
-  static void stop() {
-    wire.stop();
-  }
+  private static final MeshWire wire = MeshWire.SHARED;
 
   static Stream<Arguments> components() {
     return ProtocolTypes.messages().stream()
@@ -122,19 +110,11 @@ class OtherVersionsTest {
 
   @ParameterizedTest(name = "{0}.{1}")
   @MethodSource("components")
-  void aNullIsRefusedUnlessTheFieldCanBeEmpty(
-      String message, String field, RecordComponent component) {
-    for (Object sample : wire.samples(component.getDeclaringRecord())) {
-      refusesOrReadsEmpty(wire.tree(sample).putNull(field), component);
-    }
-  }
-
-  @ParameterizedTest(name = "{0}.{1}")
-  @MethodSource("components")
-  void aMissingFieldIsRefusedUnlessItCanBeEmpty(
+  void aNullOrMissingFieldIsRefusedUnlessItCanBeEmpty(
       String message, String field, RecordComponent component) {
     for (Object sample : wire.samples(component.getDeclaringRecord())) {
       ObjectNode tree = wire.tree(sample);
+      refusesOrReadsEmpty(tree.putNull(field), component);
       tree.remove(field);
       refusesOrReadsEmpty(tree, component);
     }

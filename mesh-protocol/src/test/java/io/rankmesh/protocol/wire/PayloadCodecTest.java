@@ -9,7 +9,6 @@ import io.rankmesh.protocol.routing.Payload;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -17,18 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class PayloadCodecTest {
-  private static MeshWire wire;
+  private static final MeshWire wire = MeshWire.SHARED;
   private static PayloadCodec codec;
 
   @BeforeAll
   static void start() {
-    wire = new MeshWire();
     codec = new PayloadCodec(wire.system());
-  }
-
-  @AfterAll
-  static void stop() {
-    wire.stop();
   }
 
   /** A message of a user. */

@@ -9,8 +9,6 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.io.NotSerializableException;
 import java.io.Serializable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,17 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TrustTest {
   private static final byte[] EMPTY_OBJECT = {(byte) 0xbf, (byte) 0xff};
 
-  private static MeshWire wire;
-
-  @BeforeAll
-  static void start() {
-    wire = new MeshWire();
-  }
-
-  @AfterAll
-  static void stop() {
-    wire.stop();
-  }
+  private static final MeshWire wire = MeshWire.SHARED;
 
   /** A class that is Serializable in Java but has no other serializer. */
   private record Unbound(String text) implements Serializable {}
