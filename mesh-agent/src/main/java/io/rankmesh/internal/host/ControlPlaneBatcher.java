@@ -36,7 +36,7 @@ import java.util.Optional;
  * results of LOCAL procs, replies of the control plane, {@link TakenOver} and {@link AfterReports}.
  */
 final class ControlPlaneBatcher {
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  static final Duration PAUSE = Duration.ofMillis(20);
 
   /** Maximum time to wait for acknowledgements of the control plane. */
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);

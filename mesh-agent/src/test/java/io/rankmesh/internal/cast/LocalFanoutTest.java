@@ -3,7 +3,7 @@ package io.rankmesh.internal.cast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
@@ -26,10 +26,11 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
-import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +41,9 @@ import org.junit.jupiter.api.Test;
 class LocalFanoutTest {
   private static final int MOST_WAITING = 20;
   private static final ActorTestKit KIT =
-      TestKits.create(ConfigFactory.parseString("mesh.link.queue = " + 2 * MOST_WAITING));
+      TestKits.create(
+          ConfigFactory.parseString("mesh.link.queue = " + 2 * MOST_WAITING)
+              .withFallback(ManualTime.config()));
   private static final AtomicInteger WORLDS = new AtomicInteger();
   private static final Shape SHAPE = Shape.parse("gpu=4");
   private static final Slice REVERSED = Slice.all(SHAPE).select("gpu", Selection.list(3, 1, 0));
@@ -53,8 +56,8 @@ class LocalFanoutTest {
   private final Links links = Links.get(KIT.system());
   private final Casts casts = Casts.get(KIT.system());
   private final TestArrivals arrivals = new TestArrivals(links);
-  private final TestProbe<CastReturned> returned = KIT.createTestProbe();
-  private final Caster caster = casts.caster(returned.getRef()::tell);
+  private final Queue<CastReturned> returned = new ArrayDeque<>();
+  private final Caster caster = casts.caster(returned::add);
   private TestRank zero;
   private TestRank one;
   private static int made;
@@ -192,10 +195,10 @@ class LocalFanoutTest {
     zero.handleAll();
     one.handleAll();
 
-    CastReturned back = returned.receiveMessage();
+    CastReturned back = returned.remove();
     assertThat(back.reasons()).isEqualTo(ValueOverlay.of(2, new NoSuchName(world.proc(2))));
     assertThat(arrivals.begun()).isEqualTo(1);
-    returned.expectNoMessage(Duration.ZERO);
+    assertThat(returned).isEmpty();
   }
 
   @Test
@@ -204,17 +207,23 @@ class LocalFanoutTest {
     Payload cast = cast("hello", Optional.empty(), 0, 1);
     arrivals.take(cast);
     one.end();
+    Waiting.until(
+        "a check for stopped members",
+        () -> {
+          casts.open.tick();
+          return !returned.isEmpty();
+        });
 
-    CastReturned back = returned.receiveMessage();
+    CastReturned back = returned.remove();
     arrivals.reopen();
     arrivals.take(cast);
     zero.handleAll();
 
     assertThat(back.reasons().get(1)).hasValue(new NoSuchName(one.id().actor(ACTOR, 0)));
     assertThat(zero.handled).containsExactly("hello");
-    assertNothingIsOpen(); // the reporter of the end counts the returned cast
+    assertNothingIsOpen();
     assertThat(arrivals.begun()).isEqualTo(1);
-    returned.expectNoMessage(Duration.ZERO);
+    assertThat(returned).isEmpty();
   }
 
   @Test
@@ -256,7 +265,7 @@ class LocalFanoutTest {
     assertThat(one.waiting()).isEqualTo(MOST_WAITING);
     assertThat(arrivals.begun()).as("casts that no longer fill the link").isEqualTo(all);
     for (int i = 0; i < all; i++) {
-      CastReturned back = returned.receiveMessage();
+      CastReturned back = returned.remove();
       assertThat(back.reasons().get(1)).containsInstanceOf(Overflow.class);
       assertThat(back.reasons().get(0)).isEmpty();
     }
@@ -265,7 +274,7 @@ class LocalFanoutTest {
     arrivals.take(cast("again", Optional.empty(), 1));
     one.handleAll();
     assertThat(one.handled).containsExactly("again");
-    returned.expectNoMessage(Duration.ZERO);
+    assertThat(returned).isEmpty();
     assertNothingIsOpen();
   }
 
@@ -277,14 +286,14 @@ class LocalFanoutTest {
       zero.handleAll();
     }
 
-    assertThat(returned.receiveMessage().reasons().get(1)).containsInstanceOf(Overflow.class);
+    assertThat(returned.remove().reasons().get(1)).containsInstanceOf(Overflow.class);
     one.handleAll();
     assertThat(zero.handled).hasSize(MOST_WAITING + 1);
     assertThat(one.handled).hasSize(MOST_WAITING);
     caster.cast(groupHere(1), "again");
     one.handleAll();
     assertThat(one.handled).endsWith("again");
-    returned.expectNoMessage(Duration.ZERO);
+    assertThat(returned).isEmpty();
   }
 
   @Test
@@ -299,7 +308,7 @@ class LocalFanoutTest {
   }
 
   private void assertNothingIsOpen() {
-    Waiting.until("no open cast", () -> casts.open.isEmpty());
+    assertThat(casts.open.isEmpty()).isTrue();
   }
 
   private TestRank rank(int rank) {

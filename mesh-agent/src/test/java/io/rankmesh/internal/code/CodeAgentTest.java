@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.CodeJar;
@@ -36,6 +37,8 @@ class CodeAgentTest {
   /** Several pieces, and more than are in flight at once. */
   private static final int BYTES = 20 * Piece.MAX_BYTES + 1;
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   private static ActorTestKit kit;
 
   @TempDir Path directory;
@@ -49,7 +52,7 @@ class CodeAgentTest {
 
   @BeforeAll
   static void start() {
-    kit = TestKits.create();
+    kit = TestKits.create(ManualTime.config());
   }
 
   @AfterAll
@@ -63,13 +66,13 @@ class CodeAgentTest {
     new Random(1).nextBytes(content);
     file = Files.write(directory.resolve("app.jar"), content);
     jar = new CodeJar("app.jar", ContentStore.hash(file), BYTES);
-    keeper = agent(Duration.ofHours(1)).narrow();
+    keeper = agent().narrow();
   }
 
   /** Starts the agent of a node on another machine. */
-  private ActorRef<Object> agent(Duration timeout) {
+  private ActorRef<Object> agent() {
     Path cache = directory.resolve("cache" + ++agents);
-    CodeSettings settings = new CodeSettings(cache, 2 * BYTES, timeout);
+    CodeSettings settings = new CodeSettings(cache, 2 * BYTES, TIMEOUT);
     return kit.spawn(
         CodeAgent.create(settings, InstantSource.system(), () -> keepers), CodeAgent.DISPATCHER);
   }
@@ -78,6 +81,13 @@ class CodeAgentTest {
     CompletableFuture<List<Path>> files = new CompletableFuture<>();
     host.tell(new CodeAgent.Load(files, List.of(jars), text -> {}, files));
     return files;
+  }
+
+  /** Waits until the agent has handled all earlier messages. */
+  private static void settle(ActorRef<CodeMessage> agent) {
+    TestProbe<CodeMessage.Keepers> caller = kit.createTestProbe();
+    agent.tell(new CodeMessage.FindKeepers(caller.getRef()));
+    caller.receiveMessage();
   }
 
   private void send(Read read) throws IOException {
@@ -100,7 +110,7 @@ class CodeAgentTest {
     keepers.add(keeper);
 
     for (int host = 0; host < 2; host++) {
-      assertThat(Waiting.get(load(agent(Duration.ofHours(1)), jar)))
+      assertThat(Waiting.get(load(agent(), jar)))
           .singleElement()
           .satisfies(copy -> assertThat(copy).hasSameBinaryContentAs(file));
     }
@@ -120,7 +130,7 @@ class CodeAgentTest {
   @DisplayName("HA-7: concurrent requests load a jar once")
   void concurrentRequestsLoadAJarOnce() throws IOException {
     keepers.add(client.getRef());
-    ActorRef<Object> host = agent(Duration.ofHours(1));
+    ActorRef<Object> host = agent();
 
     CompletableFuture<List<Path>> first = load(host, jar);
     CompletableFuture<List<Path>> second = load(host, jar);
@@ -155,8 +165,13 @@ class CodeAgentTest {
     upload();
     keepers.addAll(List.of(client.getRef(), keeper));
 
-    CompletableFuture<List<Path>> files = load(agent(Duration.ofMillis(600)), jar);
+    ActorRef<Object> host = agent();
+    CompletableFuture<List<Path>> files = load(host, jar);
     send(client.expectMessageClass(Read.class));
+    settle(host.narrow());
+
+    // The first check sees progress, the second does not.
+    ManualTime.get(kit.system()).timePasses(TIMEOUT.dividedBy(Download.ATTEMPTS).multipliedBy(2));
 
     assertThat(Waiting.get(files).get(0)).hasSameBinaryContentAs(file);
   }
@@ -166,10 +181,18 @@ class CodeAgentTest {
   void anUnreachableSourceFailsTheLoadWithJarNodeAndReason() {
     keepers.add(keeper);
 
-    assertThatThrownBy(() -> load(agent(Duration.ofMillis(60)), jar).join())
-        .hasRootCauseInstanceOf(IOException.class)
+    ActorRef<Object> host = agent();
+    CompletableFuture<List<Path>> files = load(host, jar);
+    settle(host.narrow());
+    settle(keeper);
+
+    ManualTime.get(kit.system()).timePasses(TIMEOUT);
+
+    assertThatThrownBy(() -> Waiting.get(files))
+        .rootCause()
+        .isInstanceOf(IOException.class)
         .hasMessageContaining("app.jar can't be loaded on akka://")
-        .hasMessageContaining("no progress for 60 ms")
+        .hasMessageContaining("no progress for 30000 ms")
         .hasMessageEndingWith("lacks it");
   }
 

@@ -3,7 +3,6 @@ package io.rankmesh.internal.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.Environment;
@@ -17,7 +16,6 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
@@ -86,15 +84,7 @@ class BlockedProcsTest {
 
     host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), new Environment.Local());
 
-    Join second =
-        host.joins
-            .fishForMessage(
-                Waiting.LIMIT,
-                join ->
-                    join.agent().equals(proc.agent())
-                        ? FishingOutcomes.continueAndIgnore()
-                        : FishingOutcomes.complete())
-            .get(0);
+    Join second = host.joins.receiveMessage();
     host.blockedActors.release();
     host.exits.expectTerminated(proc.agent());
     assertThat(host.procs()).extracting(start -> start.start()).containsExactly(TestHost.START + 1);

@@ -37,8 +37,8 @@ final class HelloProc {
       answerWhenExists(Path.of(System.getProperty(ANSWERS)));
     }
     if (Boolean.getBoolean(STAYS)) {
-      System.err.println("no license");
       Runtime.getRuntime().addShutdownHook(new Thread(() -> new CompletableFuture<>().join()));
+      System.err.println("no license");
       new CompletableFuture<>().join();
     }
     System.err.println("bye");

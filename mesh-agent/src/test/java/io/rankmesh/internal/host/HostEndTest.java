@@ -30,7 +30,7 @@ class HostEndTest {
   @Test
   @DisplayName("HA-5: the actors of a proc stop before its host's process ends")
   void letsTheActorsOfAProcStopFirst() {
-    ProcessHandle process = host.running(TestHost.sh("read go; exec sleep 600"), TRAIN);
+    ProcessHandle process = host.running(TestHost.neverReady(), TRAIN);
     var agent = host.probe(ProcMessage.class);
     host.ready(TestHost.proc(TRAIN, 0), TestHost.EPOCH, agent.getRef());
 
@@ -47,7 +47,7 @@ class HostEndTest {
   @DisplayName("HA-5: a program can finish its work after SIGTERM before its host's process ends")
   void letsAProgramFinishItsWork(@TempDir Path directory) {
     Path work = directory.resolve("work");
-    String script = "trap 'sleep 0.1; echo saved >" + work + "' TERM; echo up; sleep 600 & wait";
+    String script = "sleep 600 & trap 'sleep 0.1; echo saved >" + work + "' TERM; echo up; wait";
     host.spawn(TestHost.sh(script), TRAIN, 0);
     host.lines.expectMessage(new TestHost.Line(TRAIN.proc(0), OutputSink.Stream.STDOUT, "up"));
 

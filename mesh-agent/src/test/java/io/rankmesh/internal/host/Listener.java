@@ -9,10 +9,11 @@ import io.rankmesh.protocol.system.HostReport.AckRequested;
 import io.rankmesh.protocol.system.HostReport.ProcAnswers;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
+import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 
-/** A control plane that forwards reports to probes and acknowledges only ends of procs. */
+/** A control plane that forwards reports to probes and acknowledges only stops and exits of procs. */
 final class Listener {
   private Listener() {}
 
@@ -26,6 +27,12 @@ final class Listener {
         .onMessage(ProcAnswers.class, report -> passOn(report, answers))
         .onMessage(AckRequested.class, report -> acknowledge(report, exits))
         .onMessage(Join.class, join -> passOn(join, joins))
+        .onMessage(
+            ProcsStopped.class,
+            report -> {
+              report.replyTo().tell(new Ack());
+              return Behaviors.same();
+            })
         .build();
   }
 

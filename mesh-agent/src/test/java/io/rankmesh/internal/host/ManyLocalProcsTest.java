@@ -2,11 +2,16 @@ package io.rankmesh.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorPath;
+import akka.actor.ActorSelection;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.FishingOutcomes;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.HostProcs;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.ProcArchive.Source;
@@ -24,6 +29,7 @@ import io.rankmesh.protocol.system.JoinLocalReply;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.TestKits;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
@@ -45,7 +51,9 @@ class ManyLocalProcsTest {
   private static final ProcStarts ALL =
       new ProcStarts(TestHost.TRAIN, RankSet.range(0, PROCS), TestHost.START);
 
-  private final ActorTestKit kit = TestKits.create(TestHost.config());
+  private final ActorTestKit kit =
+      TestKits.create(ManualTime.config().withFallback(TestHost.config()));
+  private final ManualTime time = ManualTime.get(kit.system());
   private final TestProbe<SystemMessage> system = kit.createTestProbe(SystemMessage.class);
   private final Set<ProcId> joined = new HashSet<>();
   private final Set<ProcId> exited = new HashSet<>();
@@ -143,6 +151,7 @@ class ManyLocalProcsTest {
 
     spawn();
 
+    endPause();
     while (running.size() < PROCS) {
       SystemMessage message = system.receiveMessage();
       messages++;
@@ -161,6 +170,7 @@ class ManyLocalProcsTest {
     spawn();
     awaitJoins(Optional.of(new Refusal("world train", "it is being stopped", "end it")));
 
+    awaitExits();
     while (exited.size() < PROCS) {
       onOther(system.receiveMessage(), Optional.empty());
     }
@@ -174,7 +184,9 @@ class ManyLocalProcsTest {
     awaitJoins(Optional.empty());
     host.tell(new HostMessage.StopProcs(TestHost.EPOCH, ALL, TestHost.LONG, "a test"));
 
+    awaitExits();
     HostReport.AckRequested lost = nextEnd();
+    time.timePasses(ProcSettings.from(kit.system().settings().config()).retryInterval());
     HostReport.AckRequested repeated = nextEnd();
     while (!repeated.report().equals(lost.report())) {
       repeated.replyTo().tell(new Ack());
@@ -187,7 +199,7 @@ class ManyLocalProcsTest {
     return (HostReport.AckRequested)
         system
             .fishForMessage(
-                Duration.ofMinutes(1),
+                Waiting.LIMIT,
                 message ->
                     message instanceof HostReport.AckRequested
                         ? FishingOutcomes.complete()
@@ -216,7 +228,39 @@ class ManyLocalProcsTest {
     caller.expectMessage(new SpawnProcReply.Starting(TestHost.TRAIN));
   }
 
+  /** Waits until the actor has handled its mailbox, and what it has sent to itself meanwhile. */
+  private void settle(ActorPath path) {
+    ActorSelection actor = Adapter.toClassic(kit.system()).actorSelection(path);
+    Waiting.get(actor.resolveOne(Waiting.LIMIT));
+    Waiting.get(actor.resolveOne(Waiting.LIMIT));
+  }
+
+  /** Lets the host send the messages that it has collected. */
+  private void endPause() {
+    settle(host.path());
+    settle(host.path().child("control-plane-batcher"));
+    time.timePasses(ControlPlaneBatcher.PAUSE);
+  }
+
+  private void awaitExits() {
+    TestProbe<HostProcs> caller = kit.createTestProbe(HostProcs.class);
+    Waiting.until(
+        "the exits of all procs",
+        () -> {
+          host.tell(new HostMessage.ListProcs(caller.getRef()));
+          return caller.receiveMessage().procs().stream().allMatch(proc -> proc.state().isOver());
+        });
+    endPause();
+  }
+
   private void awaitJoins(Optional<Refusal> refusal) {
+    settle(host.path());
+    for (ProcStart proc : ALL.stream().toList()) {
+      ActorPath agent = host.path().child(proc.agentName());
+      settle(agent);
+      settle(agent.child("join.system-" + epoch));
+    }
+    endPause();
     while (joined.size() < PROCS) {
       onOther(system.receiveMessage(), refusal);
     }

@@ -12,11 +12,13 @@ import io.rankmesh.admin.ProcExit.Outcome.Abandoned;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.internal.process.ProcessState;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.SystemMessage.Join;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
@@ -25,6 +27,8 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,10 +60,12 @@ class NewerStartsTest extends HostTest {
 
   @Test
   @DisplayName("SA-14: a paused older process is killed too")
+  @EnabledOnOs(OS.LINUX)
   void aPausedProcessIsKilledToo() throws IOException, InterruptedException {
     host = new TestHost(kit, SHORT, Duration.ZERO);
     ProcessHandle older = host.running(TestHost.sleep(), TRAIN);
     new ProcessBuilder("kill", "-STOP", Long.toString(older.pid())).start().waitFor();
+    Waiting.until("the pause", () -> ProcessState.of(older.pid()).orElseThrow().isSuspended());
 
     spawn(NEXT, TestHost.sleep());
 
@@ -167,9 +173,7 @@ class NewerStartsTest extends HostTest {
 
   private Join nextJoin(long start) {
     Join join = host.joins.receiveMessage();
-    while (join.incarnation().start() != start) { // the older had asked again
-      join = host.joins.receiveMessage();
-    }
+    assertThat(join.incarnation().start()).isEqualTo(start);
     return join;
   }
 

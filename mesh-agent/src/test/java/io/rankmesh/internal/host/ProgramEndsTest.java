@@ -17,7 +17,11 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.WorldId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Reports of a host about the ends of real programs. */
 class ProgramEndsTest {
@@ -103,12 +108,12 @@ class ProgramEndsTest {
 
   @Test
   @DisplayName("HA-4: a program that prints 10 MB is not blocked, and only its last lines are kept")
-  void aProgramThatPrintsMuchIsNotBlocked() {
-    String line = "0".repeat(4000);
-    host.spawn(TestHost.sh("yes " + line + " | head -c " + TEN_MB + "; exit 0"), TRAIN, 0);
+  void aProgramThatPrintsMuchIsNotBlocked(@TempDir Path directory) throws IOException {
+    int lines = TEN_MB / 4096; // a pipe transfers whole pages, so no pause splits a line
+    Path text = Files.write(directory.resolve("text"), Collections.nCopies(lines, "0".repeat(4095)));
+    host.spawn(TestHost.sh("cat " + text), TRAIN, 0);
 
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Exited(0)));
-    int lines = TEN_MB / 4001 + 1;
     assertThat(log(0).first()).isEqualTo(lines - TestHost.LOG_LINES);
     assertThat(log(-1).next()).isEqualTo(lines);
   }

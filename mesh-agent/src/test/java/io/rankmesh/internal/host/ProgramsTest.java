@@ -15,9 +15,11 @@ import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.system.SystemMessage.Join;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,20 +65,21 @@ class ProgramsTest extends HostTest {
   @Test
   @DisplayName("HA-8: a program joins when its port accepts connections")
   void aProgramJoinsWhenItListens() throws IOException {
-    int port = findPort();
+    int port = ReservedPorts.next();
     host.running(TestHost.sleep().ready(new Ready.Listening(port)), TRAIN);
     host.joins.expectNoMessage(Duration.ZERO);
 
-    try (ServerSocket listening = new ServerSocket(port)) {
+    try (ServerSocket listening = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
       assertThat(listening.isBound()).isTrue();
       host.joins.receiveMessage();
     }
   }
 
-  private int findPort() {
+  @Test
+  void aHostOffersAPortForTheRendezvous() {
     TestProbe<FreePort> caller = host.probe(FreePort.class);
     host.agent.tell(new HostMessage.FindPort(TestHost.EPOCH, caller.getRef()));
-    return caller.receiveMessage().port();
+    assertThat(caller.receiveMessage().port()).isBetween(1024, 65_535);
   }
 
   @Test

@@ -8,10 +8,14 @@ import io.rankmesh.admin.ProcLog;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Requests for the output of procs that a host has kept. */
 class ReadLogTest extends HostTest {
@@ -44,9 +48,11 @@ class ReadLogTest extends HostTest {
   }
 
   @Test
-  void aLongLogIsSentInParts() {
-    host.spawn(
-        TestHost.sh("for i in $(seq 20); do printf '%04000d\\n' $i; done"), TestHost.TRAIN, 0);
+  void aLongLogIsSentInParts(@TempDir Path directory) throws IOException {
+    // A pipe transfers whole pages, so no pause splits a line.
+    List<String> pages = IntStream.rangeClosed(1, 20).mapToObj("%04095d"::formatted).toList();
+    Path text = Files.write(directory.resolve("text"), pages);
+    host.spawn(TestHost.sh("cat " + text), TestHost.TRAIN, 0);
     host.exits.receiveMessage();
 
     List<ProcLog.Lines> parts = new ArrayList<>();

@@ -117,7 +117,7 @@ class StartTimeoutTest {
   @Test
   @DisplayName("HA-8: a program that is not ready yet keeps running")
   void aProgramHasNoTimeLimit() {
-    host.running(TestHost.sleep().ready(new Environment.Ready.Printed("never")), TRAIN);
+    host.running(TestHost.neverReady(), TRAIN);
 
     timePasses(TIMEOUT.multipliedBy(2));
 

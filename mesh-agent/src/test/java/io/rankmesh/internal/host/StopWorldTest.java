@@ -25,9 +25,6 @@ class StopWorldTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
   private static final WorldId SERVE = TestHost.SERVE;
   private static final Duration SHORT = Duration.ofMillis(20);
-  private static final String IGNORES_SIGTERM =
-      "trap '' TERM; echo ready; while :; do sleep 600; done";
-
   private static ActorTestKit kit;
   private TestHost host;
 
@@ -77,7 +74,7 @@ class StopWorldTest {
   void aNonZeroExitIsReportedAfterAStop() {
     host = new TestHost(kit);
     host.running(
-        TestHost.sh("trap 'echo bye >&2; exit 4' TERM; sleep 600 & echo ready; wait"), TRAIN);
+        TestHost.sh("sleep 600 & trap 'echo bye >&2; exit 4' TERM; echo ready; wait"), TRAIN);
     assertThat(host.lines.receiveMessage().text()).isEqualTo("ready");
 
     host.stopWorld(TRAIN, SHORT)

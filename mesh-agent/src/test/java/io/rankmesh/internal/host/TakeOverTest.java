@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
@@ -44,7 +45,11 @@ class TakeOverTest {
 
   @BeforeAll
   static void startKit() {
-    kit = TestKits.create(ManualTime.config().withFallback(TestHost.config()));
+    kit =
+        TestKits.create(
+            ConfigFactory.parseString("mesh.proc { join-interval = 1s, join-interval-max = 3s }")
+                .withFallback(ManualTime.config())
+                .withFallback(TestHost.config()));
     time = ManualTime.get(kit.system());
     settings = ProcSettings.from(kit.system().settings().config());
   }
@@ -70,7 +75,7 @@ class TakeOverTest {
   @DisplayName("SA-19: joined procs are requested to rejoin after a takeover")
   void joinedProcsAreRequestedToRejoin() {
     bothJoined();
-    host.spawn(TestHost.sleep(), TRAIN, 2);
+    host.spawn(TestHost.neverReady(), TRAIN, 2);
 
     host.announce(NEW);
 
@@ -89,23 +94,22 @@ class TakeOverTest {
     host.ready(FIRST, NEW, first.getRef());
 
     Duration pause = settings.joinInterval();
-    for (int told = 0; told < 8; told++) {
-      host.list(); // the next pause has begun
-      time.expectNoMessageFor(pause.minusMillis(1), second);
+    for (int told = 0; told < 3; told++) {
+      expectNoMessageFor(pause.minusMillis(1), second);
       time.timePasses(Duration.ofMillis(1));
       second.expectMessage(new JoinAgain(NEW));
       pause = min(pause.multipliedBy(2), settings.joinIntervalMax());
     }
     host.ready(SECOND, NEW, second.getRef());
 
-    time.expectNoMessageFor(settings.joinIntervalMax().multipliedBy(10), first, second);
+    expectNoMessageFor(settings.joinIntervalMax().multipliedBy(10), first, second);
   }
 
   @Test
   @DisplayName(
       "SA-19: a proc that joins a replaced control plane is requested to rejoin immediately")
   void aProcThatJoinsAReplacedControlPlaneIsRequestedImmediately() {
-    host.spawn(TestHost.sleep(), TRAIN, 0);
+    host.spawn(TestHost.neverReady(), TRAIN, 0);
     host.announce(NEW);
 
     host.ready(FIRST, OLD, first.getRef());
@@ -115,7 +119,7 @@ class TakeOverTest {
     time.timePasses(settings.joinInterval());
     first.expectMessage(new JoinAgain(NEW));
     host.ready(FIRST, NEW, first.getRef());
-    time.expectNoMessageFor(settings.joinIntervalMax().multipliedBy(10), first);
+    expectNoMessageFor(settings.joinIntervalMax().multipliedBy(10), first);
   }
 
   @Test
@@ -163,7 +167,7 @@ class TakeOverTest {
     host.joins.expectMessage(again);
     again.replyTo().tell(new JoinReply.Joined(again.proc(), NEW));
     host.joins.expectTerminated(again.replyTo());
-    time.expectNoMessageFor(settings.joinIntervalMax().multipliedBy(10), host.joins);
+    expectNoMessageFor(settings.joinIntervalMax().multipliedBy(10), host.joins);
     host.exits.expectNoMessage(Duration.ZERO);
   }
 
@@ -202,13 +206,22 @@ class TakeOverTest {
     host.exits.expectNoMessage(Duration.ZERO);
   }
 
+  private void expectNoMessageFor(Duration duration, TestProbe<?>... probes) {
+    host.list(); // the host has set its timers
+    time.timePasses(duration);
+    host.list();
+    for (TestProbe<?> probe : probes) {
+      probe.expectNoMessage(Duration.ZERO);
+    }
+  }
+
   private static JoinReply refused(Join join, Epoch epoch) {
     return new JoinReply.Refused(new Refusal("proc " + join.proc(), "too late", "end"), epoch);
   }
 
   /** Starts two programs and uses the probes as their agents. */
   private void bothJoined() {
-    host.spawn(TestHost.sleep(), TRAIN, 0, 1);
+    host.spawn(TestHost.neverReady(), TRAIN, 0, 1);
     host.ready(FIRST, OLD, first.getRef());
     host.ready(SECOND, OLD, second.getRef());
   }

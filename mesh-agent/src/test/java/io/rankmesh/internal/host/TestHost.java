@@ -135,8 +135,8 @@ final class TestHost implements AutoCloseable {
                 50,
                 LOG_LINES,
                 ENDED_PROCS,
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(2),
+                LONG,
+                Duration.ZERO,
                 LABELS,
                 List.of("-XX:TieredStopAtLevel=1"),
                 CONCURRENT_STARTS,
@@ -149,9 +149,23 @@ final class TestHost implements AutoCloseable {
     this.agent = kit.spawn(HostAgent.create(setup));
   }
 
-  /** Lets a single thread start processes, so that a test can block it. */
+  /**
+   * Lets a single thread start processes, so that a test can block it. No message is repeated, and
+   * no actor times out unless a request sets the timeout.
+   */
   static Config config() {
-    return ConfigFactory.parseString(THREADS + " = 1");
+    return ConfigFactory.parseString(
+        """
+        %s = 1
+        mesh.proc {
+          start-actor-timeout = 1h
+          stop-actor-timeout = 1h
+          abort-grace = 0s
+          join-interval = 1h
+          retry-interval = 1h
+        }
+        """
+            .formatted(THREADS));
   }
 
   <T> TestProbe<T> probe(Class<T> type) {
@@ -164,6 +178,11 @@ final class TestHost implements AutoCloseable {
 
   static Environment.Exec sleep() {
     return new Environment.Exec("sleep", List.of("600"));
+  }
+
+  /** Returns a program for which the host starts no agent. */
+  static Environment.Exec neverReady() {
+    return sleep().ready(new Environment.Ready.Printed("never"));
   }
 
   static ProcStart proc(WorldId world, int rank) {

@@ -113,7 +113,7 @@ class ChildGuardTest {
 
     first.destroyForcibly();
 
-    Processes.awaitEnd(first);
+    Waiting.get(first.onExit());
     Waiting.until("another guard", () -> !guard.process().orElseThrow().equals(first));
     guard.close();
     Processes.awaitEnd(child);
@@ -144,7 +144,7 @@ class ChildGuardTest {
     guard.watch(child);
     ProcessHandle first = guard.process().orElseThrow();
     first.destroyForcibly();
-    Processes.awaitEnd(first);
+    Waiting.get(first.onExit());
     assertThat(guard.process()).contains(first);
 
     guard.watch(sleeper());

@@ -19,6 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ChildProcessTest {
+  /** A shell misses a trapped signal that arrives just before it blocks in {@code read}. */
+  private static final String AWAIT_SIGNAL = "while :; do :; done";
+
   private final Children children = new Children();
 
   @AfterEach
@@ -53,7 +56,7 @@ class ChildProcessTest {
     ChildProcess failed = children.sh("exit 3");
     assertThat(Waiting.get("end", failed.exit()).at()).isPresent();
 
-    ChildProcess stopped = children.sh("trap 'exit 3' TERM; echo ready; while :; do read l; done");
+    ChildProcess stopped = children.sh("trap 'exit 3' TERM; echo ready; " + AWAIT_SIGNAL);
     assertThat(children.nextLine()).isEqualTo("ready");
     stopped.terminate();
     assertThat(Waiting.get("end", stopped.exit()).at()).isEmpty();
@@ -62,7 +65,7 @@ class ChildProcessTest {
   @Test
   void endsAProcessThatIgnoresTheRequestToEnd() throws Exception {
     ChildProcess child =
-        children.sh("trap 'echo not yet' TERM; echo ready; while :; do read line; done");
+        children.sh("trap 'echo not yet' TERM; echo ready; " + AWAIT_SIGNAL);
     assertThat(children.nextLine()).isEqualTo("ready");
 
     child.terminate();
@@ -76,7 +79,7 @@ class ChildProcessTest {
   void readsTheOutputAfterARequestToEnd() throws Exception {
     ChildProcess child =
         children.sh(
-            "trap 'echo bye; echo so long >&2; exit 4' TERM; echo ready; while :; do read l; done");
+            "trap 'echo bye; echo so long >&2; exit 4' TERM; echo ready; " + AWAIT_SIGNAL);
     assertThat(children.nextLine()).isEqualTo("ready");
 
     child.terminate();
@@ -127,7 +130,9 @@ class ChildProcessTest {
 
   @Test
   void aGrandchildDetectsTheEndOfItsParent() throws Exception {
-    ChildProcess child = children.sh("sh -c 'echo ready; cat >/dev/null; echo saw it'; exit 0");
+    // Without the mark, the grandchild is not killed as an orphan before it has printed.
+    ChildProcess child =
+        children.sh(OrphanReaper.MARK + "= sh -c 'echo ready; cat >/dev/null; echo saw it'; exit 0");
     assertThat(children.nextLine()).isEqualTo("ready");
 
     Children.killAlone(child);
@@ -152,7 +157,7 @@ class ChildProcessTest {
   void reportsItsExitAlthoughAGrandchildHoldsItsOutput() throws Exception {
     ChildProcess child =
         children.sh(
-            "trap 'echo dying >&2; exit 6' TERM; sleep 6000 & echo $!; while :; do read l; done");
+            "sleep 6000 & trap 'echo dying >&2; exit 6' TERM; echo $!; " + AWAIT_SIGNAL);
     ProcessHandle grandchild = children.nextProcess();
 
     child.terminate();

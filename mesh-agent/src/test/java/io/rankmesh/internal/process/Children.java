@@ -42,7 +42,7 @@ final class Children implements AutoCloseable {
 
   /** Returns a launcher that drops no lines, even if the sink is slow. */
   static ProcLauncher patient(OutputSink sink) {
-    return patient(sink, Duration.ofSeconds(2));
+    return patient(sink, Duration.ZERO);
   }
 
   static ProcLauncher patient(OutputSink sink, Duration guardGrace) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class OomKillsTest {
   }
 
   @Test
+  @Tag("faults") // other tests would take this kill for the cause of their own SIGKILL
   @DisplayName("HA-4: a process that exceeds the memory of its cgroup was killed for memory")
   void reportsAProcessThatWasKilledForMemory() throws Exception {
     Path cgroup = cgroupWithLimit();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,21 +66,21 @@ class ProcConfigTest {
     Files.delete(file);
 
     assertThat(config.file()).exists();
-    assertThat(file.getParent()).doesNotExist();
+    Waiting.untilAsserted(() -> assertThat(file.getParent()).doesNotExist());
   }
 
   @Test
   void deletesTheFileOfAHostThatWasKilledButNotOfOneThatRuns() throws IOException {
     Path killed = Files.createTempDirectory("rankmesh-host-");
-    Files.createFile(killed.resolve("lock"));
     Files.writeString(killed.resolve("host.conf"), "password = secret");
+    Files.createFile(killed.resolve("lock")); // from now on, any host may delete the directory
     try (ProcConfig running = new ProcConfig(ConfigFactory.defaultReference())) {
       Path file = running.file();
 
       config.file();
 
       assertThat(file).exists();
-      assertThat(killed).doesNotExist();
+      Waiting.untilAsserted(() -> assertThat(killed).doesNotExist());
     }
   }
 
