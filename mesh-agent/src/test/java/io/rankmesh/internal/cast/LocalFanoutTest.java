@@ -3,7 +3,6 @@ package io.rankmesh.internal.cast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
@@ -17,6 +16,7 @@ import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
@@ -43,7 +43,7 @@ class LocalFanoutTest {
   private static final ActorTestKit KIT =
       TestKits.create(
           ConfigFactory.parseString("mesh.link.queue = " + 2 * MOST_WAITING)
-              .withFallback(ManualTime.config()));
+              .withFallback(ManualScheduler.config()));
   private static final AtomicInteger WORLDS = new AtomicInteger();
   private static final Shape SHAPE = Shape.parse("gpu=4");
   private static final Slice REVERSED = Slice.all(SHAPE).select("gpu", Selection.list(3, 1, 0));

@@ -13,6 +13,7 @@ import io.rankmesh.protocol.code.CodeMessage.Keep;
 import io.rankmesh.protocol.code.CodeMessage.Kept;
 import io.rankmesh.protocol.code.CodeMessage.Piece;
 import io.rankmesh.protocol.code.CodeMessage.Read;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -52,7 +53,7 @@ class CodeAgentTest {
 
   @BeforeAll
   static void start() {
-    kit = TestKits.create(ManualTime.config());
+    kit = TestKits.create(ManualScheduler.config());
   }
 
   @AfterAll

@@ -16,6 +16,7 @@ import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.process.OutputSink;
 import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
@@ -40,7 +41,7 @@ class CodeOfProcsTest {
       TestKits.create(
           ConfigFactory.parseString("mesh.host.accept-code = on")
               .withFallback(TestHost.config())
-              .withFallback(ManualTime.config()));
+              .withFallback(ManualScheduler.config()));
   private final TestProbe<CodeMessage> keeper = kit.createTestProbe(CodeMessage.class);
 
   @TempDir Path directory;

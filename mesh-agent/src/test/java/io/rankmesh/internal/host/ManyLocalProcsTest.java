@@ -28,6 +28,7 @@ import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.JoinLocalReply;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
@@ -52,7 +53,7 @@ class ManyLocalProcsTest {
       new ProcStarts(TestHost.TRAIN, RankSet.range(0, PROCS), TestHost.START);
 
   private final ActorTestKit kit =
-      TestKits.create(ManualTime.config().withFallback(TestHost.config()));
+      TestKits.create(ManualScheduler.config().withFallback(TestHost.config()));
   private final ManualTime time = ManualTime.get(kit.system());
   private final TestProbe<SystemMessage> system = kit.createTestProbe(SystemMessage.class);
   private final Set<ProcId> joined = new HashSet<>();

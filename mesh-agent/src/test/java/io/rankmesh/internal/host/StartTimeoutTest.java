@@ -16,6 +16,7 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.system.SystemMessage.Join;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
@@ -44,7 +45,7 @@ class StartTimeoutTest {
 
   @BeforeAll
   static void startKit() {
-    kit = TestKits.create(ManualTime.config().withFallback(TestHost.config()));
+    kit = TestKits.create(ManualScheduler.config().withFallback(TestHost.config()));
     time = ManualTime.get(kit.system());
   }
 

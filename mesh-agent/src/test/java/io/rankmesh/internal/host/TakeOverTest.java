@@ -16,6 +16,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcMessage.JoinAgain;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage.Join;
+import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
@@ -48,7 +49,7 @@ class TakeOverTest {
     kit =
         TestKits.create(
             ConfigFactory.parseString("mesh.proc { join-interval = 1s, join-interval-max = 3s }")
-                .withFallback(ManualTime.config())
+                .withFallback(ManualScheduler.config())
                 .withFallback(TestHost.config()));
     time = ManualTime.get(kit.system());
     settings = ProcSettings.from(kit.system().settings().config());
