@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ConfigureReply;
@@ -65,12 +64,12 @@ class LeaseExpiryTest {
     leasedWorker("patient", LEASE.multipliedBy(9));
     proc.worker("logger");
 
-    proc.pass(HALF);
+    proc.timePasses(HALF);
     assertThat(proc.actors()).as("its time is not over").hasSize(3);
-    proc.pass(HALF);
+    proc.timePasses(HALF);
 
     proc.awaitActors("logger", "patient");
-    proc.pass(Duration.ofMinutes(2));
+    proc.timePasses(Duration.ofMinutes(2));
     proc.awaitActors("logger", "patient");
   }
 
@@ -78,14 +77,10 @@ class LeaseExpiryTest {
   @DisplayName("PA-12: with orphan-timeout = 0, actors outlive their lease")
   void leasesCanBeIgnored() {
     proc.close();
-    ProcSettings settings =
-        ProcSettings.from(
-            ConfigFactory.parseString("mesh.proc.orphan-timeout = 0s")
-                .withFallback(ConfigFactory.load()));
-    proc = new TestProc(kit, ProcMode.JOINING, settings);
+    proc = new TestProc(kit, "mesh.proc.orphan-timeout = 0s");
     leasedWorker("trainer", SECOND);
 
-    proc.pass(Duration.ofHours(1));
+    proc.timePasses(Duration.ofHours(1));
 
     proc.awaitActors("trainer");
   }
@@ -95,13 +90,13 @@ class LeaseExpiryTest {
   void eachKeepaliveRenewsTheLease() {
     leasedWorker("trainer", LEASE);
     for (int i = 0; i < 20; i++) {
-      proc.pass(Duration.ofSeconds(20));
+      proc.timePasses(Duration.ofSeconds(20));
       proc.agent.tell(new KeepAlive("trainer", Optional.empty(), LEASE));
     }
     assertThat(proc.actors()).containsExactly(TestProc.actor("trainer"));
 
     proc.agent.tell(new KeepAlive("trainer", Optional.empty(), SECOND));
-    proc.pass(HALF);
+    proc.timePasses(HALF);
 
     proc.awaitActors();
   }
@@ -115,7 +110,7 @@ class LeaseExpiryTest {
     }
     proc.worker("nobody");
 
-    proc.pass(Duration.ofMinutes(5));
+    proc.timePasses(Duration.ofMinutes(5));
 
     proc.awaitActors("logger", "nobody");
   }
@@ -127,7 +122,7 @@ class LeaseExpiryTest {
     proc.awaitActors();
     proc.worker("trainer");
 
-    proc.pass(Duration.ofMinutes(5));
+    proc.timePasses(Duration.ofMinutes(5));
     proc.awaitActors("trainer");
   }
 
@@ -137,9 +132,9 @@ class LeaseExpiryTest {
     leasedWorker("trainer", SECOND);
     proc.wedge("trainer");
 
-    proc.pass(HALF);
+    proc.timePasses(HALF);
     assertThat(proc.actors()).hasSize(1);
-    proc.pass(TestProc.SETTINGS.stopActorTimeout());
+    proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
 
     proc.awaitActors();
     assertThat(proc.failedActors()).isZero();
@@ -150,9 +145,9 @@ class LeaseExpiryTest {
   void aKeepaliveDoesNotCancelAStop() {
     leasedWorker("trainer", SECOND);
     proc.wedge("trainer");
-    proc.pass(HALF);
+    proc.timePasses(HALF);
     proc.agent.tell(new KeepAlive("trainer", Optional.empty(), Duration.ofHours(1)));
-    proc.pass(TestProc.SETTINGS.stopActorTimeout());
+    proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
 
     proc.awaitActors();
   }
@@ -162,7 +157,7 @@ class LeaseExpiryTest {
   void anOrphanStopsNormally() {
     TestProbe<ActorSupervisionEvent> supervisor = supervisor();
     leasedWorker("trainer", SECOND);
-    proc.pass(HALF);
+    proc.timePasses(HALF);
 
     ActorSupervisionEvent event = supervisor.receiveMessage();
     assertThat(event.actor()).isEqualTo(TestProc.actor("trainer"));

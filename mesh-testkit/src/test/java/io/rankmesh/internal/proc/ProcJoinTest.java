@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.JoinReply;
@@ -60,6 +61,7 @@ class ProcJoinTest {
   @Test
   @DisplayName("SA-2: a proc sends its Join immediately, with its identity and address")
   void joinsImmediately() {
+    String node = kit.system().address().toString();
     Join join = nextJoin();
 
     assertThat(join)
@@ -69,9 +71,9 @@ class ProcJoinTest {
             new Join(
                 TestProc.ID,
                 TestProc.INCARNATION,
-                TestProc.NODE,
-                TestProc.MEMBER,
-                TestProc.PID,
+                node,
+                new ClusterNode(node, TestProc.INCARNATION.nodeUid()),
+                ProcessHandle.current().pid(),
                 Labels.of("role", "test"),
                 ProcLifecycle.MANAGED_BY_SYSTEM,
                 proc.agent,
@@ -83,14 +85,15 @@ class ProcJoinTest {
   void repeatsItsJoinUntilAnswered() {
     Join first = nextJoin();
     for (int pauseMs : List.of(250, 500, 1000, 1000)) {
-      proc.time.expectNoMessageFor(Duration.ofMillis(pauseMs).minus(TICK), proc.system);
-      proc.time.timePasses(TICK);
+      proc.expectNoMessageFor(Duration.ofMillis(pauseMs).minus(TICK), proc.system);
+      proc.timePasses(TICK);
       assertThat(nextJoin()).isEqualTo(first);
     }
 
     first.replyTo().tell(JOINED);
+    proc.host.expectMessageClass(ProcReady.class);
 
-    proc.time.expectNoMessageFor(Duration.ofHours(1), proc.system);
+    proc.expectNoMessageFor(Duration.ofHours(1), proc.system);
     assertThat(proc.actors()).isEmpty();
     assertThat(proc.exitCodes).isEmpty();
   }
@@ -148,12 +151,12 @@ class ProcJoinTest {
     ProcReady first = proc.host.expectMessageClass(ProcReady.class);
     assertThat(first.proc()).isEqualTo(new ProcStart(TestProc.ID, TestProc.INCARNATION.start()));
 
-    proc.time.timePasses(TestProc.SETTINGS.joinInterval());
+    proc.timePasses(TestProc.SETTINGS.joinInterval());
     proc.host.expectMessage(first);
     first.replyTo().tell(new Ack());
 
     proc.system.expectTerminated(first.replyTo());
-    proc.time.expectNoMessageFor(Duration.ofHours(1), proc.host);
+    proc.expectNoMessageFor(Duration.ofHours(1), proc.host);
   }
 
   private Join nextJoin() {

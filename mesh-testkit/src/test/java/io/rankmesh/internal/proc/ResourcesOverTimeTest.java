@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Status;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
@@ -68,9 +70,9 @@ class ResourcesOverTimeTest {
     resources.awaitStatus(OTHER, new Status.Running());
     resources.keepAlive(NAME, Duration.ofSeconds(90));
 
-    resources.pass(MINUTE);
+    proc.timePasses(MINUTE);
     assertThat(resources.state(NAME).status()).isEqualTo(new Status.Running());
-    resources.pass(MINUTE);
+    proc.timePasses(MINUTE);
 
     resources.awaitStatus(NAME, new Status.Stopped());
     assertThat(resources.state(OTHER).status()).isEqualTo(new Status.Running());
@@ -86,7 +88,7 @@ class ResourcesOverTimeTest {
     proc.agent.tell(new ActorSupervisionEvent(TestProc.actor(NAME.value()), cause, Instant.EPOCH));
     assertThat(resources.state(NAME).status()).isInstanceOf(Status.Failed.class);
 
-    resources.pass(MINUTE);
+    proc.timePasses(MINUTE.dividedBy(2)); // until the first check, which stops the actor
 
     resources.awaitStatus(NAME, new Status.Stopped());
     proc.awaitActors();
@@ -100,7 +102,7 @@ class ResourcesOverTimeTest {
     for (int i = 0; i < 5; i++) {
       assertThat(resources.keepAlive(NAME, Duration.ofSeconds(90)).status())
           .isEqualTo(new Status.Running());
-      resources.pass(MINUTE);
+      proc.timePasses(MINUTE);
     }
     assertThat(resources.state(NAME).status()).isEqualTo(new Status.Running());
     assertThat(resources.keepAlive(OTHER, MINUTE).status()).isEqualTo(new Status.NotExist());
@@ -165,9 +167,8 @@ class ResourcesOverTimeTest {
     proc.wedgeStubbornly("trainer");
     TestProbe<ResourceState> stream = resources.stream(NAME);
     proc.agent.tell(new ResourceMessage.StopAll("a test"));
-    proc.actors();
 
-    proc.time.timePasses(TestProc.SETTINGS.stopActorTimeout());
+    proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
 
     assertThat(
             TestResources.statuses(
@@ -178,14 +179,14 @@ class ResourcesOverTimeTest {
   @Test
   @DisplayName("PA-24: an ended subscriber is removed, and the others stay subscribed")
   void anEndedSubscriberIsRemoved() {
-    TestProbe<ResourceState> gone = resources.stream(NAME);
+    // It stops first, so that the agent's watch reports the termination before the next request.
+    ActorRef<ResourceState> gone = kit.spawn(Behaviors.empty());
+    kit.stop(gone);
     TestProbe<ResourceState> stays = resources.stream(NAME);
-    assertThat(gone.receiveMessage().generation()).isZero();
     assertThat(stays.receiveMessage().generation()).isZero();
-    var deadLetters = kit.createDeadLetterProbe();
-    gone.stop();
-    proc.system.expectTerminated(gone.getRef());
+    proc.agent.tell(new ResourceMessage.StreamState(NAME, gone));
     proc.awaitForgotten();
+    var deadLetters = kit.createDeadLetterProbe();
 
     resources.create(NAME, "worker");
 
