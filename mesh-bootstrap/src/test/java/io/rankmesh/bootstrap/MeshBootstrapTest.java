@@ -14,6 +14,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.testing.Documentation;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,14 +26,14 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** An application on three addresses, whose nodes find each other with Akka's Cluster Bootstrap. */
+/** An application whose three nodes find each other with Akka's Cluster Bootstrap. */
 class MeshBootstrapTest {
-  private static final List<String> HOSTS = List.of("127.0.0.71", "127.0.0.72", "127.0.0.73");
-
+  private final List<Integer> ports = Stream.generate(ReservedPorts::next).limit(3).toList();
   private final List<ActorSystem<Void>> nodes = new ArrayList<>();
 
   @AfterEach
@@ -44,16 +45,15 @@ class MeshBootstrapTest {
   @Test
   @DisplayName("SY-8: nodes of an application find each other with Akka's Cluster Bootstrap")
   void formsOneClusterAndCreatesAWorld() throws Exception {
-    int port = freePort();
-    HOSTS.forEach(host -> nodes.add(start(host, port)));
+    ports.forEach(port -> nodes.add(start(port)));
 
     for (ActorSystem<Void> node : nodes) {
-      Waiting.until(node.address() + " sees all nodes up", () -> upMembers(node) == HOSTS.size());
+      Waiting.until(node.address() + " sees all nodes up", () -> upMembers(node) == ports.size());
     }
     WorldSpec spec = WorldSpec.named("prices").shape("host=3,slot=1");
     World world = get(Mesh.get(nodes.get(0)).createWorld(spec));
     assertThat(world.procs()).hasSize(3);
-    URI ready = URI.create("http://" + HOSTS.get(2) + ":" + port + "/ready");
+    URI ready = URI.create("http://127.0.0.1:" + ports.get(2) + "/ready");
     assertThat(
             HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.ofString())
@@ -69,27 +69,29 @@ class MeshBootstrapTest {
   }
 
   /** Starts a node with the documented settings, and addresses from the configuration. */
-  private static ActorSystem<Void> start(String host, int port) {
+  private ActorSystem<Void> start(int port) {
     String endpoints =
-        HOSTS.stream()
-            .map(it -> "{ host = \"%s\", port = %d }".formatted(it, port))
+        ports.stream()
+            .map(it -> "{ host = \"127.0.0.1\", port = %d }".formatted(it))
             .collect(Collectors.joining(", "));
     Config own =
         ConfigFactory.parseString(
             """
-            akka.remote.artery.canonical { hostname = "%s", port = 0 }
+            akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
             akka.cluster.roles = ["%s", "%s"]
             akka.discovery.config.services.shop.endpoints = [%s]
             akka.management {
-              http { hostname = "%s", port = %d }
+              http { hostname = "127.0.0.1", port = %d }
               cluster.bootstrap.contact-point-discovery {
                 service-name = shop
                 discovery-method = config
-                stable-margin = 1s
+                stable-margin = 100ms
+                interval = 100ms
               }
+              cluster.bootstrap.contact-point.probe-interval = 100ms
             }
             """
-                .formatted(host, MeshRoles.SYSTEM, MeshRoles.HOST, endpoints, host, port));
+                .formatted(MeshRoles.SYSTEM, MeshRoles.HOST, endpoints, port));
     List<String> documented = Documentation.blocks("docs/embedding.md", "hocon");
     Config settings =
         own.withFallback(
@@ -105,11 +107,5 @@ class MeshBootstrapTest {
     ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "shop", settings);
     Mesh.get(node);
     return node;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOSTS.get(0)))) {
-      return socket.getLocalPort();
-    }
   }
 }
