@@ -8,9 +8,26 @@ public final class EventSubscription implements AutoCloseable {
   private final Runnable close;
   private final CompletableFuture<Done> ended;
 
-  EventSubscription(Runnable close, CompletableFuture<Done> ended) {
+  private EventSubscription(Runnable close, CompletableFuture<Done> ended) {
     this.close = close;
     this.ended = ended;
+  }
+
+  /**
+   * Returns the subscription once it is established. Closes it if the caller has cancelled the
+   * result or let it time out.
+   */
+  static CompletableFuture<EventSubscription> whenEstablished(
+      CompletableFuture<Done> established, CompletableFuture<Done> ended, Runnable close) {
+    CompletableFuture<EventSubscription> result =
+        established.thenApply(done -> new EventSubscription(close, ended));
+    result.whenComplete(
+        (subscription, failure) -> {
+          if (failure != null) {
+            close.run();
+          }
+        });
+    return result;
   }
 
   /**

@@ -314,18 +314,22 @@ public final class Mesh implements Extension, AutoCloseable {
    * @param lastLines number of lines of each rank to begin with; 0 for all that the hosts have kept
    * @param consumer called with one part at a time, on a thread that it may block. An exception
    *     from the consumer ends the subscription.
-   * @return a subscription that fails with {@link MeshException} if the world or a rank does not
-   *     exist, or if a host does not answer and its output is missing
+   * @return the subscription, once it includes all lines that are printed from now on. The consumer
+   *     may be called earlier. The result, or later {@link EventSubscription#whenEnded}, fails with
+   *     {@link MeshException} if the world or a rank does not exist, or if a host does not answer
+   *     and its output is missing.
    */
-  public EventSubscription output(
+  public CompletableFuture<EventSubscription> output(
       SliceName where, int lastLines, boolean follow, Consumer<ProcLog> consumer) {
+    CompletableFuture<Done> established = client.pending();
     CompletableFuture<Done> end = client.pending();
     ActorRef<LogStream.Command> stream =
         client.start(
-            LogStream.create(client, where, lastLines, follow, consumer, end),
+            LogStream.create(client, where, lastLines, follow, consumer, established, end),
             "output",
             DispatcherSelector.blocking());
-    return new EventSubscription(() -> stream.tell(new LogStream.Close()), end);
+    return EventSubscription.whenEstablished(
+        established, end, () -> stream.tell(new LogStream.Close()));
   }
 
   /**
@@ -342,6 +346,15 @@ public final class Mesh implements Extension, AutoCloseable {
 
   /**
    * Calls the consumer for each event of the matching worlds, starting with their current state.
+   * Wait for the result before an action whose events you need: earlier changes are only part of
+   * the state.
+   *
+   * <pre>{@code
+   * try (EventSubscription events = mesh.events(SnapshotFilter.all(), System.out::println).join()) {
+   *   mesh.createWorld(spec).join();
+   *   ...
+   * }
+   * }</pre>
    *
    * <p>The subscription is a lease that is renewed every {@code mesh.client.subscription-renewal}.
    * Each event is delivered at most once, and events arrive in order. After the control plane has
@@ -351,11 +364,24 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * @param consumer called with one event at a time, on an actor's thread; must not block. An
    *     exception from the consumer ends the subscription.
+   * @return the subscription, once the consumer has received the state; fails for the reasons of
+   *     {@link EventSubscription#whenEnded}
    */
-  public EventSubscription events(SnapshotFilter filter, Consumer<WorldEvent> consumer) {
-    CompletableFuture<Done> ended = new CompletableFuture<>();
-    ActorRef<EventStream.Command> stream = client.events(filter, consumer, ended);
-    return new EventSubscription(() -> stream.tell(new EventStream.Close()), ended);
+  public CompletableFuture<EventSubscription> events(
+      SnapshotFilter filter, Consumer<WorldEvent> consumer) {
+    CompletableFuture<Done> established = client.pending();
+    CompletableFuture<Done> end = new CompletableFuture<>();
+    end.whenComplete(
+        (done, failure) -> {
+          if (failure != null) {
+            established.completeExceptionally(failure);
+          }
+        });
+    ActorRef<EventStream.Command> stream =
+        client.events(
+            filter, consumer.andThen(event -> established.complete(Done.getInstance())), end);
+    return EventSubscription.whenEstablished(
+        established, end, () -> stream.tell(new EventStream.Close()));
   }
 
   /**

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
@@ -38,8 +40,8 @@ class AttachedEventsTest {
     ConcurrentLinkedQueue<WorldEvent> events = new ConcurrentLinkedQueue<>();
     WorldId seen = new WorldId("seen");
 
-    EventSubscription subscription = mesh.events(SnapshotFilter.world(seen), events::add);
-    assertThat(next(events))
+    EventSubscription subscription = get(mesh.events(SnapshotFilter.world(seen), events::add));
+    assertThat(events.poll())
         .isInstanceOfSatisfying(
             WorldEvent.Current.class, now -> assertThat(now.snapshot().worlds()).isEmpty());
     get(local.mesh().createWorld(WorldSpec.named("seen").shape("slot=2")));
@@ -56,10 +58,33 @@ class AttachedEventsTest {
   }
 
   @Test
+  @DisplayName("SA-18: an action right after subscribing is an event, even if the client is slow")
+  void anActionAfterSubscribingIsAnEvent() {
+    ActorSystem<Void> client =
+        outside.client(
+            "remote",
+            "akka.actor.default-dispatcher.executor = thread-pool-executor",
+            "akka.actor.default-dispatcher.thread-pool-executor.fixed-pool-size = 1");
+    Mesh mesh = attach(client);
+    World world = get(local.mesh().createWorld(WorldSpec.named("brief")));
+    ConcurrentLinkedQueue<WorldEvent> events = new ConcurrentLinkedQueue<>();
+    CountDownLatch resume = new CountDownLatch(1);
+    client.executionContext().execute(() -> Waiting.await(resume));
+
+    var subscription = mesh.events(SnapshotFilter.world(world.id()), events::add);
+    boolean isEarly = subscription.isDone();
+    resume.countDown();
+    get(subscription.thenCompose(established -> world.stop()));
+
+    assertThat(isEarly).as("established while the client was paused").isFalse();
+    assertThat(changesUntilStopped(events)).containsExactly(new WorldEvent.Stopped(world.id()));
+  }
+
+  @Test
   @DisplayName(
       "AM-8: an exception thrown by the consumer ends the subscription with that exception")
   void endsWithTheExceptionOfTheConsumer() {
-    EventSubscription subscription =
+    CompletableFuture<EventSubscription> subscription =
         attach(outside.client("remote"))
             .events(
                 SnapshotFilter.all(),
@@ -67,7 +92,7 @@ class AttachedEventsTest {
                   throw new IllegalStateException("enough");
                 });
 
-    assertThatThrownBy(() -> get(subscription.whenEnded())).hasMessage("enough");
+    assertThatThrownBy(() -> get(subscription)).hasMessage("enough");
   }
 
   @Test
@@ -76,13 +101,14 @@ class AttachedEventsTest {
     LocalMesh shortLived = LocalMesh.start();
     ActorSystem<Void> client = outside.client("remote", "mesh.client.subscription-renewal = 250ms");
     Mesh mesh = get(Mesh.attach(client, List.of(shortLived.mesh().address())));
-    EventSubscription subscription = mesh.events(SnapshotFilter.all(), event -> {});
+    var subscription = mesh.events(SnapshotFilter.all(), event -> {});
+    Waiting.until("the subscription", subscription::isDone);
 
     assertThat(get(mesh.shutdown()).unanswered()).isEmpty();
     shortLived.system().terminate();
     get(shortLived.system().getWhenTerminated());
 
-    assertThatThrownBy(() -> get(subscription.whenEnded()))
+    assertThatThrownBy(() -> get(subscription.thenCompose(EventSubscription::whenEnded)))
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith("system: the control plane did not answer");
   }

@@ -42,9 +42,8 @@ class LostNodesTest {
     Nodes.join(control, survivor, crashing);
     Mesh mesh = Mesh.get(control);
     World torn = get(mesh.createWorld(WorldSpec.named("torn").shape("host=2").procsPerHost(1)));
-    mesh.events(SnapshotFilter.world(torn.id()), events::add);
-    next(WorldEvent.Current.class);
-
+    get(mesh.events(SnapshotFilter.world(torn.id()), events::add));
+    
     crashing.terminate();
 
     WorldEvent.ProcLost lost = next(WorldEvent.ProcLost.class);
@@ -70,7 +69,7 @@ class LostNodesTest {
     Mesh mesh = Mesh.get(control);
     World before = get(mesh.createWorld(WorldSpec.named("before").shape("slot=2")));
     ActorMesh<Echo.Command> echo = get(before.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
-    mesh.events(SnapshotFilter.world(before.id()), events::add);
+    get(mesh.events(SnapshotFilter.world(before.id()), events::add));
     String address = Nodes.address(host);
 
     Nodes.leave(host);

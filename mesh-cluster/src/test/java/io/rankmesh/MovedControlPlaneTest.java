@@ -47,7 +47,7 @@ class MovedControlPlaneTest {
     World world = get(mesh.createWorld(WorldSpec.named("moved").shape("slot=2")));
     ActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
-    EventSubscription subscription = mesh.events(SnapshotFilter.all(), events::add);
+    EventSubscription subscription = get(mesh.events(SnapshotFilter.all(), events::add));
     assertThat(next(events)).isInstanceOf(WorldEvent.Current.class);
 
     CoordinatedShutdown.get(first).runAll(CoordinatedShutdown.clusterLeavingReason());

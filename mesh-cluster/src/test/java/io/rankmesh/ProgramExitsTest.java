@@ -123,6 +123,7 @@ class ProgramExitsTest {
     assertThatThrownBy(() -> get(exits))
         .isInstanceOf(MeshException.class)
         .hasMessage("world stopped: its programs have not all ended: it was stopped");
+    assertThatThrownBy(() -> get(world.exits())).hasMessageEndingWith("it was stopped");
   }
 
   @Test

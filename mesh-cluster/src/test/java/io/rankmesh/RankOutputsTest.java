@@ -38,7 +38,7 @@ class RankOutputsTest {
   }
 
   private EventSubscription read(String where, int lastLines, boolean follow) {
-    return LOCAL.mesh().output(SliceName.parse(where), lastLines, follow, this::add);
+    return get(LOCAL.mesh().output(SliceName.parse(where), lastLines, follow, this::add));
   }
 
   private World create(String world, String script) {
@@ -79,6 +79,19 @@ class RankOutputsTest {
             "follow[2] down",
             "follow[3] down")
         .containsSubsequence("follow[2] dies", "follow[2] up", "follow[2] down");
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("HA-14: a subscription to the last lines includes all that are printed after it")
+  void includesAllLaterLines() throws IOException {
+    World world = create("later", "while [ ! -e $0/go ]; do sleep 0.01; done; seq 3");
+    EventSubscription last = read("later[0]", 1, true);
+
+    Files.createFile(directory.resolve("go"));
+
+    get(last.whenEnded());
+    assertThat(lines).containsExactly("later[0] 1", "later[0] 2", "later[0] 3");
     get(world.stop());
   }
 

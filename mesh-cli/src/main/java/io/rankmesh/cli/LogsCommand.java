@@ -63,7 +63,7 @@ final class LogsCommand extends MeshCommand {
                 hasPrinted = true;
                 printer.print(proc, number, line);
               });
-      try (EventSubscription logs = world.print(where, lines.orElse(0), follow)) {
+      try (EventSubscription logs = Await.value(world.print(where, lines.orElse(0), follow))) {
         Await.value(
             CompletableFuture.anyOf(
                 logs.whenEnded(), stdout.whenUnread().copy(), output.whenUnread().copy(), unread));

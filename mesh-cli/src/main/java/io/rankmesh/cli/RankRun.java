@@ -10,6 +10,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * One run of a program on each rank of a world. Prints the output of the ranks, and ends them when
@@ -124,15 +126,15 @@ final class RankRun {
     RankFailures failures = new RankFailures(spec, failFast, output);
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     Thread interrupted = new Thread(() -> onInterrupt(mesh, stopped), "interrupted");
-    Runtime.getRuntime().addShutdownHook(interrupted);
+    Consumer<WorldEvent> onEvent =
+        event -> {
+          worlds.ifPresent(reading -> reading.onEvent(event));
+          failures.onEvent(event);
+        };
     try (output;
         EventSubscription events =
-            mesh.events(
-                SnapshotFilter.world(spec.id()),
-                event -> {
-                  worlds.ifPresent(reading -> reading.onEvent(event));
-                  failures.onEvent(event);
-                })) {
+            Await.value(mesh.events(SnapshotFilter.world(spec.id()), onEvent))) {
+      Runtime.getRuntime().addShutdownHook(interrupted);
       events.whenEnded().whenComplete((done, lost) -> failures.onMeshLost(lost));
       Await.value(mesh.requestWorld(spec));
       LateRanks.report(

@@ -32,7 +32,7 @@ final class RestartProgress implements Consumer<WorldEvent> {
       SnapshotFilter worlds,
       Consumer<String> log,
       Supplier<CompletableFuture<T>> operation) {
-    EventSubscription events = mesh.events(worlds, new RestartProgress(log));
+    EventSubscription events = Await.value(mesh.events(worlds, new RestartProgress(log)));
     try {
       return Await.value(operation.get());
     } finally {

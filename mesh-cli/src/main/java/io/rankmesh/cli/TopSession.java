@@ -100,7 +100,7 @@ final class TopSession {
   /** Shows the state until the user quits, or until the connection to the control plane is lost. */
   private void watch(Mesh mesh, TopView view) {
     OverviewReader reader = new OverviewReader(mesh, worlds);
-    try (EventSubscription events = mesh.events(worlds, event -> changes.release())) {
+    try (EventSubscription events = Await.value(mesh.events(worlds, event -> changes.release()))) {
       CompletableFuture<?> end = events.whenEnded().toCompletableFuture();
       while (!isClosedWithin(PAUSE_MS)) {
         changes.drainPermits();

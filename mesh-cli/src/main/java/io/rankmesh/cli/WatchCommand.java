@@ -66,7 +66,7 @@ final class WatchCommand extends MeshCommand {
    * control plane is lost.
    */
   private boolean watch(Mesh mesh) {
-    try (EventSubscription events = mesh.events(filter(), this::onEvent)) {
+    try (EventSubscription events = Await.value(mesh.events(filter(), this::onEvent))) {
       Await.value(CompletableFuture.anyOf(done.copy(), events.whenEnded().toCompletableFuture()));
       return true;
     } catch (MeshException silence) {

@@ -158,9 +158,10 @@ final class WorldCreateCommand extends MeshCommand {
   }
 
   private void create(Mesh mesh, WorldSpec spec) {
+    EventSubscription progress =
+        Await.value(mesh.events(SnapshotFilter.world(world), this::onEvent));
     Thread interrupted = new Thread(this::onInterrupt, "interrupted");
     Runtime.getRuntime().addShutdownHook(interrupted);
-    EventSubscription progress = mesh.events(SnapshotFilter.world(world), this::onEvent);
     try {
       Await.value(mesh.createWorld(spec));
       WorldSnapshot created = find(mesh, List.of(world)).get(0);

@@ -59,7 +59,7 @@ final class WorldOutput implements AutoCloseable {
 
   /** Begins to print the output of these worlds, including those that are created later. */
   void print(SnapshotFilter filter) {
-    events = Optional.of(mesh.events(filter, this::onEvent));
+    events = Optional.of(Await.value(mesh.events(filter, this::onEvent)));
   }
 
   /**
@@ -74,7 +74,8 @@ final class WorldOutput implements AutoCloseable {
   }
 
   private void begin(WorldId world) {
-    CompletableFuture<Done> end = print(SliceName.all(world), 0, true).whenEnded();
+    CompletableFuture<Done> end =
+        print(SliceName.all(world), 0, true).thenCompose(EventSubscription::whenEnded);
     unread.add(end);
     end.exceptionally(this::explain).thenRun(() -> unread.remove(end));
   }
@@ -85,7 +86,7 @@ final class WorldOutput implements AutoCloseable {
    * @param lastLines number of lines of each rank to begin with; 0: all
    * @param follow whether to continue until the end of the world
    */
-  EventSubscription print(SliceName ranks, int lastLines, boolean follow) {
+  CompletableFuture<EventSubscription> print(SliceName ranks, int lastLines, boolean follow) {
     return mesh.output(ranks, lastLines, follow, log -> print(log, lastLines > 0));
   }
 

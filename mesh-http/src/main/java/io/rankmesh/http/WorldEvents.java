@@ -1,6 +1,5 @@
 package io.rankmesh.http;
 
-import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -8,7 +7,6 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.report.EventReport;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +24,7 @@ final class WorldEvents implements AutoCloseable {
   private final Consumer<WorldEvent> listener;
   private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
   private final SharedRequest<State> state;
-  private Optional<EventSubscription> subscription = Optional.empty(); // guarded by this
-  private boolean isClosed; // guarded by this
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   /**
    * @param listener receives each event before its readers do; must not block
@@ -40,13 +37,17 @@ final class WorldEvents implements AutoCloseable {
     subscribe();
   }
 
-  private synchronized void subscribe() {
-    if (isClosed) {
+  private void subscribe() {
+    if (closed.isDone()) {
       return;
     }
-    EventSubscription events = mesh.events(SnapshotFilter.all(), this::onEvent);
-    subscription = Optional.of(events);
-    events.whenEnded().exceptionallyAsync(silence -> resubscribe(), LATER);
+    mesh.events(SnapshotFilter.all(), this::onEvent)
+        .thenCompose(
+            events -> {
+              closed.thenRun(events::close);
+              return events.whenEnded();
+            })
+        .exceptionallyAsync(silence -> resubscribe(), LATER);
   }
 
   private akka.Done resubscribe() {
@@ -83,8 +84,7 @@ final class WorldEvents implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    isClosed = true;
-    subscription.ifPresent(EventSubscription::close);
+  public void close() {
+    closed.complete(null);
   }
 }

@@ -66,8 +66,7 @@ class JournalTest {
     Queue<WorldEvent> received = new ConcurrentLinkedQueue<>();
     try (LocalMesh local = LocalMesh.start(1, settings(10_000_000))) {
       Waiting.until("the first state", () -> !events().isEmpty());
-      local.mesh().events(SnapshotFilter.all(), received::add);
-      Waiting.until("the state", () -> !received.isEmpty());
+      Waiting.get(local.mesh().events(SnapshotFilter.all(), received::add));
 
       runProgram(local, "train");
 

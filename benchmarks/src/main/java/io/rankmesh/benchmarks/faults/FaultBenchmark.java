@@ -44,7 +44,7 @@ public final class FaultBenchmark {
   }
 
   private void run() throws Exception {
-    jvms.mesh().events(SnapshotFilter.all(), moments::on);
+    jvms.mesh().events(SnapshotFilter.all(), moments::on).join();
     create(
         WorldSpec.named(TRAIN.toString())
             .shape("host=2,slot=2")

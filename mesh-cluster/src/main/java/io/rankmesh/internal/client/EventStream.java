@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Passes world events to a consumer, each at most once. Stops when it is closed or the control
- * plane does not answer.
+ * Passes the state of worlds to a consumer, then their events, each at most once. Stops when it is
+ * closed or the control plane does not answer.
  */
 public final class EventStream {
   /**
@@ -30,6 +30,7 @@ public final class EventStream {
   private final Duration maxSilence;
   private final Consumer<WorldEvent> consumer;
   private final CompletableFuture<Done> ended;
+  private boolean hasState;
 
   public sealed interface Command {}
 
@@ -37,6 +38,9 @@ public final class EventStream {
   public record Close() implements Command {}
 
   private record Received(WorldSubscription.Message message) implements Command {}
+
+  /** The control plane sends the state once. If that is lost, it still answers renewals. */
+  private record StateOverdue(Instant since) implements Command {}
 
   private EventStream(
       WorldSubscription<Command> subscription,
@@ -59,18 +63,18 @@ public final class EventStream {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers ->
-                    new EventStream(
-                            new WorldSubscription<>(context, timers, client, filter, Received::new),
-                            maxSilence,
-                            consumer,
-                            ended)
-                        .behavior()));
+                timers -> {
+                  timers.startSingleTimer(new StateOverdue(Instant.now()), maxSilence);
+                  WorldSubscription<Command> subscription =
+                      new WorldSubscription<>(context, timers, client, filter, Received::new);
+                  return new EventStream(subscription, maxSilence, consumer, ended).behavior();
+                }));
   }
 
   private Behavior<Command> behavior() {
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, received -> onMessage(received.message()))
+        .onMessage(StateOverdue.class, this::onStateOverdue)
         .onMessage(Close.class, close -> Behaviors.stopped())
         .onSignal(PostStop.class, stopped -> onStopped())
         .build();
@@ -87,8 +91,15 @@ public final class EventStream {
     return update.map(this::onUpdate).orElse(Behaviors.same());
   }
 
+  private Behavior<Command> onStateOverdue(StateOverdue overdue) {
+    return hasState
+        ? Behaviors.same()
+        : fail(ControlPlaneClient.silent("a subscription to events", overdue.since(), maxSilence));
+  }
+
   private Behavior<Command> onUpdate(Update update) {
-    if (!update.isComplete()) {
+    hasState |= update.state().isPresent();
+    if (!hasState || !update.isComplete()) {
       return fail(
           new MeshException("system: a part of the state of the worlds was lost; try again"));
     }

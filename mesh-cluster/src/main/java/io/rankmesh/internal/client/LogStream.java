@@ -59,6 +59,7 @@ public final class LogStream {
   private final int lastLines;
   private final boolean follow;
   private final Consumer<ProcLog> consumer;
+  private final CompletableFuture<Done> established;
   private final CompletableFuture<Done> ended;
   private final Map<String, Host> hosts = new HashMap<>(); // by address
   private Optional<ActorRef<EventStream.Command>> events = Optional.empty();
@@ -101,6 +102,7 @@ public final class LogStream {
     private boolean isAsked;
     private boolean isAskedAfterEnd;
     private boolean hasBegun;
+    private boolean hasAnswered;
     private int silence; // number of unanswered requests
     private boolean isRead;
 
@@ -117,6 +119,7 @@ public final class LogStream {
       int lastLines,
       boolean follow,
       Consumer<ProcLog> consumer,
+      CompletableFuture<Done> established,
       CompletableFuture<Done> ended) {
     this.context = context;
     this.timers = timers;
@@ -125,6 +128,7 @@ public final class LogStream {
     this.lastLines = lastLines;
     this.follow = follow;
     this.consumer = consumer;
+    this.established = established;
     this.ended = ended;
     context.setLoggerName(LogStream.class);
   }
@@ -134,6 +138,7 @@ public final class LogStream {
    *
    * @param lastLines number of lines of each rank to begin with; 0: all
    * @param follow whether the stream continues until the end of the world
+   * @param established completes when the first request to each host is answered or has timed out
    */
   public static Behavior<Command> create(
       ControlPlaneClient client,
@@ -141,13 +146,22 @@ public final class LogStream {
       int lastLines,
       boolean follow,
       Consumer<ProcLog> consumer,
+      CompletableFuture<Done> established,
       CompletableFuture<Done> ended) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
                     new LogStream(
-                            context, timers, client, where, lastLines, follow, consumer, ended)
+                            context,
+                            timers,
+                            client,
+                            where,
+                            lastLines,
+                            follow,
+                            consumer,
+                            established,
+                            ended)
                         .running()));
   }
 
@@ -342,6 +356,7 @@ public final class LogStream {
       host.isRead = isLast && host.silence >= MAX_SILENCE;
     } else {
       host.silence = 0;
+      host.hasAnswered = true;
       HostLog log = answer.log().get();
       try {
         log.logs().forEach(consumer);
@@ -393,7 +408,14 @@ public final class LogStream {
         (isOver || !follow)
             && !isSearching
             && hosts.values().stream().allMatch(host -> host.isRead);
-    return isRead ? end() : Behaviors.same();
+    if (isRead) {
+      return end();
+    }
+    if (!established.isDone()
+        && hosts.values().stream().allMatch(host -> host.hasAnswered || host.silence > 0)) {
+      established.complete(Done.getInstance());
+    }
+    return Behaviors.same();
   }
 
   private Behavior<Command> end() {
@@ -415,12 +437,14 @@ public final class LogStream {
   }
 
   private Behavior<Command> fail(Throwable why) {
+    established.completeExceptionally(why);
     ended.completeExceptionally(why);
     return Behaviors.stopped();
   }
 
   private Behavior<Command> onStopped() {
     events.ifPresent(stream -> stream.tell(new EventStream.Close()));
+    established.complete(Done.getInstance());
     ended.complete(Done.getInstance());
     return Behaviors.same();
   }

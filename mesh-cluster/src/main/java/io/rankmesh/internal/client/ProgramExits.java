@@ -52,7 +52,7 @@ public final class ProgramExits {
                   complete(state.status() instanceof WorldStatus.Completed ? COMPLETED : UNKNOWN);
                 }
               },
-              () -> fail(TerminationCause.NOT_THERE.how()));
+              this::onMissing);
     } else if (event instanceof WorldEvent.ProcJoined joined) {
       exits.remove(joined.proc().rank().value());
     } else if (event instanceof WorldEvent.ProcLost lost) {
@@ -68,6 +68,12 @@ public final class ProgramExits {
     } else if (event instanceof WorldEvent.Evicted evicted) {
       fail("was evicted" + TerminationCause.lines(evicted.causes()));
     }
+  }
+
+  /** A stop may reach the control plane before the subscription does. */
+  private void onMissing() {
+    boolean isStopped = world.controlPlaneClient().hasStopped(world.id());
+    fail((isStopped ? TerminationCause.STOPPED : TerminationCause.NOT_THERE).how());
   }
 
   private void onState(ProcInfo proc) {

@@ -40,13 +40,14 @@ public final class WarmUp {
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
     Mesh mesh = Mesh.get(control);
     CompletableFuture<Void> joined = new CompletableFuture<>();
-    mesh.events(
-        SnapshotFilter.all(),
-        event -> {
-          if (!(event instanceof WorldEvent.Current now && now.snapshot().worlds().isEmpty())) {
-            joined.complete(null);
-          }
-        });
+    await(
+        mesh.events(
+            SnapshotFilter.all(),
+            event -> {
+              if (event instanceof WorldEvent.Change) {
+                joined.complete(null);
+              }
+            }));
     ClusterNode self =
         new ClusterNode(mesh.address(), cluster.selfMember().uniqueAddress().longUid());
     ProcEnvironment environment =

@@ -105,7 +105,9 @@ class SilentControlPlaneTest {
     ControlPlaneClient client = client();
     CompletableFuture<Done> ended = new CompletableFuture<>();
     client.start(
-        LogStream.create(client, SliceName.all(world.id()), 0, true, this::add, ended), "logs");
+        LogStream.create(
+            client, SliceName.all(world.id()), 0, true, this::add, client.pending(), ended),
+        "logs");
     Waiting.until("the first line", () -> lines.contains("up"));
 
     LoggingTestKit.warn("world quiet: the control plane does not answer")
