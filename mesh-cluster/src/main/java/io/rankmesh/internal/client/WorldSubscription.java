@@ -37,6 +37,7 @@ final class WorldSubscription<C> {
   private final List<SystemSnapshot> parts = new ArrayList<>();
   private Instant lastMessage = Instant.now();
   private boolean isUnanswered;
+  private int renewalsSincePart;
 
   /** A message for the subscription. */
   sealed interface Message {}
@@ -87,12 +88,12 @@ final class WorldSubscription<C> {
   /** Handles a message. Returns an update if worlds have changed or the state has arrived. */
   Optional<Update> on(Message message) {
     if (message instanceof Renew) {
+      renewalsSincePart++;
       controlPlane.tell(subscribe);
       controlPlane.tell(isAlive);
       awaitAnswer();
       return Optional.empty();
     }
-    boolean isLater = lastMessage.plus(settings.retryInterval()).isBefore(Instant.now());
     lastMessage = Instant.now();
     if (isUnanswered) {
       isUnanswered = false;
@@ -102,7 +103,7 @@ final class WorldSubscription<C> {
       return Optional.empty();
     }
     if (happened.event() instanceof WorldEvent.Current current) {
-      return onState(current.snapshot(), isLater);
+      return onState(current.snapshot());
     }
     boolean isComplete = parts.isEmpty();
     parts.clear();
@@ -126,13 +127,12 @@ final class WorldSubscription<C> {
   }
 
   /**
-   * The parts of one state arrive together. Older parts are from a control plane that no longer
-   * runs.
+   * The parts of one state are sent together, so at most one renewal comes between them, however
+   * long this client is paused. Older parts, and those of another control plane, stay incomplete.
    */
-  private Optional<Update> onState(SystemSnapshot part, boolean isLater) {
-    if (isLater) {
-      parts.clear();
-    }
+  private Optional<Update> onState(SystemSnapshot part) {
+    parts.removeIf(earlier -> renewalsSincePart > 1 || earlier.epoch() != part.epoch());
+    renewalsSincePart = 0;
     parts.add(part);
     if (!part.last()) {
       return Optional.empty();

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -85,7 +86,7 @@ final class WorldView {
     private final WorldId id;
     private final Map<ProcId, Proc> procs = new HashMap<>();
     private final Map<ActorId, WorldEvent.ActorFailed> failures = new LinkedHashMap<>();
-    private boolean isCreated;
+    private Optional<Shape> shape = Optional.empty(); // once the world is created
     private boolean isLive;
     private boolean isOver;
 
@@ -94,8 +95,10 @@ final class WorldView {
     }
 
     boolean apply(Change change) {
-      if (change instanceof WorldEvent.Created) {
-        isCreated = true;
+      if (change instanceof WorldEvent.Created created) {
+        shape = Optional.of(created.shape());
+      } else if (change instanceof WorldEvent.Resized resized) {
+        shape = Optional.of(resized.shape());
       } else if (change instanceof WorldEvent.ProcJoined joined) {
         procs.put(joined.proc(), new Proc(joined.incarnation(), new ProcHealth.Alive()));
       } else if (change instanceof WorldEvent.ProcLost lost) {
@@ -125,9 +128,12 @@ final class WorldView {
 
     void apply(WorldSnapshot now, List<Change> missed) {
       boolean exists = !(now.status() instanceof WorldStatus.AwaitingCreation);
-      if (exists && !isCreated) {
-        isCreated = true;
-        missed.add(new WorldEvent.Created(id, now.shape()));
+      if (exists && !shape.equals(Optional.of(now.shape()))) {
+        missed.add(
+            shape.isEmpty()
+                ? new WorldEvent.Created(id, now.shape())
+                : new WorldEvent.Resized(id, now.shape()));
+        shape = Optional.of(now.shape());
       }
       now.procs().forEach(proc -> apply(proc, missed));
       removeAllOutside(now.shape(), missed);

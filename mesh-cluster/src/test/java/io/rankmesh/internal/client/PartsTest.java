@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ShutdownReport;
@@ -17,15 +17,17 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.testing.TestKits;
+import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +52,7 @@ class PartsTest {
 
   @BeforeAll
   static void start() {
-    kit = TestKits.create(ConfigFactory.parseString("mesh.client.subscription-renewal = 100ms"));
+    kit = SynchronousKits.create();
   }
 
   @Test
@@ -100,6 +102,7 @@ class PartsTest {
             Duration.ofSeconds(1),
             snapshot));
     system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part(false, "a"));
+    ManualTime.get(kit.system()).timePasses(Duration.ofMillis(100));
 
     assertThatThrownBy(() -> get(snapshot))
         .isInstanceOf(MeshException.class)
@@ -139,13 +142,73 @@ class PartsTest {
   }
 
   @Test
+  @DisplayName("SA-18: a subscription fails if a change arrives instead of the first state")
+  void failsWhenTheFirstStateIsLost() {
+    subscribe();
+    var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
+
+    subscriber.tell(new WorldEvent.Live(new WorldId("a")));
+
+    assertThat(ended).isCompletedExceptionally();
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SA-18: a subscription fails if the first state does not arrive in time")
+  void failsWhenTheFirstStateIsOverdue() {
+    subscribe();
+
+    ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(30));
+
+    assertThatThrownBy(() -> get(ended))
+        .hasMessageStartingWith("system: the control plane did not answer a subscription");
+  }
+
+  @Test
+  @DisplayName("SA-18: a client that is paused between the parts of a state receives all of it")
+  void aPauseLosesNoPart() {
+    ActorTestKit paused = SynchronousKits.create("mesh.client.retry-interval = 1ms");
+    try {
+      new ControlPlaneClient(paused.system(), system.ref())
+          .events(SnapshotFilter.all(), events::add, ended);
+      var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
+
+      subscriber.tell(new WorldEvent.Current(part(false, "a")));
+      Instant later = Instant.now().plusMillis(1);
+      Waiting.until("the retry interval", () -> Instant.now().isAfter(later));
+      ManualTime.get(paused.system()).timePasses(Duration.ofSeconds(5));
+      subscriber.tell(new WorldEvent.Current(part(true, "b")));
+
+      assertThat(events).containsExactly(new WorldEvent.Current(part(true, "a", "b")));
+    } finally {
+      paused.shutdownTestKit();
+    }
+  }
+
+  @Test
+  @DisplayName("SA-19: parts of the states of two control planes are not combined")
+  void statesOfTwoControlPlanesAreNotCombined() {
+    ActorRef<EventStream.Command> stream = subscribe();
+    var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
+    var next = new WorldEvent.Current(new SystemSnapshot(List.of(), List.of(), "run", 2, true));
+
+    subscriber.tell(new WorldEvent.Current(part(false, "a")));
+    subscriber.tell(next);
+
+    assertThat(events).containsExactly(next);
+    stream.tell(new EventStream.Close());
+  }
+
+  @Test
   @DisplayName("SA-18: a subscription is renewed unchanged until it is closed")
   void renewsASubscription() {
     ActorRef<EventStream.Command> stream = subscribe();
     var first = system.expectMessageClass(SystemMessage.Subscribe.class);
 
+    passRetryInterval();
     assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     system.expectMessageClass(SystemMessage.Snapshot.class);
+    passRetryInterval();
     assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
 
     stream.tell(new EventStream.Close());
@@ -161,10 +224,15 @@ class PartsTest {
             WorldCreation.create(
                 new ControlPlaneClient(kit.system(), system.ref()), WorldSpec.named("slow"), live));
     var first = system.expectMessageClass(SystemMessage.Subscribe.class);
-    system.expectMessageClass(SystemMessage.UpsertWorld.class);
+    system
+        .expectMessageClass(SystemMessage.UpsertWorld.class)
+        .replyTo()
+        .tell(new UpsertWorldReply.Accepted(new WorldId("slow")));
 
+    passRetryInterval();
     assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     system.expectMessageClass(SystemMessage.Snapshot.class);
+    passRetryInterval();
     assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     kit.stop(creation);
   }
@@ -172,6 +240,10 @@ class PartsTest {
   private ActorRef<EventStream.Command> subscribe() {
     return new ControlPlaneClient(kit.system(), system.ref())
         .events(SnapshotFilter.all(), events::add, ended);
+  }
+
+  private static void passRetryInterval() {
+    ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(2));
   }
 
   private WorldEvent next() {
