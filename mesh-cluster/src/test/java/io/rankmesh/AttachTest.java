@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,8 @@ class AttachTest {
   @BeforeAll
   static void start() {
     local = LocalMesh.start();
+    Waiting.untilAsserted(
+        () -> assertThat(get(local.mesh().snapshot(SnapshotFilter.all())).idleHosts()).hasSize(1));
     Cluster.get(local.system())
         .subscriptions()
         .tell(
@@ -215,6 +218,7 @@ class AttachTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"akka://mesh@localhost:", "akka://other@127.0.0.1:"})
+  @Tag("faults")
   @DisplayName("AM-8: the error has the right address if the contact is another name of its node")
   void findsTheAddressOfAContactWithAnotherName(String otherName) {
     String address = local.mesh().address();
@@ -233,6 +237,7 @@ class AttachTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("AM-8: the error describes a contact that is another program, or silent")
   void describesContactsThatAreNoNodes() throws IOException {
     ActorSystem<Void> client = outside.client("remote", "mesh.client.attach-timeout = 300ms");

@@ -7,8 +7,8 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.testing.Waiting;
+import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,14 +50,15 @@ class CodeOfWorldsTest {
 
   /** Returns the names of the jars on all nodes. */
   private List<String> stored() {
-    try (Stream<Path> files = Files.walk(directory.resolve("cache"))) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.endsWith(".jar"))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return jars(directory.resolve("cache").toFile()).toList();
+  }
+
+  /** Unlike {@link Files#walk}, tolerates files that are renamed meanwhile. */
+  private static Stream<String> jars(File file) {
+    File[] children = file.listFiles();
+    return children == null
+        ? Stream.of(file.getName()).filter(name -> name.endsWith(".jar"))
+        : Stream.of(children).flatMap(CodeOfWorldsTest::jars);
   }
 
   @Test
@@ -78,7 +79,7 @@ class CodeOfWorldsTest {
     ActorSystem<Void> second = nodes.control();
     Nodes.join(first, second);
     Mesh attached =
-        Waiting.get(Mesh.attach(outside.client("remote"), List.of(Nodes.address(second))));
+        Waiting.get(Mesh.attach(outside.client("remote", Nodes.QUICK_RETRY), List.of(Nodes.address(second))));
 
     CoordinatedShutdown.get(first).runAll(CoordinatedShutdown.clusterLeavingReason());
 

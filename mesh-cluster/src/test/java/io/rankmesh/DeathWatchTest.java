@@ -15,9 +15,11 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Actors of JVM procs, which are no members of the cluster, and Akka's own features. */
+@Tag("faults")
 class DeathWatchTest {
   @AutoClose private static LocalMesh local;
   private static World world;
@@ -68,7 +70,8 @@ class DeathWatchTest {
   @Test
   @DisplayName("HA-12: JVM procs do not join the cluster, but their actors can use the mesh")
   void anActorUsesTheMesh() {
-    assertThat(Cluster.get(local.system()).state().getMembers()).hasSize(1);
+    Waiting.untilAsserted(
+        () -> assertThat(Cluster.get(local.system()).state().getMembers()).hasSize(1));
 
     TestProbe<Integer> worlds = TestProbe.create(Integer.class, local.system());
     refs.get(1).tell(new Lookout.CountWorlds(worlds.getRef()));
@@ -84,8 +87,9 @@ class DeathWatchTest {
                 .mesh()
                 .createWorld(WorldSpec.named("members").jvm("-Dmesh.proc.cluster-member=on")));
 
-    assertThat(Cluster.get(local.system()).state().getMembers())
-        .anyMatch(member -> member.hasRole(MeshRoles.PROC));
+    Waiting.untilAsserted(
+        () -> assertThat(Cluster.get(local.system()).state().getMembers())
+        .anyMatch(member -> member.hasRole(MeshRoles.PROC)));
     get(members.stop());
   }
 }

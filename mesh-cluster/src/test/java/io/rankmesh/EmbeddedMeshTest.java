@@ -9,11 +9,13 @@ import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.ReservedPort;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,19 +25,19 @@ import org.junit.jupiter.api.Test;
 class EmbeddedMeshTest {
   private static final Config SETTINGS =
       ConfigFactory.parseString(
-              HeartbeatCountDetector.SETTINGS
-                  + """
+              """
                   akka.actor.provider = cluster
                   mesh.host.control-plane-grace = 1s
-                  akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+                  akka.remote.artery.canonical.hostname = "127.0.0.1"
                   akka.cluster {
                     downing-provider-class = "io.rankmesh.internal.downing.MeshDowning"
                     split-brain-resolver.stable-after = 1s
-                    failure-detector.missed-heartbeats = 400
+                    failure-detector.implementation-class = "io.rankmesh.internal.downing.ProbingFailureDetector"
                   }
                   """)
           .withFallback(ConfigFactory.load());
 
+  @AutoClose private final ReservedPort port = new ReservedPort();
   private final List<ActorSystem<Void>> nodes = new ArrayList<>();
 
   @AfterEach
@@ -51,7 +53,7 @@ class EmbeddedMeshTest {
   void theApplicationSurvivesTheMesh() {
     ActorSystem<Void> shop = node();
     ActorSystem<Void> other = node();
-    ActorSystem<Void> control = node(MeshRoles.SYSTEM);
+    ActorSystem<Void> control = node(port.number(), MeshRoles.SYSTEM);
     ActorSystem<Void> host = node(MeshRoles.HOST);
     Nodes.join(shop, other, control, host);
     createWorld(shop, "before");
@@ -76,8 +78,13 @@ class EmbeddedMeshTest {
   }
 
   private ActorSystem<Void> node(String... roles) {
-    Config config =
-        ConfigFactory.parseMap(Map.of("akka.cluster.roles", List.of(roles))).withFallback(SETTINGS);
+    return node(0, roles);
+  }
+
+  private ActorSystem<Void> node(int port, String... roles) {
+    Map<String, Object> own =
+        Map.of("akka.cluster.roles", List.of(roles), "akka.remote.artery.canonical.port", port);
+    Config config = ConfigFactory.parseMap(own).withFallback(SETTINGS);
     ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "shop", config);
     nodes.add(node);
     Mesh.get(node);

@@ -37,7 +37,7 @@ class EndWithCreatorTest {
   @Tag("faults")
   @DisplayName("SA-3, SA-19: after a takeover, a world ends with its lost creator, others continue")
   void aWorldEndsWithItsLostCreatorAfterATakeover() {
-    try (Nodes nodes = new Nodes("mesh.system.subscription-lease = 5s")) {
+    try (Nodes nodes = new Nodes("mesh.system.subscription-lease = 25s")) {
       ActorSystem<Void> first = nodes.control();
       ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
       Nodes.join(first, nodes.control(), nodes.control(), host);

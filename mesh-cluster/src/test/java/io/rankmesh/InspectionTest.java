@@ -13,7 +13,6 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.Inspection;
@@ -27,6 +26,7 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Inspector;
 import io.rankmesh.internal.client.OutputLookup;
@@ -36,7 +36,6 @@ import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Incarnation;
@@ -77,10 +76,7 @@ class InspectionTest {
 
   @BeforeAll
   static void start() {
-    kit =
-        TestKits.create(
-            ConfigFactory.parseString("mesh.client.inspect-timeout = 300ms")
-                .withFallback(ManualTime.config()));
+    kit = SynchronousKits.create("mesh.client.inspect-timeout = 300ms");
     host = kit.createTestProbe(HostMessage.class);
     node = "akka://" + kit.system().name();
     kit.system()
@@ -260,14 +256,9 @@ class InspectionTest {
                 new ProcStart(proc, start), ChildState.READY, 100, Duration.ofSeconds(8), "")));
   }
 
-  /** Returns the result. Advances the clock only after all expected answers have arrived. */
+  /** Returns the result after the time for answers has passed. */
   private static <T> T get(CompletionStage<T> stage) {
-    Waiting.until(
-        "result",
-        () -> {
-          ManualTime.get(kit.system()).timePasses(TIMEOUT);
-          return stage.toCompletableFuture().isDone();
-        });
+    ManualTime.get(kit.system()).timePasses(TIMEOUT);
     return Waiting.get(stage);
   }
 }

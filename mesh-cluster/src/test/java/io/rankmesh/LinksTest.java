@@ -12,7 +12,6 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.NodeLinks;
 import io.rankmesh.admin.ProcHealth;
@@ -21,13 +20,13 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Inspector;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Incarnation;
@@ -64,10 +63,7 @@ class LinksTest {
 
   @BeforeAll
   static void start() {
-    kit =
-        TestKits.create(
-            ConfigFactory.parseString("mesh.client.inspect-timeout = 300ms")
-                .withFallback(ManualTime.config()));
+    kit = SynchronousKits.create("mesh.client.inspect-timeout = 300ms");
     host = kit.createTestProbe(HostMessage.class);
     node = "akka://" + kit.system().name();
     kit.system()
@@ -140,14 +136,9 @@ class LinksTest {
         List.of());
   }
 
-  /** Returns the result. Advances the clock only after all expected answers have arrived. */
+  /** Returns the result after the time for answers has passed. */
   private static <T> T get(CompletionStage<T> stage) {
-    Waiting.until(
-        "result",
-        () -> {
-          ManualTime.get(kit.system()).timePasses(TIMEOUT);
-          return stage.toCompletableFuture().isDone();
-        });
+    ManualTime.get(kit.system()).timePasses(TIMEOUT);
     return Waiting.get(stage);
   }
 }

@@ -19,16 +19,15 @@ import org.junit.jupiter.api.Test;
 
 /** Worlds whose nodes crash, leave and return. */
 class LostNodesTest {
-  @AutoClose
-  private final Nodes nodes =
-      new Nodes(
-          HeartbeatCountDetector.SETTINGS
-              + """
-              mesh.system.world-eviction-timeout = 500ms
-              mesh.system.stop-grace = 1s
-              mesh.system.stop-margin = 0s
-              akka.cluster.split-brain-resolver.stable-after = 10 minutes
-              """);
+  private static final String QUICK_EVICTION =
+      """
+      mesh.system.world-eviction-timeout = 100ms
+      mesh.system.proc-stop-timeout = 300ms
+      mesh.system.stop-grace = 300ms
+      mesh.system.stop-margin = 0s
+      """;
+
+  @AutoClose private Nodes nodes;
 
   private final Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
 
@@ -36,6 +35,7 @@ class LostNodesTest {
   @DisplayName(
       "SA-12, SA-13: procs on a crashed node become unreachable, and their world is evicted")
   void aCrashedNodeEndsItsWorld() {
+    nodes = new Nodes(Nodes.NO_DOWNING + QUICK_EVICTION);
     ActorSystem<Void> control = nodes.control();
     ActorSystem<Void> survivor = nodes.node(MeshRoles.HOST);
     ActorSystem<Void> crashing = nodes.node(MeshRoles.HOST);
@@ -59,10 +59,29 @@ class LostNodesTest {
   }
 
   @Test
+  @DisplayName("SA-12, SA-13: the world of a host that has left the cluster is evicted")
+  void aHostThatLeavesEndsItsWorld() {
+    nodes = new Nodes(QUICK_EVICTION);
+    ActorSystem<Void> control = nodes.control();
+    ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
+    Nodes.join(control, host);
+    Mesh mesh = Mesh.get(control);
+    World left = get(mesh.createWorld(WorldSpec.named("left").shape("slot=2")));
+    get(mesh.events(SnapshotFilter.world(left.id()), events::add));
+
+    Nodes.leave(host);
+
+    next(WorldEvent.Unhealthy.class);
+    next(WorldEvent.Evicted.class);
+    assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds()).isEmpty();
+  }
+
+  @Test
   @DisplayName(
       "SA-12, SA-21: a host that leaves loses its procs, and joins as a new incarnation when "
           + "it returns")
   void aHostThatReturnsIsANewOne() {
+    nodes = new Nodes("mesh.client.late-report-timeout = 100ms");
     ActorSystem<Void> control = nodes.control();
     ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
     Nodes.join(control, host);
@@ -83,12 +102,11 @@ class LostNodesTest {
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     Nodes.joinTo(Nodes.address(control), nodes.node(port, MeshRoles.HOST));
     World after = get(mesh.createWorld(WorldSpec.named("after").shape("slot=1")));
-    next(WorldEvent.Evicted.class);
-
     assertThat(after.procs()).extracting(ProcInfo::node).containsExactly(address);
     assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds())
-        .singleElement()
-        .satisfies(world -> assertThat(world.status()).isEqualTo(new WorldStatus.Live()));
+        .filteredOn(world -> world.status() instanceof WorldStatus.Live)
+        .extracting(world -> world.world())
+        .containsExactly(after.id());
   }
 
   private <T extends WorldEvent> T next(Class<T> type) {

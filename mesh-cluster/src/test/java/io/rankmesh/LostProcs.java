@@ -6,7 +6,7 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.ProcMessage;
-import java.time.Duration;
+import io.rankmesh.testing.Waiting;
 
 /** Ends LOCAL procs without the control plane. */
 final class LostProcs {
@@ -19,7 +19,7 @@ final class LostProcs {
         new ProcMessage.Stop(
             new Epoch(Long.MAX_VALUE),
             proc.incarnation(),
-            Duration.ofSeconds(1),
+            Waiting.LIMIT,
             "a test ends it",
             system.ignoreRef()));
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
@@ -12,7 +13,9 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.node.MeshNode;
 import io.rankmesh.internal.node.NodeEnd;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,11 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LostRecordsTest {
   private static final String NO_GOSSIP =
-      HeartbeatCountDetector.SETTINGS
+      Nodes.NO_DOWNING
+          + Nodes.QUICK_RETRY
           + """
-          akka.cluster.split-brain-resolver.stable-after = 10 minutes
+          akka.coordinated-shutdown.phases.cluster-exiting.timeout = 100ms
           mesh.store.gossip-interval = 1h
-          mesh.store.answer-timeout = 20s
+          mesh.store.answer-timeout = 1 minute
           """;
 
   @Test
@@ -37,10 +41,12 @@ class LostRecordsTest {
   void worldsAreTakenOverFromTheHosts() {
     try (Nodes nodes = new Nodes(NO_GOSSIP)) {
       ActorSystem<Void> first = nodes.control();
-      Nodes.join(first, nodes.host("hostkept[0]"));
+      ActorSystem<Void> host = nodes.host("hostkept[0]");
+      Nodes.join(first, host);
       ActorSystem<Void> client = nodes.client();
       World world = get(Mesh.get(client).createWorld(WorldSpec.named("kept").shape("slot=2")));
       String execution = get(Mesh.get(client).snapshot(SnapshotFilter.all())).executionId();
+      Waiting.until("the copy of the record", () -> hasCopy(host));
       ActorSystem<Void> second = nodes.control();
       Nodes.joinTo(Nodes.address(first), second);
       Waiting.until("two nodes", () -> isUp(second));
@@ -75,8 +81,10 @@ class LostRecordsTest {
     try (Nodes nodes = new Nodes(NO_GOSSIP);
         Nodes wrong = new Nodes(onDisk)) {
       ActorSystem<Void> first = nodes.control();
-      Nodes.join(first, nodes.host("hostkept[0]"));
+      ActorSystem<Void> host = nodes.host("hostkept[0]");
+      Nodes.join(first, host);
       get(Mesh.get(nodes.client()).createWorld(WorldSpec.named("kept").shape("slot=2")));
+      Waiting.until("the copy of the record", () -> hasCopy(host));
       ActorSystem<Void> second = wrong.control();
       NodeEnd end = NodeEnd.of(second, Duration.ZERO);
       Nodes.joinTo(Nodes.address(first), second);
@@ -89,6 +97,17 @@ class LostRecordsTest {
           .startsWith("its store " + store + " belongs to run ")
           .contains(" of another mesh, but the hosts run procs of run ");
     }
+  }
+
+  private static boolean hasCopy(ActorSystem<Void> host) {
+    HostMessage.KeptRecords kept =
+        get(
+            AskPattern.<HostMessage, HostMessage.KeptRecords>ask(
+                MeshNode.hostAgent(host, Nodes.address(host)),
+                HostMessage.ReadRecords::new,
+                Waiting.LIMIT,
+                host.scheduler()));
+    return !kept.copies().isEmpty();
   }
 
   private static boolean isUp(ActorSystem<Void> node) {

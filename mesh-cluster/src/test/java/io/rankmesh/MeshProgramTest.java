@@ -12,6 +12,7 @@ import akka.cluster.typed.SelfUp;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.ReservedPort;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,12 +24,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class MeshProgramTest {
+  /** Programs block, and the common pool may have a single thread. */
+  private static final Executor NEW_THREAD = task -> new Thread(task).start();
+
+  @AutoClose private final ReservedPort port = new ReservedPort();
+
   /** A cluster that admits no node as long as it has a single host. */
   private final ActorSystem<Void> cluster =
       ActorSystem.create(
@@ -69,14 +77,14 @@ class MeshProgramTest {
   @Test
   @DisplayName("SY-8: a node that starts again waits until its port is free")
   void waitsForItsPort() throws IOException {
-    ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    ServerSocket socket = new ServerSocket(port.number(), 1, InetAddress.getLoopbackAddress());
     Config config =
         NodeConfig.withRoles(MeshRoles.HOST).address("127.0.0.1", socket.getLocalPort()).load();
     Instant latest = Instant.now().plus(Duration.ofHours(1));
 
     CompletableFuture<ActorSystem<SelfUp>> start =
         CompletableFuture.supplyAsync(
-            () -> MeshProgram.start("host", Behaviors.ignore(), "mesh", config, latest));
+            () -> MeshProgram.start("host", Behaviors.ignore(), "mesh", config, latest), NEW_THREAD);
 
     Waiting.until("the wait for the port", MeshProgramTest::isWaitingForPort);
     socket.close();
@@ -100,7 +108,7 @@ class MeshProgramTest {
             .address("127.0.0.1", 0)
             .seeds(List.of(Cluster.get(cluster).selfMember().address().toString()))
             .load();
-    return CompletableFuture.supplyAsync(() -> MeshProgram.run("host", host, starts::add));
+    return CompletableFuture.supplyAsync(() -> MeshProgram.run("host", host, starts::add), NEW_THREAD);
   }
 
   private static int idleHosts(Mesh mesh) {

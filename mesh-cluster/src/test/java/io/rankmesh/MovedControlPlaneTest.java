@@ -17,9 +17,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A user's view of a control plane that moves to another node. */
+@Tag("faults") // Waits for the renewal of a subscription.
 class MovedControlPlaneTest {
   @AutoClose private static Nodes nodes;
   private static ActorSystem<Void> first;
@@ -58,6 +60,8 @@ class MovedControlPlaneTest {
     assertThat(get(other).procs()).hasSize(2);
     assertThat(get(snapshot).worlds()).hasSize(1);
     assertThat(get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather()).failures()).isEmpty();
+    // A world that begins and ends between two renewals would have no events.
+    Waiting.until("the other world", () -> events.contains(new WorldEvent.Live(get(other).id())));
     assertThat(get(mesh.stop(world.id(), new WorldId("other"))).worlds()).hasSize(2);
     List<String> told = new ArrayList<>();
     while (told.stream().filter(one -> one.startsWith("Stopped")).count() < 2) {

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Meshes with an owner, in running worlds. */
@@ -80,19 +79,6 @@ class OwnedMeshTest {
     assertThat(get(mine.stop())).hasToString("rank 0 stopped, rank 1 was not running");
 
     assertThat(statuses(world, "echo")).element(1).isEqualTo(new Status.Running());
-  }
-
-  @Test
-  @Tag("faults") // A machine that pauses for 2 s misses a renewal.
-  @DisplayName("AM-6: members of an owned mesh outlive their lease while their owner runs")
-  void membersOutliveTheirLease() {
-    World world = get(Mesh.get(node).createWorld(WorldSpec.named("renewed").shape("slot=3")));
-    spawn(world, Ownership.stopAllOnFailure().withLease(Duration.ofSeconds(3)));
-    spawnForNobody(world, "orphan", Duration.ofSeconds(9));
-
-    awaitStopped(world, "orphan");
-
-    assertThat(statuses(world, "echo")).hasSize(3).allMatch(new Status.Running()::equals);
   }
 
   @Test

@@ -30,7 +30,7 @@ class ResizedWorldsTest {
 
   @BeforeAll
   static void start() {
-    local = LocalMesh.start(4, ConfigFactory.empty());
+    local = LocalMesh.start(4, ConfigFactory.defaultApplication());
     Waiting.until(
         "four hosts",
         () -> get(local.mesh().snapshot(SnapshotFilter.all())).idleHosts().size() == 4);
@@ -225,8 +225,8 @@ class ResizedWorldsTest {
   void notEnoughHosts() {
     try (LocalMesh small =
         LocalMesh.start(
-            1, ConfigFactory.parseString("mesh.client.create-world-timeout = 2s"), Echo.TYPE)) {
-      WorldSpec spec = WorldSpec.named("alone").shape("host=1,slot=2");
+            1, ConfigFactory.parseString("mesh.client.create-world-timeout = 2s").withFallback(ConfigFactory.defaultApplication()), Echo.TYPE)) {
+      WorldSpec spec = WorldSpec.named("alone").shape("host=1,slot=2").within(Waiting.LIMIT);
       World world = get(small.mesh().createWorld(spec));
       ActorMesh<Command> mesh = spawn(world);
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.internal.ReservedPort;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.Test;
 class RestartedContactTest {
   private static final String ADDRESS = "akka://mesh@127.0.0.1:";
 
+  @AutoClose private final ReservedPort port = new ReservedPort();
+  @AutoClose private final ReservedPort firstPort = new ReservedPort();
   private final Outside outside = new Outside();
 
   @AfterEach
@@ -29,24 +33,16 @@ class RestartedContactTest {
     assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds()).isEmpty();
   }
 
-  /** Returns a port that was free a moment ago. */
-  private static int port() {
-    try (LocalMesh ended = start(0)) {
-      return Integer.parseInt(ended.mesh().address().substring(ADDRESS.length()));
-    }
-  }
-
   @Test
   @DisplayName("AM-8: an application uses its contact again when that node was restarted")
   void usesARestartedContact() {
-    int port = port();
     Mesh mesh;
-    try (LocalMesh before = start(port)) {
-      mesh = get(Mesh.attach(outside.client("remote"), List.of(before.mesh().address())));
+    try (LocalMesh before = start(port.number())) {
+      mesh = get(Mesh.attach(outside.client("remote", Nodes.QUICK_RETRY), List.of(before.mesh().address())));
       assertAnswers(mesh);
     }
 
-    try (LocalMesh restarted = start(port)) {
+    try (LocalMesh restarted = start(port.number())) {
       assertAnswers(restarted.mesh());
       assertAnswers(mesh);
     }
@@ -55,15 +51,14 @@ class RestartedContactTest {
   @Test
   @DisplayName("AM-8: an application uses another contact when the first one has ended")
   void usesAnotherContact() {
-    int port = port();
     Mesh mesh;
-    try (LocalMesh first = start(0)) {
-      List<String> contacts = List.of(first.mesh().address(), ADDRESS + port);
-      mesh = get(Mesh.attach(outside.client("remote"), contacts));
+    try (LocalMesh first = start(firstPort.number())) {
+      List<String> contacts = List.of(first.mesh().address(), ADDRESS + port.number());
+      mesh = get(Mesh.attach(outside.client("remote", Nodes.QUICK_RETRY), contacts));
       assertAnswers(mesh);
     }
 
-    try (LocalMesh other = start(port)) {
+    try (LocalMesh other = start(port.number())) {
       assertAnswers(other.mesh());
       assertAnswers(mesh);
     }

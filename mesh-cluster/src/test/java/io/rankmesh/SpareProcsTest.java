@@ -13,10 +13,13 @@ import org.junit.jupiter.api.Test;
 
 /** A host that keeps a JVM ready for its next proc. */
 class SpareProcsTest {
+  private final List<ProcessHandle> earlier = ProcessHandle.current().children().toList();
+
   /** Returns the JVMs that the host in this JVM has started. */
-  private static List<Long> jvms() {
+  private List<Long> jvms() {
     return ProcessHandle.current()
         .children()
+        .filter(child -> !earlier.contains(child))
         .filter(child -> child.info().command().orElse("").endsWith("java"))
         .map(ProcessHandle::pid)
         .toList();
@@ -33,7 +36,7 @@ class SpareProcsTest {
                 new MeshSetup.Output(
                     (proc, line) -> {}, (proc, line) -> lines.add(proc + ": " + line)));
     try (LocalMesh local =
-        LocalMesh.start(1, 0, ConfigFactory.parseString("mesh.host.spare-procs = 1"), setup)) {
+        LocalMesh.start(1, 0, ConfigFactory.parseString("mesh.host.spare-procs = 1").withFallback(ConfigFactory.defaultApplication()), setup)) {
       Waiting.until("a spare", () -> !jvms().isEmpty());
       long spare = jvms().get(0);
 

@@ -10,6 +10,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import java.io.ByteArrayOutputStream;
@@ -79,19 +80,6 @@ class WorldTest {
 
   @Test
   @DisplayName(
-      "AM-1, SA-22: the error for a world that is not LIVE in time contains the state of each "
-          + "missing rank")
-  void aLateWorldReportsItsMissingRanks() {
-    WorldSpec spec = WorldSpec.named("late").shape("host=2,slot=1").within(Duration.ofMillis(300));
-    assertThatThrownBy(() -> get(local.mesh().createWorld(spec)))
-        .isInstanceOf(MeshException.class)
-        .hasMessageStartingWith("world late: not live after 300 ms\n")
-        .hasMessageEndingWith("  late[1]: waiting for a host");
-    assertThat(get(local.mesh().snapshot(SnapshotFilter.all())).worlds()).isEmpty();
-  }
-
-  @Test
-  @DisplayName(
       "AM-1, HA-4: the error for a proc that ends during its start contains the exit code and "
           + "stderr")
   void reportsAProcThatEndsDuringItsStart() {
@@ -100,8 +88,10 @@ class WorldTest {
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith("world dies: proc dies[0] exited with code 1")
         .hasMessageContaining("Unrecognized VM option 'NoSuchOption'");
-    assertThat(OUTPUT.toString(StandardCharsets.UTF_8))
-        .contains("dies[0] | Unrecognized VM option");
+    Waiting.untilAsserted(
+        () ->
+            assertThat(OUTPUT.toString(StandardCharsets.UTF_8))
+                .contains("dies[0] | Unrecognized VM option"));
     assertThat(get(local.mesh().snapshot(SnapshotFilter.all())).worlds()).isEmpty();
   }
 

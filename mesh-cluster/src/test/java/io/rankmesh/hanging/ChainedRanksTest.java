@@ -33,6 +33,11 @@ class ChainedRanksTest {
   @BeforeAll
   static void start() {
     local = LocalMesh.start(Chained.TYPE);
+    // An actor is reported after a second, which these worlds spend together.
+    for (Way way : Way.values()) {
+      hang(chain(way), way, 1, 5, 3);
+    }
+    hang("cycle", Way.BLOCKING, 1, 5, 1);
   }
 
   @AfterAll
@@ -41,13 +46,16 @@ class ChainedRanksTest {
     local.close();
   }
 
-  private static WorldId hang(String name, Way way, Integer... chain) {
+  private static String chain(Way way) {
+    return "chain-" + way.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static void hang(String name, Way way, Integer... chain) {
     WorldSpec spec = WorldSpec.named(name).shape("slot=8");
     World world = Waiting.get(local.mesh().createWorld(spec));
     ActorMesh<Command> actors =
         Waiting.get(world.spawn("worker", Chained.TYPE, new Params(way, List.of(chain))));
     var unused = actors.ask(Integer.class, Step::new).within(Waiting.LIMIT).gather();
-    return spec.id();
   }
 
   private static WorldStacks stacks(WorldId world) {
@@ -58,7 +66,7 @@ class ChainedRanksTest {
   @EnumSource
   @DisplayName("ST-7: the last one of several ranks that wait for each other comes first")
   void namesTheEndOfAChain(Way way) {
-    WorldId world = hang("chain-" + way.name().toLowerCase(Locale.ROOT), way, 1, 5, 3);
+    WorldId world = new WorldId(chain(way));
 
     Waiting.untilAsserted(
         () -> {
@@ -77,7 +85,7 @@ class ChainedRanksTest {
   @Test
   @DisplayName("ST-7: ranks that wait for each other's answers are named as a deadlock")
   void namesADeadlock() {
-    WorldId world = hang("cycle", Way.BLOCKING, 1, 5, 1);
+    WorldId world = new WorldId("cycle");
 
     Waiting.untilAsserted(
         () -> {

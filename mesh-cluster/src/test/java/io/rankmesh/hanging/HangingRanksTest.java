@@ -24,14 +24,17 @@ import io.rankmesh.topology.SliceName;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,8 +47,11 @@ class HangingRanksTest {
 
   @BeforeAll
   static void start() {
-    Config patient = ConfigFactory.parseString("mesh.host.proc-start-timeout = 0s");
+    Config patient = ConfigFactory.parseString("mesh.host { proc-start-timeout = 0s, terminate-after = 10ms, kill-after = 100ms }").withFallback(ConfigFactory.defaultApplication());
     local = LocalMesh.start(2, patient, Hanging.TYPE, Chained.TYPE);
+    // An actor is reported after a second, which these worlds spend together.
+    Stream.of(Way.LOCK, Way.FORGOTTEN_PERMIT, Way.CHILD, Way.NOT_AT_ALL, Way.THREAD, Way.ANSWER)
+        .forEach(way -> ask(spec(way), way, ""));
   }
 
   @AfterAll
@@ -84,6 +90,11 @@ class HangingRanksTest {
                     one -> one.activity() instanceof Activity.Actor actor && expected.test(actor)));
   }
 
+  /** Stops a world whose processes are busy, or do not stop by themselves. */
+  private static void kill(WorldSpec spec) {
+    Waiting.get(local.mesh().stop(List.of(spec.id()), Duration.ofMillis(1)));
+  }
+
   private static WorldStacks stacks(WorldSpec spec) {
     return Waiting.get(local.mesh().stacks(SliceName.all(spec.id())));
   }
@@ -95,8 +106,6 @@ class HangingRanksTest {
   @Test
   @DisplayName("ST-1: the holder of a lock comes before the ranks that wait for it")
   void namesTheHolderOfALock() {
-    ask(spec(Way.LOCK), Way.LOCK, "");
-
     RankActivity first = first(Way.LOCK, Activity.Actor::blocksOthers);
 
     assertThat(frames(first))
@@ -133,8 +142,6 @@ class HangingRanksTest {
   @Test
   @DisplayName("ST-1: an idle rank that may keep the permit of a semaphore comes with its lines")
   void namesTheRankThatKeepsAPermit() {
-    ask(spec(Way.FORGOTTEN_PERMIT), Way.FORGOTTEN_PERMIT, "");
-
     RankActivity first =
         first(
             Way.FORGOTTEN_PERMIT,
@@ -146,9 +153,6 @@ class HangingRanksTest {
   @Test
   @DisplayName("ST-1: a busy child of an actor is reported for its own world only")
   void namesTheWorldOfAChild() {
-    ask(spec(Way.CHILD), Way.CHILD, "");
-    ask(spec(Way.NOT_AT_ALL), Way.NOT_AT_ALL, "");
-
     Waiting.until(
         "the busy child", () -> !threads(spec(Way.CHILD), "worker/loader"::equals).isEmpty());
 
@@ -160,7 +164,6 @@ class HangingRanksTest {
   @Test
   @DisplayName("ST-1: a thread that an actor has started is reported for the world of this actor")
   void namesTheWorldOfAThread() {
-    ask(spec(Way.THREAD), Way.THREAD, "");
     WorldSpec other = WorldSpec.named("other").shape("host=2,slot=4");
     Chained.Params params = new Chained.Params(Chained.Way.BLOCKING, List.of(0));
     Waiting.get(Waiting.get(local.mesh().createWorld(other)).spawn("worker", Chained.TYPE, params));
@@ -216,7 +219,6 @@ class HangingRanksTest {
   @Test
   @DisplayName("ST-2: a rank that never answers is named with the lines that handle the question")
   void namesTheRankThatDoesNotAnswer() {
-    ask(spec(Way.ANSWER), Way.ANSWER, "");
     Waiting.until(
         "the answers of the others",
         () ->
@@ -233,6 +235,7 @@ class HangingRanksTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("ST-1: a rank in an endless loop is named, also in a JVM of its own")
   void namesTheRankInALoop() {
     WorldSpec two = WorldSpec.named("loop").shape("slot=2").jvm();
@@ -244,6 +247,7 @@ class HangingRanksTest {
     RankActivity first = first(Way.LOOP, RankSet.range(1, 2), actor -> actor.state() == State.BUSY);
 
     assertThat(frames(first)).anyMatch(frame -> frame.contains("Hanging.iterate(Hanging.java:"));
+    kill(two);
   }
 
   @Test
@@ -284,6 +288,7 @@ class HangingRanksTest {
     assertThat(first.ranks()).isEqualTo(RankSet.range(1, 2));
     assertThat(((Activity.Program) first.activity()).doing()).startsWith("waits");
     assertThat(stacks(spec).outliers()).isEmpty();
+    kill(spec);
   }
 
   @Test
@@ -300,5 +305,6 @@ class HangingRanksTest {
                 .map(RankActivity::ranks)
                 .toList()
                 .equals(List.of(RankSet.range(1, 2))));
+    kill(spec);
   }
 }

@@ -11,13 +11,13 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.Answer;
 import io.rankmesh.Gathered;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.ValueOverlay;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 class GatherActorTest {
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = SynchronousKits.create();
 
   private static final ManualTime TIME = ManualTime.get(KIT.system());
   private static final Duration HOUR = Duration.ofHours(1);

@@ -6,7 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.testing.TestKits;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Requests of an {@link Inspector} to many recipients. */
 class InspectorRequestsTest {
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = SynchronousKits.create();
 
   private static final ManualTime TIME = ManualTime.get(KIT.system());
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -88,11 +88,6 @@ class InspectorRequestsTest {
   }
 
   private void letTimePass() {
-    asked.awaitAssert(
-        () -> {
-          TIME.timePasses(TIMEOUT);
-          assertThat(result).isDone();
-          return null;
-        });
+    TIME.timePasses(TIMEOUT);
   }
 }

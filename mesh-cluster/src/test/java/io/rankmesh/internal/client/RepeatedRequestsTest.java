@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -16,12 +17,15 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -42,7 +46,7 @@ class RepeatedRequestsTest {
 
   @BeforeAll
   static void start() {
-    kit = TestKits.create(ConfigFactory.parseString("mesh.client { retry-interval = 50ms }"));
+    kit = SynchronousKits.create();
   }
 
   @Test
@@ -50,6 +54,7 @@ class RepeatedRequestsTest {
   void anUnansweredRequestIsRepeated() {
     var snapshot = calls.snapshot(SnapshotFilter.all());
     system.expectMessageClass(SystemMessage.Snapshot.class);
+    passRetryInterval();
     system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part("run", true));
 
     assertThat(get(snapshot)).isEqualTo(part("run", true));
@@ -60,6 +65,7 @@ class RepeatedRequestsTest {
   void partialAnswersAreNotCombined() {
     var snapshot = calls.snapshot(SnapshotFilter.all());
     system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part("before", false));
+    passRetryInterval();
     system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part("after", true));
 
     assertThat(get(snapshot)).isEqualTo(part("after", true));
@@ -72,6 +78,7 @@ class RepeatedRequestsTest {
   void aCreationIsRepeatedWithItsId() {
     var accepted = calls.upsert(WorldSpec.named("train"), Optional.empty());
     var first = system.expectMessageClass(SystemMessage.UpsertWorld.class);
+    passRetryInterval();
     var second = system.expectMessageClass(SystemMessage.UpsertWorld.class);
     second.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     get(accepted);
@@ -89,6 +96,7 @@ class RepeatedRequestsTest {
   void aStopIsRepeated() {
     var stopped = calls.stop(TRAIN);
     var first = system.expectMessageClass(SystemMessage.Stop.class);
+    passRetryInterval();
     var second = system.expectMessageClass(SystemMessage.Stop.class);
     assertThat(second.scope()).isEqualTo(first.scope());
     var outcome =
@@ -96,6 +104,25 @@ class RepeatedRequestsTest {
     first.replyTo().tell(new StopReply.Stopped(outcome, true));
 
     assertThat(get(stopped)).isEqualTo(outcome);
+  }
+
+  @Test
+  @DisplayName(
+      "SA-26: if the control plane stays silent, the error says that the result is unknown")
+  void theResultOfARestartIsUnknown() {
+    var restarted = RankRestart.start(calls, SliceName.parse("train[0]"), Optional.empty());
+    var world = Events.world(List.of(Events.proc(0, 1, Events.ALIVE)));
+    system
+        .expectMessageClass(SystemMessage.Snapshot.class)
+        .replyTo()
+        .tell(new SystemSnapshot(List.of(world), List.of(), "run", 1, true));
+
+    ManualTime.get(kit.system()).timePasses(calls.settings().controlPlaneTimeout());
+
+    assertThatThrownBy(() -> get(restarted))
+        .isInstanceOf(MeshException.class)
+        .hasMessageStartingWith("train[0]: it is unknown whether the restart is complete")
+        .hasMessageEndingWith("`mesh ps train`");
   }
 
   @Test
@@ -154,6 +181,10 @@ class RepeatedRequestsTest {
     assertThat(ending.system().getWhenTerminated().toCompletableFuture()).isNotDone();
     release.countDown();
     get(ending.system().getWhenTerminated());
+  }
+
+  private static void passRetryInterval() {
+    ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(2));
   }
 
   private static SystemSnapshot part(String run, boolean last) {

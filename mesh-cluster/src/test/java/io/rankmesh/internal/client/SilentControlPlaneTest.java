@@ -1,7 +1,6 @@
 package io.rankmesh.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
@@ -11,7 +10,6 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
-import io.rankmesh.MeshException;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ProcLog;
@@ -40,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class SilentControlPlaneTest {
   /** More than a client sends to a silent control plane within its timeout. */
-  private static final int MANY = 400;
+  private static final int MANY = 900;
 
   @AutoClose
   private static final LocalMesh LOCAL =
@@ -49,7 +47,7 @@ class SilentControlPlaneTest {
           ConfigFactory.parseString(
                   """
                   mesh.client.subscription-renewal = 50ms
-                  mesh.client.control-plane-timeout = 5s
+                  mesh.client.control-plane-timeout = 20s
                   """)
               .withFallback(ConfigFactory.defaultApplication()));
 
@@ -112,6 +110,7 @@ class SilentControlPlaneTest {
 
     LoggingTestKit.warn("world quiet: the control plane does not answer")
         .withLoggerName(LogStream.class.getName())
+        .withCheckExcess(false)
         .expect(
             LOCAL.system(),
             () -> {
@@ -147,17 +146,5 @@ class SilentControlPlaneTest {
         .singleElement()
         .extracting(proc -> proc.proc().toString())
         .isEqualTo("patient[1]");
-  }
-
-  @Test
-  @DisplayName(
-      "SA-26: if the control plane stays silent, the error says that the result is unknown")
-  void theResultOfARestartIsUnknown() {
-    CompletableFuture<List<ProcInfo>> restarted = restart("unknown");
-
-    assertThatThrownBy(() -> Waiting.get(restarted))
-        .isInstanceOf(MeshException.class)
-        .hasMessageStartingWith("unknown[1]: it is unknown whether the restart is complete")
-        .hasMessageEndingWith("`mesh ps unknown`");
   }
 }

@@ -10,7 +10,6 @@ import akka.actor.testkit.typed.javadsl.FishingOutcomes;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ShutdownReport;
@@ -19,10 +18,10 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
-import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
@@ -40,12 +39,7 @@ class SlowCreationTest {
   private static final Duration IDLE = Duration.ofSeconds(60);
 
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT =
-      TestKits.create(
-          ConfigFactory.parseString(
-                  "mesh.client {create-world-timeout = 60s, control-plane-timeout = 10h,"
-                      + " retry-interval = 10h}")
-              .withFallback(ManualTime.config()));
+  private static final ActorTestKit KIT = SynchronousKits.create("mesh.client { control-plane-timeout = 10h, retry-interval = 10h }");
 
   private static final ManualTime TIME = ManualTime.get(KIT.system());
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.FishingOutcomes;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
@@ -19,13 +19,13 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
-import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
@@ -55,10 +55,9 @@ class WorldCreationTest {
       WorldSpec.named("train").shape("slot=1").within(Waiting.LIMIT);
 
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT =
-      TestKits.create(
-          ConfigFactory.parseString(
-              "mesh.client { retry-interval = 100ms, subscription-renewal = 100ms }"));
+  private static final ActorTestKit KIT = SynchronousKits.create();
+
+  private static final ManualTime TIME = ManualTime.get(KIT.system());
 
   private TestProbe<SystemMessage> controlPlane;
   private final CompletableFuture<WorldSnapshot> result = new CompletableFuture<>();
@@ -77,6 +76,9 @@ class WorldCreationTest {
   }
 
   private void begin(WorldSpec spec) {
+    if (creation != null) {
+      KIT.stop(creation);
+    }
     controlPlane = KIT.createTestProbe(SystemMessage.class);
     creation =
         KIT.spawn(
@@ -124,6 +126,7 @@ class WorldCreationTest {
   @DisplayName("SA-22: a creation without an answer fails in time and stops no world")
   void noAnswerStopsNothing() {
     begin(SPEC.within(Duration.ofMillis(300)));
+    TIME.timePasses(Duration.ofMillis(300));
     assertThatThrownBy(() -> get(result))
         .hasMessageStartingWith(
             "world train: the control plane did not answer the request to create it within 300 ms (sent at ")
@@ -138,6 +141,7 @@ class WorldCreationTest {
   @DisplayName("AM-1: a world that is created after its creation has failed is stopped")
   void aLateWorldIsStopped() {
     begin(SPEC.within(Duration.ofMillis(300)));
+    TIME.timePasses(Duration.ofMillis(300));
     assertThatThrownBy(() -> get(result)).hasMessageContaining("did not answer the request");
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     assertThat(next(SystemMessage.Stop.class, any -> true).scope())
@@ -146,8 +150,29 @@ class WorldCreationTest {
 
   @Test
   @DisplayName(
+      "AM-1, SA-22: a world that is not LIVE in time is stopped, and the error contains the state"
+          + " of each missing rank")
+  void aLateWorldReportsItsMissingRanks() {
+    begin(SPEC.within(Duration.ofMillis(300)));
+    upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
+    var waiting = new WorldSnapshot.PendingRanks(FIRST, 1, "waiting for a host");
+
+    TIME.timePasses(Duration.ofMillis(300));
+    answerSnapshot(
+        world(new WorldStatus.Unhealthy(Instant.EPOCH))
+            .with(List.of(), List.of(), List.of(waiting)));
+    answerStop();
+
+    assertThatThrownBy(() -> get(result))
+        .hasMessageStartingWith("world train: not live after 300 ms\n")
+        .hasMessageEndingWith("  train[0]: waiting for a host");
+  }
+
+  @Test
+  @DisplayName(
       "SA-19: an unanswered request is repeated with its id, and a second answer has no effect")
   void anUnansweredRequestIsRepeated() {
+    TIME.timePasses(Duration.ofSeconds(2));
     SystemMessage.UpsertWorld again = next(SystemMessage.UpsertWorld.class, any -> true);
     assertThat(again.request()).isEqualTo(upsert.request());
     again.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
@@ -220,6 +245,7 @@ class WorldCreationTest {
   void aLostPeerIsACause() {
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     subscription.subscriber().tell(failed(0, "java.net.ConnectException: Connection refused"));
+    TIME.timePasses(Duration.ofSeconds(1));
     answerStop();
     assertThatThrownBy(() -> get(result))
         .hasMessageStartingWith("world train: proc train[0] exited with code 1: java.net.Connect");
@@ -245,6 +271,7 @@ class WorldCreationTest {
     answerSnapshot(world(new WorldStatus.Live()));
     get(result);
     asked();
+    TIME.timePasses(Duration.ofSeconds(5));
 
     assertThat(next(SystemMessage.Subscribe.class, any -> true)).isEqualTo(subscription);
     subscription.subscriber().tell(new WorldEvent.Stopped(TRAIN));

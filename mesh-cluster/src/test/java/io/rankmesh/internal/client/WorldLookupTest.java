@@ -17,8 +17,8 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.testing.TestKits;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Lookups of worlds that are not LIVE. A probe acts as the control plane. */
 class WorldLookupTest {
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT = TestKits.create();
+  private static final ActorTestKit KIT = SynchronousKits.create();
 
   private static final WorldStatus UNHEALTHY = new WorldStatus.Unhealthy(Instant.EPOCH);
 

@@ -24,11 +24,11 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.WorldWatch.Command;
 import io.rankmesh.internal.client.WorldWatch.Listen;
 import io.rankmesh.internal.client.WorldWatch.News;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.testing.TestKits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +42,7 @@ class WorldWatchTest {
   private static final Duration RETRY = Duration.ofSeconds(2);
 
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = SynchronousKits.create();
 
   private static final ManualTime TIME = ManualTime.get(KIT.system());
 
@@ -177,14 +177,10 @@ class WorldWatchTest {
     other.expectTerminated(gone);
     TestProbe<DeadLetter> dead = KIT.createDeadLetterProbe();
 
-    other.awaitAssert(
-        () -> {
-          events.tell(joined(0));
-          events.tell(lost(0, KILLED));
-          other.expectMessage(news(lost(0, KILLED)));
-          dead.expectNoMessage(Duration.ofMillis(20));
-          return null;
-        });
+    events.tell(lost(0, KILLED));
+
+    other.expectMessage(news(lost(0, KILLED)));
+    dead.expectNoMessage();
   }
 
   @Test

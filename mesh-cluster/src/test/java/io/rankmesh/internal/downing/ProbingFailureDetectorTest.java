@@ -5,16 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.ReservedPort;
+import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class ProbingFailureDetectorTest {
-  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final ActorTestKit KIT = TestKits.create();
+
+  @AutoClose private final ReservedPort port = new ReservedPort();
 
   @AfterAll
   static void end() {
@@ -24,7 +29,7 @@ class ProbingFailureDetectorTest {
   @Test
   @DisplayName("SY-3: a silent node on the same machine is available as long as it may be paused")
   void aSilentNodeOnThisMachine() throws IOException {
-    ServerSocket process = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+    ServerSocket process = new ServerSocket(port.number(), 5, InetAddress.getLoopbackAddress());
     ProbingFailureDetector patient = detector(process, "1h");
     ProbingFailureDetector impatient = detector(process, "1ms");
 
@@ -41,7 +46,7 @@ class ProbingFailureDetectorTest {
     Config config =
         ConfigFactory.parseString(
                 "acceptable-heartbeat-pause = 1ms, expected-response-after = 1ms, min-std-deviation ="
-                    + " 1ms, acceptable-pause-on-same-machine = "
+                    + " 1ms, heartbeat-interval = 10ms, acceptable-pause-on-same-machine = "
                     + localPause)
             .withFallback(
                 KIT.system().settings().config().getConfig("akka.cluster.failure-detector"));

@@ -2,6 +2,7 @@ package io.rankmesh.internal.downing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.ReservedPort;
 import io.rankmesh.internal.downing.ProcessProbe.Answer;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -10,10 +11,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class ProcessProbeTest {
+  @AutoClose private final ReservedPort port = new ReservedPort();
+
   @Test
   @DisplayName("SY-3: the machine of an ended process refuses connections")
   void anEndedProcess() throws IOException {
@@ -55,8 +59,8 @@ class ProcessProbeTest {
     }
   }
 
-  private static ServerSocket listener() throws IOException {
-    return new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+  private ServerSocket listener() throws IOException {
+    return new ServerSocket(port.number(), 5, InetAddress.getLoopbackAddress());
   }
 
   private static ProcessProbe probe(ServerSocket process) {

@@ -16,6 +16,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -95,13 +96,8 @@ class ControlPlaneNodeTest {
   }
 
   private SystemSnapshot snapshot(MeshNode node) {
-    ActorSystem<?> system = systems.get(1);
     return get(
-        AskPattern.<SystemMessage, SystemSnapshot>ask(
-            node.controlPlane(),
-            replyTo -> new SystemMessage.Snapshot(SnapshotFilter.all(), replyTo),
-            Waiting.LIMIT,
-            system.scheduler()));
+        new ControlPlaneClient(systems.get(1), node.controlPlane()).snapshot(SnapshotFilter.all()));
   }
 
   private void leave(int node) {

@@ -13,8 +13,8 @@ import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.TerminationCause;
-import io.rankmesh.testing.TestKits;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The supervision of a mesh with an owner. */
 class MeshSupervisorTest {
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = SynchronousKits.create();
 
   private static final ManualTime TIME = ManualTime.get(KIT.system());
 

@@ -11,9 +11,9 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshException;
 import io.rankmesh.Ownership;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
-import io.rankmesh.testing.TestKits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** The restart of members, with the policy REPLACE_RANK. */
 class ReplacedMembersTest {
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = SynchronousKits.create();
 
   private static final ManualTime TIME = ManualTime.get(KIT.system());
 
@@ -55,7 +55,7 @@ class ReplacedMembersTest {
     mesh.lose(2);
     mesh.reported.receiveMessage();
     mesh.place(2, 1); // the lost incarnation
-    mesh.starts.expectNoMessage(Duration.ofMillis(50));
+    mesh.starts.expectNoMessage(Duration.ZERO);
     mesh.place(2, 2);
     mesh.expectStart(2).complete(member(2, 2));
     assertThat(mesh.replaced.receiveMessage().failure().proc()).isPresent();
@@ -167,7 +167,7 @@ class ReplacedMembersTest {
     supervisor.tell(new MeshSupervisor.Stops(() -> mesh.stopped));
     mesh.settle(supervisor, 1);
     mesh.stopped.complete(Done.getInstance());
-    mesh.stops.expectNoMessage(Duration.ofMillis(50));
+    mesh.stops.expectNoMessage(Duration.ZERO);
     start.complete(member(1, 5));
 
     mesh.stops.expectMessage("stop");

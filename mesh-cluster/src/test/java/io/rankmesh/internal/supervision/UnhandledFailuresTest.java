@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
-import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -14,7 +13,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.Ownership;
-import io.rankmesh.testing.TestKits;
+import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
 import java.util.UUID;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Failures of meshes without a working handler. */
 class UnhandledFailuresTest {
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT = TestKits.create(ManualTime.config());
+  private static final ActorTestKit KIT = SynchronousKits.create();
 
   private final SupervisedMesh mesh = new SupervisedMesh(KIT);
 
