@@ -1,5 +1,6 @@
 package io.rankmesh.cli;
 
+import io.rankmesh.EventSubscription;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
@@ -14,6 +15,12 @@ final class Await {
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
+  }
+
+  /** Closes a subscription, and waits until its consumer has handled the events that arrived. */
+  static void closed(EventSubscription events) {
+    events.close();
+    value(events.whenEnded().handle((done, lost) -> done));
   }
 
   /** Removes a shutdown hook that handled an interruption of the wait. */

@@ -73,7 +73,7 @@ final class DemoCommand implements Callable<Integer> {
     }
     Application wordCount = new Application(List.of(), WordCount.class.getName());
     return new ProgramRun("mesh demo", wordCount, arguments)
-        .onNewMesh(hosts, port == 0 ? MeshProcesses.freePort() : port);
+        .onNewMesh(hosts, port == 0 ? MeshProcesses.freePort() : port, port == 0);
   }
 
   private static Path existing(Path path) throws IOException {

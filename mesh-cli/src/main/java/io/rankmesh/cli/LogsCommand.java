@@ -58,6 +58,7 @@ final class LogsCommand extends MeshCommand {
       WorldOutput world =
           new WorldOutput(
               connection.attach(),
+              connection.settings(),
               output,
               (proc, number, line) -> {
                 hasPrinted = true;

@@ -57,9 +57,9 @@ final class MeshProcesses implements AutoCloseable {
     return isFree(port) ? port : freePort();
   }
 
-  /** Returns this port if it is free, else another one. */
+  /** Returns this port if it is free and not 0, else another one. */
   static int freePort(int preferred) {
-    return isFree(preferred) ? preferred : freePort();
+    return preferred != 0 && isFree(preferred) ? preferred : freePort();
   }
 
   private static boolean isFree(int port) {

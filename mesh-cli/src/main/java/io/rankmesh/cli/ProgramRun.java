@@ -62,13 +62,13 @@ final class ProgramRun {
    * Runs the program on a new mesh on this machine, and returns its exit code. Ends it with code 1
    * if the control plane or the last host is lost.
    *
-   * @param port port of the control plane. If another program takes the port at the same time, the
-   *     control plane gets another one.
+   * @param port port of the control plane
+   * @param mayChangePort whether the control plane gets another port if this one is taken
    */
-  int onNewMesh(int hosts, int port) throws Exception {
+  int onNewMesh(int hosts, int port, boolean mayChangePort) throws Exception {
     return endAll(
         () -> {
-          ControlPlane system = startSystem(port, hosts, true);
+          ControlPlane system = startSystem(port, hosts, mayChangePort);
           String seed = system.seed();
           CompletableFuture<Void> lost = startHosts(system, hosts);
           // The control plane is up. A busy machine may need long to answer.
@@ -106,7 +106,7 @@ final class ProgramRun {
                   WorldOutput.PATIENT.withFallback(
                       client.over(keys.withFallback(ConfigFactory.defaultApplication()))))) {
             Mesh mesh = connection.attach();
-            try (WorldOutput worlds = new WorldOutput(mesh, output)) {
+            try (WorldOutput worlds = new WorldOutput(mesh, connection.settings(), output)) {
               worlds.print(ofProgram);
               List<String> options = new ArrayList<>();
               keys.entrySet().forEach(key -> options.addAll(properties(key)));
@@ -180,10 +180,9 @@ final class ProgramRun {
   /**
    * Starts a control plane, and waits until it is up.
    *
-   * @param isFirstTry whether to try again if the port is taken
+   * @param mayChangePort whether to try again if the port is taken
    */
-  private ControlPlane startSystem(int port, int hosts, boolean isFirstTry) {
-    boolean wasFree = MeshProcesses.freePort(port) == port;
+  private ControlPlane startSystem(int port, int hosts, boolean mayChangePort) {
     String seed = "akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + port;
     log("starting a control plane at %s and %s hosts".formatted(seed, hosts));
     CompletableFuture<Void> up = new CompletableFuture<>();
@@ -196,12 +195,11 @@ final class ProgramRun {
     try {
       Await.value(CompletableFuture.anyOf(up, end));
     } catch (RuntimeException e) {
-      // Another command can have the port for a moment, to check whether it is free.
-      boolean wasTaken = wasFree && e.getMessage().contains("see --bind and --port");
-      if (!isFirstTry || !wasTaken) {
+      boolean wasTaken = e.getMessage().contains("see --bind and --port");
+      if (!mayChangePort || !wasTaken) {
         throw e;
       }
-      return startSystem(MeshProcesses.freePort(port), hosts, false);
+      return startSystem(MeshProcesses.freePort(), hosts, false);
     }
     return new ControlPlane(seed, end);
   }

@@ -111,7 +111,7 @@ final class RankRun {
   int onRunningMesh(Config client) {
     try (Connection connection = new Connection(WorldOutput.PATIENT.withFallback(client))) {
       Mesh mesh = connection.attach();
-      try (WorldOutput worlds = new WorldOutput(mesh, output)) {
+      try (WorldOutput worlds = new WorldOutput(mesh, connection.settings(), output)) {
         return run(mesh, Optional.of(worlds));
       }
     }

@@ -36,7 +36,7 @@ final class RestartProgress implements Consumer<WorldEvent> {
     try {
       return Await.value(operation.get());
     } finally {
-      events.close();
+      Await.closed(events);
     }
   }
 

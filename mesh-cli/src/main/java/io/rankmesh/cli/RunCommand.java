@@ -47,6 +47,15 @@ final class RunCommand implements Callable<Integer> {
   private Optional<Integer> hosts = Optional.empty();
 
   @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description =
+          "Port of the control plane to start, or 0 for a free port. If it is in use, a free port is"
+              + " selected. Default: 25520.",
+      converter = Arguments.Port.class)
+  private int port = Arguments.DEFAULT_PORT;
+
+  @Option(
       names = "--seed",
       paramLabel = "ADDRESS",
       description = {
@@ -127,7 +136,7 @@ final class RunCommand implements Callable<Integer> {
     Application application = Application.of(Path.of(program), mainClass);
     ProgramRun run = new ProgramRun("mesh run", application, arguments);
     return seeds.isEmpty()
-        ? run.onNewMesh(hosts.orElse(2), MeshProcesses.freePort(Arguments.DEFAULT_PORT))
+        ? run.onNewMesh(hosts.orElse(2), MeshProcesses.freePort(port), true)
         : run.onRunningMesh(seeds, bind, keys());
   }
 
@@ -139,7 +148,7 @@ final class RunCommand implements Callable<Integer> {
     ranks = recovery.addTo(ranks, () -> ConfigFactory.load().getConfig("mesh.client"));
     RankRun run = new RankRun(ranks, failFast);
     if (seeds.isEmpty()) {
-      return run.onNewMesh(hosts, MeshProcesses.freePort(Arguments.DEFAULT_PORT));
+      return run.onNewMesh(hosts, MeshProcesses.freePort(port));
     }
     return run.onRunningMesh(
         NodeConfig.detached()

@@ -168,7 +168,7 @@ final class WorldCreateCommand extends MeshCommand {
         throw new MeshException("world " + world + ": " + created.problems());
       }
     } finally {
-      progress.close();
+      Await.closed(progress);
       Await.removeHook(interrupted);
     }
   }

@@ -12,6 +12,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,9 +29,8 @@ final class WorldOutput implements AutoCloseable {
   static final Config PATIENT =
       ConfigFactory.parseString("mesh.client { attach-timeout = 30s, inspect-timeout = 1m }");
 
-  private static final long CLOSE_MS = 5000;
-
   private final Mesh mesh;
+  private final Duration stopMargin;
   private final RankOutput output;
   private final Printer printer;
   private final Set<CompletableFuture<Done>> unread = ConcurrentHashMap.newKeySet();
@@ -44,15 +44,17 @@ final class WorldOutput implements AutoCloseable {
     void print(ProcId proc, long number, String line);
   }
 
-  WorldOutput(Mesh mesh, RankOutput output) {
-    this(mesh, output, (proc, number, line) -> output.add(proc, System.out, line));
+  WorldOutput(Mesh mesh, Config client, RankOutput output) {
+    this(mesh, client, output, (proc, number, line) -> output.add(proc, System.out, line));
   }
 
   /**
+   * @param client the settings {@code mesh.client}
    * @param output prints messages about missing output
    */
-  WorldOutput(Mesh mesh, RankOutput output, Printer printer) {
+  WorldOutput(Mesh mesh, Config client, RankOutput output, Printer printer) {
     this.mesh = mesh;
+    this.stopMargin = client.getDuration("stop-margin");
     this.output = output;
     this.printer = printer;
   }
@@ -117,7 +119,7 @@ final class WorldOutput implements AutoCloseable {
   void awaitEnd() {
     CompletableFuture.allOf(unread.toArray(CompletableFuture[]::new))
         .exceptionally(explained -> null)
-        .completeOnTimeout(null, CLOSE_MS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, stopMargin.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
