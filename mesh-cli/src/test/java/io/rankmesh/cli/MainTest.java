@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Exit codes, and the output of commands that fail before they contact a mesh. */
 class MainTest {
@@ -38,39 +39,7 @@ class MainTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "--help",
-        "new --help",
-        "run --help",
-        "system --help",
-        "host --help",
-        "demo --help",
-        "version --help",
-        "world --help",
-        "world create --help",
-        "world list --help",
-        "world show --help",
-        "world resize --help",
-        "world stop --help",
-        "rank restart --help",
-        "rank move --help",
-        "host drain --help",
-        "snapshot --help",
-        "ps --help",
-        "tree --help",
-        "actor --help",
-        "actor spawn --help",
-        "actor stop --help",
-        "actor status --help",
-        "top --help",
-        "replay --help",
-        "stacks --help",
-        "logs --help",
-        "watch --help",
-        "shutdown --help",
-        "help host"
-      })
+  @ValueSource(strings = {"--help", "run --help", "world create --help", "help host"})
   void printsHelpAndSucceeds(String arguments) {
     assertThat(Main.run(arguments.split(" "))).isZero();
     assertThat(text(out)).startsWith("Usage: mesh");
@@ -87,6 +56,17 @@ class MainTest {
             line -> assertThat(line).isEqualTo("akka " + akka.Version.current()),
             line -> assertThat(line).isEqualTo("java " + Runtime.version()));
     assertThat(text(err)).isEmpty();
+  }
+
+  @Test
+  void everyCommandHasHelp() {
+    assertHasHelp(Main.line());
+    assertThat(text(err)).isEmpty();
+  }
+
+  private static void assertHasHelp(CommandLine command) {
+    assertThat(command.getUsageMessage()).contains("Usage: mesh", "--help");
+    command.getSubcommands().values().forEach(MainTest::assertHasHelp);
   }
 
   @Test

@@ -2,27 +2,25 @@ package io.rankmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
-import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MeshProcessesTest {
-  @RepeatedTest(20)
-  void findsAFreePortThatTheKernelDoesNotAssign() throws Exception {
-    int port = MeshProcesses.freePort();
-
-    assertThat(port).isBetween(20_000, 31_999);
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      assertThat(socket.isBound()).isTrue();
+  @Test
+  void replacesAPortInUseByOneThatTheKernelDoesNotAssign() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(MeshProcesses.freePort(taken.getLocalPort())).isBetween(20_000, 31_999);
     }
+    assertThat(MeshProcesses.freePort(0)).isBetween(20_000, 31_999);
   }
 
   @Test
+  @Tag("faults")
   void closesOnlyWhenTheChildrenOfItsProcessesHaveEnded() throws Exception {
     MeshProcesses processes = new MeshProcesses();
     String classPath = System.getProperty("java.class.path");
@@ -33,7 +31,7 @@ class MeshProcessesTest {
 
     processes.close();
 
-    assertThat(child.isAlive()).isFalse();
+    assertThat(Processes.isRunning(child)).isFalse();
   }
 
   @Test

@@ -7,6 +7,8 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -82,6 +84,27 @@ class RankFailuresTest {
         .endsWith("  exited with code 3");
     assertThat(lines().get(2)).startsWith("FIRST FAILURE").endsWith("train[1] (slot=1)");
     assertThat(failures.exitCode()).isCompletedWithValue(3);
+  }
+
+  @Test
+  void reportsAJointRestartOnce() {
+    RankFailures failures =
+        new RankFailures(SPEC.restartAll(), false, new RankOutput(), later::add);
+    String node = "akka://mesh@10.0.0.1:1";
+    ProcAddress agent = new ProcAddress(node + "/system/mesh-proc#1");
+
+    failures.onEvent(lost(2, new Outcome.Exited(7)));
+    failures.onEvent(lost(0, new Outcome.Exited(1)));
+    for (int rank = 0; rank < 3; rank++) {
+      failures.onEvent(
+          new WorldEvent.ProcJoined(TRAIN.proc(rank), new Incarnation(2, 1), node, 7, agent));
+    }
+    failures.onEvent(new WorldEvent.Completed(TRAIN));
+
+    assertThat(lines())
+        .containsExactly(
+            "mesh run: train[2] exited with code 7", "mesh run: all ranks were started again");
+    assertThat(failures.exitCode()).isCompletedWithValue(0);
   }
 
   private RankFailures failures(boolean failFast) {

@@ -13,6 +13,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -29,6 +30,7 @@ class TlsCommandTest {
 
   @Test
   void createsKeysOfOneAuthorityForHosts() throws Exception {
+    Files.createDirectory(keys);
     assertThat(Main.run("tls", "new", keys.toString())).isZero();
     byte[] first = Files.readAllBytes(keys.resolve("127.0.0.1.p12"));
     assertThat(Main.run("tls", "new", keys.toString(), "--host", "node-1")).isZero();
@@ -59,6 +61,7 @@ class TlsCommandTest {
   }
 
   @Test
+  @Tag("faults")
   void refusesAnExpiredKeyAndReplacesIt() throws Exception {
     assertThat(Main.run("tls", "new", keys.toString())).isZero();
     Path key = keys.resolve("127.0.0.1.p12");
@@ -89,10 +92,8 @@ class TlsCommandTest {
 
   @Test
   void createsKeysOnlyInADirectoryOfTheirOwn() throws Exception {
-    Files.createDirectories(keys);
-    assertThat(Main.run("tls", "new", keys.toString())).isZero();
+    Files.createFile(Files.createDirectory(keys).resolve("other"));
 
-    Files.delete(keys.resolve("authority.p12"));
     assertThat(Main.run("tls", "new", keys.toString(), "--host=node-1")).isEqualTo(1);
     assertThat(keys.resolve("node-1.p12")).doesNotExist();
   }
