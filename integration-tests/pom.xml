@@ -18,7 +18,7 @@
     <!-- The programs as `package` of mesh-cli leaves them, and the script that starts them. -->
     <mesh.dist>${project.basedir}/../mesh-cli/target/dist</mesh.dist>
     <mesh.script>${project.basedir}/../mesh</mesh.script>
-    <mesh.test.detection>patient</mesh.test.detection>
+    <mesh.timeouts>${project.build.testOutputDirectory}/timeouts.conf</mesh.timeouts>
   </properties>
 
   <dependencies>
@@ -58,6 +58,18 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <config.file>${mesh.timeouts}</config.file>
+          </systemPropertyVariables>
+          <environmentVariables>
+            <XDG_CACHE_HOME>${project.build.directory}/cache</XDG_CACHE_HOME>
+          </environmentVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <skipITs>${skipTests}</skipITs>
@@ -68,7 +80,6 @@
           <excludedGroups>${mesh.test.excludedGroups}</excludedGroups>
           <systemPropertyVariables>
             <mesh.test.patience>${mesh.test.patience}</mesh.test.patience>
-            <akka.logger-startup-timeout>2m</akka.logger-startup-timeout>
             <mesh.dist>${mesh.dist}</mesh.dist>
             <mesh.script>${mesh.script}</mesh.script>
             <mesh.scratch>${project.build.directory}/programs</mesh.scratch>
@@ -78,16 +89,12 @@
             <mesh.version>${project.version}</mesh.version>
             <mesh.maven>${maven.home}</mesh.maven>
             <mesh.repository>${settings.localRepository}</mesh.repository>
-            <!-- Timeouts that a busy machine does not miss, for the programs too. -->
-            <mesh.detection>${mesh.test.detection}</mesh.detection>
-            <mesh.client.create-world-timeout>5m</mesh.client.create-world-timeout>
-            <mesh.client.control-plane-timeout>2m</mesh.client.control-plane-timeout>
-            <mesh.client.spawn-timeout>2m</mesh.client.spawn-timeout>
-            <mesh.client.attach-timeout>1m</mesh.client.attach-timeout>
-            <mesh.client.inspect-timeout>30s</mesh.client.inspect-timeout>
-            <mesh.host.proc-start-timeout>5m</mesh.host.proc-start-timeout>
+            <config.file>${mesh.timeouts}</config.file>
+            <!-- Not in that file, because the commands have a default that overrides it. -->
+            <mesh.client.subscription-renewal>10s</mesh.client.subscription-renewal>
           </systemPropertyVariables>
           <environmentVariables>
+            <XDG_CACHE_HOME>${project.build.directory}/cache</XDG_CACHE_HOME>
             <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
           </environmentVariables>
         </configuration>
@@ -104,13 +111,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- Lost nodes have to be noticed. -->
-      <id>faults</id>
-      <properties>
-        <mesh.test.detection>normal</mesh.test.detection>
-      </properties>
-    </profile>
     <profile>
       <!-- A mesh under faults, instead of the other integration tests: docs/reliability.md. -->
       <id>chaos</id>

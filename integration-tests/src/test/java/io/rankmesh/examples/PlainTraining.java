@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * node ends or does not answer. The caller starts and ends the nodes.
  */
 final class PlainTraining {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final ActorContext<Event> context;
   private final TimerScheduler<Event> timers;

@@ -10,9 +10,11 @@ import io.rankmesh.testing.Waiting;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the training in plain Akka, which serves as a comparison, is correct. */
+@Tag("faults")
 class PlainTrainingTest {
   @Test
   @DisplayName("Training in plain Akka has the same loss as training in one place")

@@ -39,7 +39,9 @@ final class Client implements AutoCloseable {
             NodeConfig.withRoles(MeshRoles.CLIENT)
                 .address("127.0.0.1", 0)
                 .seeds(List.of(address))
-                .over(ConfigFactory.parseString(LEAVE_AT_ONCE))));
+                .over(
+                    ConfigFactory.parseString(LEAVE_AT_ONCE)
+                        .withFallback(ConfigFactory.defaultApplication()))));
   }
 
   ActorSystem<?> system() {

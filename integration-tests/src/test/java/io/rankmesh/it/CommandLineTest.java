@@ -74,19 +74,14 @@ class CommandLineTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "'akka.cluster.seed-nodes = [garbage]', akka.cluster.seed-nodes: must look like 127.0.0.1:25520",
-    "'akka { cluster = ',                   ': 1:'",
-    "'mesh.host.kill-after = soon',         mesh.host.kill-after"
-  })
-  void namesWhatIsWrongInAFile(String content, String reason) throws IOException {
-    Path file = Files.writeString(directory.resolve("bad.conf"), content);
+  @Test
+  void namesAnInvalidSettingInAFile() throws IOException {
+    Path file = Files.writeString(directory.resolve("bad.conf"), "mesh.host.kill-after = soon");
 
-    Ran host = MainInThisJvm.run("host", "--config", file.toString());
+    Ran host = MainInThisJvm.run("host", "--config", file.toString(), "--seed=127.0.0.1:1");
 
     assertThat(host.exitCode()).isEqualTo(1);
-    assertThat(host.stderr().get(0)).startsWith("mesh host: ").contains(reason);
+    assertThat(host.stderr().get(0)).startsWith("mesh host: ").contains("mesh.host.kill-after");
     assertThat(host.stderr()).noneMatch(line -> line.contains("\tat "));
   }
 }

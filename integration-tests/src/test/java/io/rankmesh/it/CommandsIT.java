@@ -96,6 +96,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("SA-18: watch prints the current state, then every event, until Ctrl-C")
   void watchesUntilCtrlC() {
     try (Program watch = mesh.start("watch", "--json", "--world", "seen", "--label", "team=a")) {
@@ -126,6 +127,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("SA-18: watch ends when its output is closed")
   void endsWhenItsOutputIsClosed() {
     try (Program watch = mesh.startPiped("head -n 1", "watch")) {
@@ -135,6 +137,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HA-6: a host reports why its seed does not answer, and continues to try")
   void reportsASeedThatDoesNotAnswer() {
     String otherName = mesh.seed().replace("127.0.0.1", "localhost");
@@ -233,7 +236,7 @@ class CommandsIT {
     assertThat(first.get("state").asText()).isEqualTo("READY");
     assertThat(first.get("answered").asBoolean()).isTrue();
     assertThat(first.get("uptimeMs").asLong()).isPositive();
-    assertThat(mesh.host().commandLineOf(first.get("pid").asLong())).isPresent();
+    assertThat(first.get("pid").asLong()).isEqualTo(mesh.host().pid());
 
     assertThat(mesh.run("ps", "train[slot=1]").stdout())
         .hasSize(2)
@@ -270,7 +273,7 @@ class CommandsIT {
       "AM-1, HA-4: a world whose proc exits fails with the rank and the exit code, and its log "
           + "can be read")
   void reportsWhyAWorldCouldNotBeCreated() {
-    Ran failed = create("dies", "echo one; echo two >&2; echo three; exit 3");
+    Ran failed = create("dies", "echo one; echo two >&2; echo three; exit 3", "--ready=never");
     assertThat(failed.exitCode()).isEqualTo(1);
     assertThat(failed.stdout()).isEmpty();
     assertThat(failed.stderr())
@@ -286,10 +289,10 @@ class CommandsIT {
     Ran last = mesh.run("logs", "dies[0]", "--lines", "1", "--json");
     assertThat(last.json().get("proc").asText()).isEqualTo("dies[0]");
     assertThat(last.json().get("line").asInt()).isEqualTo(2);
-    mesh.run("world", "stop", "dies").succeeds();
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HA-4: following a log prints new lines, and ends when the proc has ended")
   void followsALogToItsEnd(@TempDir Path directory) throws IOException {
     Path gate = Files.createFile(directory.resolve("gate"));
@@ -307,9 +310,10 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HA-4: logs reports a proc without output, and ends when its own output is closed")
   void reportsAProcWithoutOutput() {
-    create("silent", "exec sleep 600", "--no-wait");
+    create("silent", "exec sleep 600").succeeds();
     Ran logs = mesh.run("logs", "silent[0]");
     assertThat(logs.succeeds().stdout()).isEmpty();
     assertThat(logs.stderr()).containsExactly("silent[0] has not printed anything");
@@ -343,6 +347,7 @@ class CommandsIT {
             "world", "create", "many", "--shape=slot=3", "--exec=sh", "--arg=-c", "--arg=" + script)
         .succeeds();
     try (Program logs = mesh.start("logs", "many", "--follow")) {
+      logs.stdout().awaitLine("| own 1");
       logs.stdout().awaitLine("| own 2");
       mesh.run("world", "stop", "many", "--timeout", "1s").succeeds();
 

@@ -130,7 +130,10 @@ final class ConsumerProject {
     copyPackage(main, classes);
     String classPath = classes + File.pathSeparator + classPath();
     String java = Distribution.javaHome().resolve("bin/java").toString();
-    return Program.start(directory, Map.of(), List.of(java, "-cp", classPath, main.getName()));
+    List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
+    command.addAll(Distribution.timeouts());
+    command.addAll(List.of("-cp", classPath, main.getName()));
+    return Program.start(directory, Map.of(), command);
   }
 
   /** Returns the class path that Maven resolves for tests of the project. */

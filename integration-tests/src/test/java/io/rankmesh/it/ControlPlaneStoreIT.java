@@ -2,10 +2,10 @@ package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,10 +25,9 @@ class ControlPlaneStoreIT {
       "SA-19: the only control plane finds its worlds after kill -9, and none after a stop")
   void findsItsWorldsAfterItWasKilled() {
     String store = directory.resolve("store").toString();
-    String port;
-    try (Program system = Program.mesh("system", "--port", "0", "--store", store)) {
+    String port = Integer.toString(Ports.reserve());
+    try (Program system = Program.mesh("system", "--port", port, "--store", store)) {
       String seed = RunningMesh.addressOf("system", system);
-      port = "" + URI.create(seed).getPort();
       try (Program host = Program.mesh("host", "--seed", seed)) {
         RunningMesh.addressOf("host", host);
         RunningMesh.runAt(seed, "world", "create", "w", "--shape=slot=2", "--recovery=respawn")
@@ -71,7 +70,7 @@ class ControlPlaneStoreIT {
   @Test
   void continuesInMemoryIfTheUserHasNoStateDirectory() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "");
-    String port = Integer.toString(RunningMesh.freePort());
+    String port = Integer.toString(Ports.reserve());
     Map<String, String> environment = Map.of("XDG_STATE_HOME", file.toString());
 
     try (Program system = Program.meshWith(environment, "system", "--port", port)) {

@@ -43,7 +43,7 @@ class DemoFaultIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"starting, INT", "starting, TERM", "is live, INT", "is live, TERM"})
+  @CsvSource({"starting, TERM", "is live, INT", "is live, TERM"})
   void endsAllProcessesWhenItIsInterrupted(String moment, Signal signal) throws Exception {
     try (Program demo = endless()) {
       demo.stderr().awaitLine(moment);

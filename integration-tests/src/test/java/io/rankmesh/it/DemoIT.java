@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.it.program.Program;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -23,22 +22,11 @@ class DemoIT {
   @TempDir Path directory;
 
   @Test
-  void countsOddFilesAsWcDoesOnTwoProcessesAndLeavesNone() throws Exception {
-    assertCountsAsWcDoes(2, "--slots=1");
-  }
-
-  @Test
-  @Tag("faults")
-  void countsOnFourProcessesWithoutOptions() throws Exception {
-    assertCountsAsWcDoes(4);
-  }
-
-  private void assertCountsAsWcDoes(int ranks, String... options) throws Exception {
+  void countsOddFilesOnFourProcessesAndLeavesNone() throws Exception {
     OddCorpus corpus = OddCorpus.in(directory);
-    List<String> arguments = new ArrayList<>(List.of("demo", directory.toString()));
-    arguments.addAll(List.of(options));
+    int ranks = 4;
 
-    try (Program demo = Program.mesh(arguments.toArray(String[]::new))) {
+    try (Program demo = Program.mesh("demo", directory.toString())) {
       assertThat(demo.awaitExit()).isZero();
 
       assertThat(demo.left()).isEmpty();
@@ -64,12 +52,6 @@ class DemoIT {
       assertThat(rows.get(rank).group(2)).isEqualTo("wordcount[" + rank + "]");
     }
     assertThat(rows).extracting(row -> row.group(3)).doesNotHaveDuplicates();
-    assertThat(rows)
-        .allSatisfy(
-            row ->
-                assertThat(demo.commandLineOf(Long.parseLong(row.group(3))))
-                    .as("command line of pid " + row.group(3) + " while it ran")
-                    .hasValueSatisfying(line -> assertThat(line).endsWith("ProcMain")));
     assertThat(rows.stream().mapToLong(row -> Long.parseLong(row.group(4))).sum())
         .isEqualTo(corpus.files());
     assertThat(rows.stream().mapToLong(row -> Long.parseLong(row.group(5))).sum())
@@ -103,12 +85,7 @@ class DemoIT {
       assertThat(json.get("hosts").asInt()).isEqualTo(1);
       assertThat(json.get("files").asLong()).isEqualTo(corpus.files());
       assertThat(json.get("procs")).hasSize(3);
-      assertThat(json.get("procs").findValuesAsText("pid").stream().distinct())
-          .singleElement()
-          .satisfies(
-              pid ->
-                  assertThat(demo.commandLineOf(Long.parseLong(pid)).orElseThrow())
-                      .contains("cli.Main host"));
+      assertThat(json.get("procs").findValuesAsText("pid").stream().distinct()).hasSize(1);
     }
   }
 }

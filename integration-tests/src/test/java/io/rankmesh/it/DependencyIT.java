@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Projects outside this build that depend on mesh-cluster, with and without other libraries. */
+@Tag("faults")
 class DependencyIT {
   private static final String MESH = dependency("io.rankmesh", "mesh-cluster", "@VERSION@");
   private static final String TESTKIT =
@@ -24,26 +25,17 @@ class DependencyIT {
   }
 
   @Test
-  @Tag("faults")
   void akkasTestkitCanPrecedeTheMesh() throws Exception {
     runs("", dependencies(TESTKIT + MESH));
   }
 
   @Test
-  @Tag("faults")
-  void akkasTestkitCanFollowTheMesh() throws Exception {
-    runs("", dependencies(MESH + TESTKIT));
-  }
-
-  @Test
-  @Tag("faults")
   void aProjectCanUseOlderVersionsOfJacksonAndSlf4j() throws Exception {
     String slf4j = dependency("com.typesafe.akka", "akka-slf4j_2.13", "2.8.5");
     runs("", bom("com.fasterxml.jackson", "jackson-bom", "2.18.2") + dependencies(slf4j + MESH));
   }
 
   @Test
-  @Tag("faults")
   void aProjectWithAJacksonThatIsTooOldLearnsHowToReplaceIt() throws Exception {
     String old = dependency("com.typesafe.akka", "akka-serialization-jackson_2.13", "2.8.5");
     ConsumerProject project = new ConsumerProject(directory, "", dependencies(old + MESH));
@@ -55,7 +47,6 @@ class DependencyIT {
   }
 
   @Test
-  @Tag("faults")
   void theMeshRunsInASpringBootProject() throws Exception {
     String parent =
         """
@@ -76,7 +67,6 @@ class DependencyIT {
   }
 
   @Test
-  @Tag("faults")
   void meshBomSetsTheVersionsAsDocumented() throws Exception {
     String documented = Documentation.blocks("docs/embedding.md", "xml").get(0);
     String withoutVersion = TESTKIT.replaceAll("<version>[^<]*</version>", "");

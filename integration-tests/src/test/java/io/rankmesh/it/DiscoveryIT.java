@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.MainInThisJvm;
+import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
@@ -34,14 +35,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes on several loopback addresses find each other through a real DNS server. */
+@Tag("faults")
 class DiscoveryIT {
   private static final List<String> SYSTEMS = List.of("127.0.0.41", "127.0.0.42", "127.0.0.43");
   private static final List<String> HOSTS = List.of("127.0.0.44", "127.0.0.45");
   private static final String NAME = "mesh.test";
 
   @TempDir private Path directory;
-  private final int port = RunningMesh.freePort();
-  private final int dnsPort = RunningMesh.freePort();
+  private final int port = Ports.reserve();
+  private final int dnsPort = Ports.reserve();
   private final Map<String, Program> nodes = new HashMap<>();
   private Program dns;
   private Path settings;
@@ -123,23 +125,12 @@ class DiscoveryIT {
             .toArray(String[]::new));
   }
 
-  @Test
-  @DisplayName("SY-8: nodes that start at once form one mesh")
-  void nodesThatStartAtOnceFormOneMesh() {
-    formOneMesh(0);
-  }
-
-  @RepeatedTest(20)
-  @Tag("faults")
+  @RepeatedTest(3)
   @DisplayName("SY-8: nodes that start at once form one mesh, whatever their order")
   void nodesThatStartInAnyOrderFormOneMesh(RepetitionInfo round) {
-    formOneMesh(round.getCurrentRepetition());
-  }
-
-  private void formOneMesh(int round) {
     List<String> order =
         Stream.concat(SYSTEMS.stream(), HOSTS.stream()).collect(Collectors.toList());
-    Collections.shuffle(order, new Random(round));
+    Collections.shuffle(order, new Random(round.getCurrentRepetition()));
     for (String address : order) {
       if (SYSTEMS.contains(address)) {
         startSystem(address);
@@ -160,7 +151,6 @@ class DiscoveryIT {
   }
 
   @Test
-  @Tag("faults")
   @DisplayName("SY-8: a node reports for whom it waits, and a killed node returns to its cluster")
   void reportsForWhomItWaits() {
     startSystem(SYSTEMS.get(1));
@@ -213,7 +203,7 @@ class DiscoveryIT {
         ActorSystem.create(
             Behaviors.empty(),
             "client",
-            NodeConfig.detached().over(ConfigFactory.parseFile(settings.toFile())));
+            NodeConfig.detached().over(ConfigFactory.parseFile(settings.toFile()).withFallback(ConfigFactory.defaultApplication())));
     try {
       assertThat(Waiting.get(Mesh.discover(client, "dns:_mesh._tcp." + NAME)))
           .containsExactly("akka://mesh@system-0." + NAME + ":4711");

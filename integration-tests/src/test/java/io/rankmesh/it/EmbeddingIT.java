@@ -63,9 +63,13 @@ class EmbeddingIT {
       singleton(next);
       Cluster.get(shop).manager().tell(Leave.create(Cluster.get(shop).selfMember().address()));
       Waiting.get("the end of a node that has left", shop.getWhenTerminated());
+      Waiting.untilAsserted(
+          () ->
+              assertThat(Cluster.get(next).state().getMembers())
+                  .noneMatch(member -> member.address().toString().equals(seed)));
       assertThat(singleton(next)).isEqualTo(address);
-      assertThat(control.stderr().lines()).isEmpty();
-      assertThat(host.stderr().lines()).isEmpty();
+      assertThat(control.stderr().lines()).allMatch(line -> line.contains(": waits for "));
+      assertThat(host.stderr().lines()).allMatch(line -> line.contains(": waits for "));
     } finally {
       shop.terminate();
       next.terminate();

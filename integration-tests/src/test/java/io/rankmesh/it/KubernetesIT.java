@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.rankmesh.cli.MainInThisJvm;
+import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,10 +22,12 @@ import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes find each other in Kubernetes, whose API server and names are imitated. */
+@Tag("faults")
 class KubernetesIT {
   private static final String NODE = "127.0.0.47";
 
@@ -41,7 +44,7 @@ class KubernetesIT {
           .formatted(NODE);
 
   @TempDir private Path directory;
-  private final String port = Integer.toString(RunningMesh.freePort());
+  private final String port = Integer.toString(Ports.reserve());
 
   @Test
   @DisplayName("SY-8: nodes find each other by the labels of their pods")

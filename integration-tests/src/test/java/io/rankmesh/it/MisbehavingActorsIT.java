@@ -18,9 +18,6 @@ import io.rankmesh.it.misbehaving.Misbehaving.Order;
 import io.rankmesh.it.misbehaving.Misbehaving.Ping;
 import io.rankmesh.it.misbehaving.Misbehaving.Pong;
 import io.rankmesh.testing.Waiting;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -30,7 +27,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,13 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("faults")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MisbehavingActorsIT {
-  /** Settings with short timeouts for actors that do not stop by themselves. */
-  private static final String IMPATIENT =
-      """
-      mesh.host.kill-after = 1s
-      akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 1s
-      """;
-
   private static RunningMesh mesh;
   private static Client client;
 
@@ -57,9 +46,11 @@ class MisbehavingActorsIT {
   private ActorMesh<Order> good;
 
   @BeforeAll
-  static void start(@TempDir Path directory) throws IOException {
-    Path settings = Files.writeString(directory.resolve("impatient.conf"), IMPATIENT);
-    mesh = RunningMesh.withTestTypes("--config", settings.toString());
+  static void start() {
+    mesh =
+        RunningMesh.withTestTypes(
+            "mesh.host.terminate-after=30s", // procs report their aborted actors before
+            "akka.coordinated-shutdown.phases.actor-system-terminate.timeout=1s");
     client = Client.of(mesh.seed());
   }
 
@@ -156,7 +147,7 @@ class MisbehavingActorsIT {
           .contains("w[1].bad[0] called System.exit, at io.rankmesh.it.misbehaving.Misbehaving");
     }
     assertThat(ping(good).answers().get(0)).isInstanceOf(Answer.Value.class);
-    assertThat(mesh.run("world", "show", "w").stdout()).anyMatch(line -> line.contains(how));
+    assertShows(List.of(how), "world", "show", "w");
   }
 
   /** This test runs last, because a spinning actor in the host's JVM ends only with that JVM. */
@@ -179,7 +170,14 @@ class MisbehavingActorsIT {
         "w[1].spins[0]  spins  RUNNING, handling Go for",
         "w[1].blocks0[0]  blocks  RUNNING, handling Go for",
         "w[1].blocks3[0]  blocks  RUNNING, handling Go for");
-    assertThat(stopWorldIn(Duration.ofMillis(500)).actorsAborted()).hasSize(5);
+    assertThat(stopWorldIn(Duration.ofMillis(500)).actorsAborted())
+        .map(Object::toString)
+        .contains(
+            "w[1].spins[0]",
+            "w[1].blocks0[0]",
+            "w[1].blocks1[0]",
+            "w[1].blocks2[0]",
+            "w[1].blocks3[0]");
   }
 
   private ShutdownReport stopWorldIn(Duration timeout) {

@@ -11,11 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ranks that are restarted and moved on request, between hosts in processes of their own. */
+@Tag("faults")
 class MovingRanksIT {
   @ParameterizedTest(name = "{0}")
   @DisplayName(
@@ -30,7 +32,7 @@ class MovingRanksIT {
       assertThat(hosts(mesh)).isEqualTo(Map.of(firstHost, "0-1"));
 
       try (Program second = mesh.start("host")) {
-        String secondHost = RunningMesh.addressOf("host", second);
+        String secondHost = mesh.awaitHost(second);
 
         mesh.run("rank", "restart", "train[1]").succeeds();
         List<Long> restarted = pids(mesh);

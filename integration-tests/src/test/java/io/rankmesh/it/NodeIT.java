@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.cli.Main;
 import io.rankmesh.cli.MainInThisJvm;
+import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -36,6 +38,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A control plane and hosts that are started manually. */
 @Tag("faults")
 class NodeIT {
+  /** For commands that get no reply. */
+  private static final Installation IMPATIENT =
+      Installation.current().with("mesh.client.attach-timeout=1s");
+
   private static final String[] WORLD = {
     "world", "create", "hand", "--shape", "slot=1", "--procs", "jvm"
   };
@@ -43,7 +49,7 @@ class NodeIT {
   @Test
   void endsAWatchWhenTheMeshHasEnded() {
     try (RunningMesh mesh = new RunningMesh();
-        Program watch = mesh.start("watch")) {
+        Program watch = Installation.current().with("mesh.client.subscription-renewal=1s").start("watch", "--seed", mesh.seed())) {
       watch.stdout().awaitLine("there are no worlds");
       mesh.run("shutdown").succeeds();
 
@@ -71,22 +77,6 @@ class NodeIT {
       system.send(Signal.TERM);
 
       assertThat(system.awaitExit()).isEqualTo(Signal.TERM.exitCode());
-    }
-  }
-
-  @ParameterizedTest
-  @DisplayName("HA-5: the procs of a host end with it, even if the host is killed")
-  @EnumSource(names = {"TERM", "KILL"})
-  void endsItsProcsWhenAHostIsEndedFromOutside(Signal signal) {
-    try (RunningMesh mesh = new RunningMesh()) {
-      mesh.run(WORLD).succeeds();
-      assertThat(mesh.host().running()).as("host, proc and guard").hasSize(3);
-
-      mesh.host().send(signal);
-
-      assertThat(mesh.host().awaitExit()).isEqualTo(signal.exitCode());
-      mesh.host().awaitNoneLeft();
-      assertThat(mesh.system().running()).hasSize(1);
     }
   }
 
@@ -122,7 +112,7 @@ class NodeIT {
       };
       mesh.run(concat(world, "--recovery=respawn", "--max-restarts=1")).succeeds();
       try (Program spare = Program.mesh("host", "--seed", mesh.seed())) {
-        String address = RunningMesh.addressOf("host", spare);
+        String address = mesh.awaitHost(spare);
 
         mesh.host().send(Signal.TERM);
 
@@ -139,7 +129,7 @@ class NodeIT {
   }
 
   @Test
-  @DisplayName("SY-3: a mesh survives the loss of most of its nodes while the control plane runs")
+  @DisplayName("HA-5, SY-3: the procs of a killed host exit, and the mesh survives their loss")
   void survivesAHostThatEndsMostNodes() {
     try (Program system = Program.mesh("system", "--port", "0")) {
       String seed = RunningMesh.addressOf("system", system);
@@ -185,8 +175,8 @@ class NodeIT {
 
         stranger.stderr().awaitLine(seed + ", whose certificate is from another authority");
         plain.stderr().awaitLine(seed + ", which accepts only connections with TLS");
-        try (Program stop = Program.mesh("shutdown", "--seed", seed, "--tls", others);
-            Program read = Program.mesh("logs", "hand[0]", "--seed", seed)) {
+        try (Program stop = IMPATIENT.start("shutdown", "--seed", seed, "--tls", others);
+            Program read = IMPATIENT.start("logs", "hand[0]", "--seed", seed)) {
           assertThat(stop.awaitExit()).isEqualTo(1);
           stop.stderr().awaitLine(seed + ", whose certificate is from another authority");
           assertThat(read.awaitExit()).isEqualTo(1);
@@ -221,7 +211,7 @@ class NodeIT {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.9"))) {
       String seed = "--seed=127.0.0.9:" + silent.getLocalPort();
       String[] list = {"world", "list", seed};
-      try (Program command = Program.ofTests(machine, Main.class, List.of(), list)) {
+      try (Program command = Program.ofTests(machine, Main.class, IMPATIENT.options(), list)) {
         assertThat(command.awaitExit()).isEqualTo(1);
         assertThat(command.stderr().text()).contains("which does not answer");
       }
@@ -234,7 +224,7 @@ class NodeIT {
     MainInThisJvm.run("tls", "new", keys.toString()).succeeds();
     try (Program system = Program.mesh("system", "--port", "0", "--tls", keys.toString())) {
       String seed = RunningMesh.addressOf("system", system);
-      assertThat(isAccepted(seed, keys)).isTrue();
+      assertThat(isAccepted(seed, keys, Duration.ofSeconds(2))).isTrue();
 
       Path valid = keys.resolve("127.0.0.1.p12");
       Files.delete(valid);
@@ -252,7 +242,7 @@ class NodeIT {
         assertThat(keytool.awaitExit()).isZero();
       }
 
-      assertThat(isAccepted(seed, keys)).isFalse();
+      assertThat(isAccepted(seed, keys, Waiting.LIMIT)).isFalse();
       RunningMesh.runAt(seed, "world", "list", "--tls", keys.toString())
           .fails(
               "mesh world list: "
@@ -261,8 +251,8 @@ class NodeIT {
     }
   }
 
-  /** Returns whether a node keeps a connection from another program with these keys. */
-  private static boolean isAccepted(String node, Path keys) throws Exception {
+  /** Returns whether a node keeps a connection with these keys open for this time. */
+  private static boolean isAccepted(String node, Path keys, Duration time) throws Exception {
     char[] password = Files.readString(keys.resolve("password")).toCharArray();
     KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
     own.init(KeyStore.getInstance(keys.resolve("127.0.0.1.p12").toFile(), password), password);
@@ -273,7 +263,7 @@ class NodeIT {
     URI address = URI.create(node);
     try (Socket socket =
         context.getSocketFactory().createSocket(address.getHost(), address.getPort())) {
-      socket.setSoTimeout(5000);
+      socket.setSoTimeout(Math.toIntExact(time.toMillis()));
       socket.getOutputStream().write("AKKA\1".getBytes(StandardCharsets.UTF_8));
       return socket.getInputStream().read() >= 0;
     } catch (SocketTimeoutException open) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Random;
 
 /**
- * Files with unusual names and contents, and their word counts by {@code wc}. A shell creates the
+ * Files with unusual names and contents, and their word counts by a shell. It also creates the
  * files, because it can use any bytes in a name, regardless of this JVM's locale.
  */
 final class OddCorpus {
@@ -47,6 +47,11 @@ final class OddCorpus {
   private static final String FIND =
       "find . -name .git -prune -o -type f ! -name binary -exec %s {} \\;";
 
+  /** Prints one word per line. Versions of {@code wc -w} differ for unprintable words. */
+  private static final String WORDS =
+      FIND.formatted("sh -c 'tr -s \" \\t\\n\\v\\f\\r\" \"[\\n*]\" <\"$0\"; echo'")
+          + " | grep '[!-~]'";
+
   private final Path root;
 
   private OddCorpus(Path root) {
@@ -69,14 +74,12 @@ final class OddCorpus {
     return root;
   }
 
-  /** Returns the word count of {@code wc -w} in the C locale. */
   long words() throws IOException {
-    return number(FIND.formatted("wc -w") + " | awk '{ sum += $1 } END { print sum }'");
+    return number(WORDS + " | wc -l");
   }
 
   long distinct() throws IOException {
-    String words = "sh -c 'tr -s \" \\t\\n\\v\\f\\r\" \"\\n\" <\"$0\"; echo'";
-    return number(FIND.formatted(words) + " | grep -a '[!-~]' | sort -u | wc -l");
+    return number(WORDS + " | sort -u | wc -l");
   }
 
   long files() throws IOException {

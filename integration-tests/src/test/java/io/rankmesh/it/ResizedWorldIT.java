@@ -13,10 +13,11 @@ import io.rankmesh.it.CastCounter.First;
 import io.rankmesh.it.CastCounter.Message;
 import io.rankmesh.it.CastCounter.Next;
 import io.rankmesh.it.CastCounter.Numbered;
+import io.rankmesh.it.program.Installation;
+import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A world that changes its size, on hosts in processes of their own. */
+@Tag("faults")
 class ResizedWorldIT {
   @TempDir private Path directory;
 
@@ -37,7 +39,7 @@ class ResizedWorldIT {
   @DisplayName("SA-28: ranks are added on a new host and removed again; the others keep running")
   void ranksAreAddedAndRemoved() {
     try (RunningMesh mesh = new RunningMesh()) {
-      mesh.run("world", "create", "train", "--shape=host=1,slot=2", "--procs=jvm").succeeds();
+      mesh.run("world", "create", "train", "--shape=host=1,slot=2", "--exec=sleep", "--arg=600").succeeds();
       List<Long> first = pids(mesh.seed());
 
       try (Program second = mesh.start("host")) {
@@ -63,7 +65,7 @@ class ResizedWorldIT {
           + " processes and removed again")
   void steadyCastsLoseNothing() {
     try (RunningMesh mesh = RunningMesh.withTestTypes();
-        Program second = Program.meshWithTestTypes("host", "--seed", mesh.seed());
+        Program second = Installation.current().startWithTestTypes("host", "--seed", mesh.seed());
         Client client = Client.of(mesh.seed())) {
       RunningMesh.addressOf("host", second);
       World two = client.world(WorldSpec.named("train").shape("host=1,slot=2").jvm());
@@ -100,14 +102,13 @@ class ResizedWorldIT {
   }
 
   @Test
-  @Tag("faults")
   @DisplayName(
       "SA-28, SA-19: a resize continues after the control plane was killed; no unwanted rank runs")
   void continuesAfterTheControlPlaneWasKilled() {
     String store = "--store=" + directory;
-    try (Program first = Program.mesh("system", "--port=0", store)) {
+    String port = "--port=" + Ports.reserve();
+    try (Program first = Program.mesh("system", port, store)) {
       String seed = RunningMesh.addressOf("system", first);
-      String port = "--port=" + URI.create(seed).getPort();
       try (Program host = Program.mesh("host", "--seed", seed)) {
         RunningMesh.addressOf("host", host);
         RunningMesh.runAt(
@@ -125,6 +126,7 @@ class ResizedWorldIT {
         try (Program grows = Program.mesh("world", "resize", "train", "slot=4", "--seed", seed)) {
           Waiting.until("new shape", () -> shape(seed).equals("slot=4")); // there is no host yet
           first.send(Signal.KILL);
+          first.awaitExit();
           grows.send(Signal.KILL);
         }
         host.stderr().awaitLine("the control plane has ended");
@@ -138,9 +140,10 @@ class ResizedWorldIT {
 
           Signal.STOP.sendTo(four.get(3)); // so that it ends late, by SIGKILL
           try (Program shrinks =
-              Program.mesh("world", "resize", "train", "slot=2", "--seed", seed)) {
+              Installation.current().with("mesh.client.stop-timeout=5s").start("world", "resize", "train", "slot=2", "--seed", seed)) {
             Waiting.until("new shape", () -> shape(seed).equals("slot=2"));
             next.send(Signal.KILL);
+            next.awaitExit();
             shrinks.send(Signal.KILL);
           }
           try (Program last = Program.mesh("system", port, store)) {

@@ -2,6 +2,7 @@ package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
@@ -29,23 +30,26 @@ class RestartedControlPlaneIT {
   @ValueSource(strings = {"first", "empty"})
   void findsItsWorlds(String nextStore) {
     try (Program first =
-        Program.mesh("system", "--port=0", "--store=" + directory.resolve("first"))) {
+        Program.mesh("system", "--port=" + Ports.reserve(), "--store=" + directory.resolve("first"))) {
       String seed = RunningMesh.addressOf("system", first);
-      try (Program host = Program.mesh("host", "--seed", seed)) {
+      try (Program host = Program.mesh("host", "--port=" + Ports.reserve(), "--seed", seed)) {
         RunningMesh.addressOf("host", host);
         RunningMesh.runAt(seed, WORLD).succeeds();
         List<String> procs = procs(seed);
         assertThat(procs).hasSize(2);
 
         first.send(Signal.KILL);
+        first.awaitExit();
         host.stderr()
             .awaitLine("the control plane has ended; this node and its procs keep running");
 
         String store = directory.resolve(nextStore).toString();
         try (Program next = Program.mesh("system", "--port", port(seed), "--store", store)) {
           Waiting.until("the same procs as before", () -> procs(seed).equals(procs));
-          assertThat(RunningMesh.runAt(seed, "world", "show", "train").stdout())
-              .contains("world train is LIVE");
+          Waiting.untilAsserted(
+              () ->
+                  assertThat(RunningMesh.runAt(seed, "world", "show", "train").stdout())
+                      .contains("world train is LIVE"));
           RunningMesh.runAt(seed, "shutdown").succeeds();
           assertThat(host.awaitExit()).isZero();
           assertThat(next.awaitExit()).isZero();
@@ -58,14 +62,15 @@ class RestartedControlPlaneIT {
   @DisplayName("SA-25: without surviving members, a control plane creates a new cluster")
   void createsAClusterWhenNobodyIsLeft() {
     String store = "--store=" + directory;
-    try (Program first = Program.mesh("system", "--port=0", store)) {
+    try (Program first = Program.mesh("system", "--port=" + Ports.reserve(), store)) {
       String seed = RunningMesh.addressOf("system", first);
-      try (Program host = Program.mesh("host", "--seed", seed)) {
+      try (Program host = Program.mesh("host", "--port=" + Ports.reserve(), "--seed", seed)) {
         RunningMesh.addressOf("host", host);
         first.send(Signal.KILL);
+        first.awaitExit();
         host.stderr().awaitLine("the control plane has ended");
       }
-      try (Program next = Program.mesh("system", "--port=0", store)) {
+      try (Program next = Program.mesh("system", "--port=" + Ports.reserve(), store)) {
         RunningMesh.addressOf("system", next);
       }
     }
@@ -77,9 +82,9 @@ class RestartedControlPlaneIT {
     String store = "--store=" + directory;
     String seed;
     String host;
-    try (Program system = Program.mesh("system", "--port=0", store)) {
+    try (Program system = Program.mesh("system", "--port=" + Ports.reserve(), store)) {
       seed = RunningMesh.addressOf("system", system);
-      try (Program first = Program.mesh("host", "--seed", seed)) {
+      try (Program first = Program.mesh("host", "--port=" + Ports.reserve(), "--seed", seed)) {
         host = port(RunningMesh.addressOf("host", first));
         RunningMesh.runAt(seed, "shutdown").succeeds();
         assertThat(first.awaitExit()).isZero();
@@ -90,14 +95,14 @@ class RestartedControlPlaneIT {
   }
 
   @Test
-  @DisplayName("SA-25: a control plane and hosts that were all killed form a new cluster at once")
+  @DisplayName("SA-25, HA-6: a control plane and hosts that were all killed form a new cluster at once")
   void createsAClusterWhenAllNodesWereKilled() {
     String store = "--store=" + directory;
     String seed;
     String host;
-    try (Program system = Program.mesh("system", "--port=0", store)) {
+    try (Program system = Program.mesh("system", "--port=" + Ports.reserve(), store)) {
       seed = RunningMesh.addressOf("system", system);
-      try (Program first = Program.mesh("host", "--seed", seed)) {
+      try (Program first = Program.mesh("host", "--port=" + Ports.reserve(), "--seed", seed)) {
         host = port(RunningMesh.addressOf("host", first));
         first.send(Signal.KILL);
         system.send(Signal.KILL);

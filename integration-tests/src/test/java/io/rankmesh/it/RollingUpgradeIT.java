@@ -8,6 +8,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.it.program.Installation;
+import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.it.upgrade.CountedTraffic;
@@ -44,8 +45,7 @@ class RollingUpgradeIT {
   @TempDir private Path directory;
 
   private static List<String> addresses() {
-    return IntStream.generate(RunningMesh::freePort)
-        .distinct()
+    return IntStream.generate(Ports::reserve)
         .limit(NODES)
         .mapToObj(port -> "akka://mesh@127.0.0.1:" + port)
         .toList();
@@ -86,7 +86,7 @@ class RollingUpgradeIT {
           replace("system", node, Signal.TERM.exitCode());
           traffic.awaitAnswers();
         }
-        assertThat(versions(client)).hasSize(2);
+        Waiting.untilAsserted(() -> assertThat(versions(client)).hasSize(2));
         assertThat(before.start("world", "show", "train", "--seed", systems.get(0)).awaitExit())
             .isZero();
 
@@ -96,9 +96,10 @@ class RollingUpgradeIT {
               () -> {
                 RunningMesh.runAt(systems.get(0), "host", "drain", node).succeeds();
                 replace("host", node, 0);
+                Waiting.until("the new host", () -> client.snapshot().idleHosts().contains(node));
               });
         }
-        assertThat(versions(client)).hasSize(1);
+        Waiting.untilAsserted(() -> assertThat(versions(client)).hasSize(1));
         Files.writeString(Path.of("target/upgrade.txt"), traffic.check());
         assertThat(traffic.startsOfRanks()).containsOnly(2);
       }

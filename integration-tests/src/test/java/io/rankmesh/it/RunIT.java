@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.it.consumer.GreetingProgram;
+import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mesh run} and {@code mesh new}. */
+@Tag("faults")
 class RunIT {
   @TempDir Path directory;
 
@@ -28,39 +30,27 @@ class RunIT {
     ConsumerProject.copyPackage(GreetingProgram.class, directory.resolve("classes"));
   }
 
-  private Program run(String... options) {
-    String[] command = new String[options.length + 2];
-    command[0] = "run";
-    command[1] = directory.resolve("classes").toString();
-    System.arraycopy(options, 0, command, 2, options.length);
-    return Program.mesh(command);
+  private Program run(int port) {
+    String classes = directory.resolve("classes").toString();
+    return Program.mesh("run", "--port=" + port, classes, "--jvm", "--fail");
   }
 
   @Test
-  void printsAllOutputAndExitsWithTheCodeOfTheProgram() {
-    try (Program program = run("--jvm", "--fail")) {
-      assertThat(program.awaitExit()).isEqualTo(1);
-      assertThat(program.stdout().lines()).contains("Hi Ann from 0", "Hi Ann from 1");
-      assertThat(ranksThatPrinted("greeting Ann", program)).containsExactlyInAnyOrder("0", "1");
-      assertThat(program.stderr().text()).contains("fails as requested");
-      assertThat(program.left()).isEmpty();
-    }
-  }
-
-  @Test
-  @Tag("faults")
-  void runsTwoProgramsThatStartAtTheSameTime() {
-    try (Program one = run("--jvm", "--fail");
-        Program other = run("--jvm", "--fail")) {
+  void printsTheOutputAndExitCodeOfTwoProgramsThatWantTheSamePort() {
+    int port = Ports.reserve();
+    try (Program one = run(port);
+        Program other = run(port)) {
       for (Program program : List.of(one, other)) {
         assertThat(program.awaitExit()).isEqualTo(1);
         assertThat(program.stdout().lines()).contains("Hi Ann from 0", "Hi Ann from 1");
+        assertThat(ranksThatPrinted("greeting Ann", program)).containsExactlyInAnyOrder("0", "1");
+        assertThat(program.stderr().text()).contains("fails as requested");
+        assertThat(program.left()).isEmpty();
       }
     }
   }
 
   @Test
-  @Tag("faults")
   void sendsTheCodeToARunningMeshAndStopsItsWorldsThere() {
     String classes = directory.resolve("classes").toString();
     try (RunningMesh mesh = new RunningMesh();
@@ -80,7 +70,6 @@ class RunIT {
   }
 
   @Test
-  @Tag("faults")
   void connectsTheProgramToAMeshWithTls() {
     String keys = directory.resolve("keys").toString();
     MainInThisJvm.run("tls", "new", keys).succeeds();
@@ -99,7 +88,6 @@ class RunIT {
   }
 
   @Test
-  @Tag("faults")
   void aNewHostStartsALostRankWithItsCodeAfterTheSenderIsGone() throws IOException {
     Path otherMachine = directory.resolve("other-machine.conf");
     Files.writeString(
@@ -126,7 +114,6 @@ class RunIT {
   }
 
   @Test
-  @Tag("faults")
   @DisplayName("HA-9, HA-10: programs on a running mesh get their files, and rank 0 the input")
   void sendsFilesAndInputToARunningMesh() throws IOException {
     Path script = Files.writeString(directory.resolve("sum.sh"), "#!/bin/sh\nsha256sum - data/*");
@@ -144,6 +131,7 @@ class RunIT {
       assertThat(program.awaitExit()).isZero();
       assertThat(program.stdout().text())
           .contains("[0] | " + hash + "  -", "[1] | " + ofNothing + "  -", hash + "  data/zeros");
+      assertThat(mesh.run("world", "list").stdout()).containsExactly("there are no worlds");
     }
   }
 
@@ -154,16 +142,5 @@ class RunIT {
         .map(printed -> printed.replaceAll("hello\\[(.*)] .*", "$1").replace("0-1", "0, 1"))
         .flatMap(ranks -> Stream.of(ranks.split(", ")))
         .toList();
-  }
-
-  @Test
-  @Tag("faults")
-  void endsTheProgramAndItsMeshWhenInterrupted() {
-    try (Program program = run("--jvm", "--wait")) {
-      program.stdout().awaitLine("Hi Ann from 1");
-      program.pressCtrlC();
-      assertThat(program.awaitExit()).isEqualTo(Signal.INT.exitCode());
-      assertThat(program.left()).isEmpty();
-    }
   }
 }

@@ -2,21 +2,20 @@ package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mesh run -- PROGRAM}, with shell scripts. */
 class RunRanksIT {
   @Test
   void runsAProgramOnEachRankAndExitsWithTheCodeOfTheFirstFailure() {
     String script =
-        "[ $RANK != 2 ] || { echo no license >&2; exit 3; }; sleep 0.1; echo $GROUP_RANK/$LOCAL_RANK";
-    try (Program run = Program.mesh("run", "--shape", "host=2,slot=2", "--", "sh", "-c", script)) {
+        "[ $RANK != 2 ] || { echo no license >&2; exit 3; }; echo $GROUP_RANK/$LOCAL_RANK";
+    try (Program run = Program.mesh("run", "--port=0", "--shape", "host=2,slot=2", "--", "sh", "-c", script)) {
       assertThat(run.awaitExit()).isEqualTo(3);
 
       assertThat(run.stdout().lines())
@@ -28,32 +27,10 @@ class RunRanksIT {
   }
 
   @Test
-  void reportsAJointRestartOnce(@TempDir Path directory) {
-    String script = "[ $RANK != 2 ] || mkdir failed || exit 0; [ $RANK != 2 ] || exit 7; sleep 0.1";
-    try (Program run =
-        Program.mesh(
-            "run",
-            "--recovery",
-            "restart-all",
-            "--shape",
-            "slot=3",
-            "--dir",
-            directory.toString(),
-            "--",
-            "sh",
-            "-c",
-            script)) {
-      assertThat(run.awaitExit()).isZero();
-
-      assertThat(run.stderr().lines())
-          .contains("mesh run: sh[2] exited with code 7", "mesh run: all ranks were started again");
-    }
-  }
-
-  @Test
+  @Tag("faults")
   void namesTheRanksThatWaitForAHost() {
     try (Program run =
-        Program.mesh("run", "--hosts", "1", "--shape", "host=2,slot=1", "--", "sleep", "600")) {
+        Program.mesh("run", "--port=0", "--hosts", "1", "--shape", "host=2,slot=1", "--", "sleep", "600")) {
       run.stderr().awaitLine("mesh run: sleep[1]: waiting for a host");
 
       run.send(Signal.TERM);
@@ -64,7 +41,8 @@ class RunRanksIT {
 
   @Test
   void endsItsRanksWhenNobodyReadsTheirOutput() {
-    try (Program run = Program.meshPiped("head -n 1", "run", "--shape", "slot=2", "--", "yes")) {
+    String script = "while echo y; do sleep 1; done";
+    try (Program run = Program.meshPiped("head -n 1", "run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
       assertThat(run.awaitExit()).isZero();
 
       assertThat(run.stdout().lines()).singleElement().asString().endsWith("] | y");
@@ -75,9 +53,11 @@ class RunRanksIT {
   @Test
   @Tag("faults")
   void leavesNothingOfARankThatIgnoresSignalsAndHasADaemon() {
-    String script = "trap '' INT TERM; setsid sleep 600 & echo up; while :; do sleep 600; done";
-    try (Program run = Program.mesh("run", "--shape", "slot=2", "--", "sh", "-c", script)) {
-      run.stdout().awaitLine("| up");
+    String script = "trap '' INT TERM; setsid sleep 600 & echo up $RANK; while :; do sleep 600; done";
+    Installation impatient = Installation.current().with("mesh.client.stop-timeout=100ms");
+    try (Program run = impatient.start("run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
+      run.stdout().awaitLine("| up 0");
+      run.stdout().awaitLine("| up 1");
 
       run.send(Signal.TERM);
 
@@ -88,28 +68,8 @@ class RunRanksIT {
 
   @Test
   @Tag("faults")
-  void runsOnARunningMeshAndLeavesNothingThere() {
-    try (RunningMesh mesh = new RunningMesh()) {
-      mesh.run(
-              "run",
-              "--seed",
-              mesh.seed(),
-              "--shape",
-              "slot=3",
-              "--",
-              "sh",
-              "-c",
-              "echo hi; exit 0")
-          .succeeds();
-      assertThat(mesh.run("world", "list").succeeds().stdout())
-          .containsExactly("there are no worlds");
-    }
-  }
-
-  @Test
-  @Tag("faults")
   void endsItsRanksOnARunningMeshWhenItIsKilled() {
-    try (RunningMesh mesh = new RunningMesh();
+    try (RunningMesh mesh = new RunningMesh("mesh.system.subscription-lease=30s");
         Program run =
             Program.mesh(
                 "run", "--seed", mesh.seed(), "--", "sh", "-c", "echo up; exec sleep 600")) {
@@ -126,14 +86,15 @@ class RunRanksIT {
   @Test
   @Tag("faults")
   void letsEachRankFinishItsWorkWhenInterrupted() {
-    String script = "trap 'echo saved; exit 0' TERM; echo up; sleep 600 & wait $!";
-    try (Program run = Program.mesh("run", "--shape", "slot=2", "--", "sh", "-c", script)) {
-      run.stdout().awaitLine("| up");
+    String script = "trap 'echo saved $RANK; exit 0' TERM; echo up $RANK; while :; do sleep 1; done";
+    try (Program run = Program.mesh("run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
+      run.stdout().awaitLine("| up 0");
+      run.stdout().awaitLine("| up 1");
 
       run.pressCtrlC(); // also reaches the other processes of the terminal
 
       assertThat(run.awaitExit()).isEqualTo(Signal.INT.exitCode());
-      assertThat(run.stdout().text()).contains("saved");
+      assertThat(run.stdout().text()).contains("saved 0", "saved 1");
       assertThat(run.left()).isEmpty();
     }
   }

@@ -4,51 +4,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.cli.MainInThisJvm.Ran;
+import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * A control plane and a host as programs, and commands for them. The host starts first and waits
- * for the control plane (HA-6).
- */
+/** A control plane and a host as programs, and commands for them. */
 final class RunningMesh implements AutoCloseable {
   private final Program system;
   private final Program host;
   private final String seed;
 
-  RunningMesh() {
-    this(Program::mesh);
+  /**
+   * @param settings settings of both nodes, such as {@code mesh.host.kill-after=1s}
+   */
+  RunningMesh(String... settings) {
+    this(Installation.current().with(settings)::start);
   }
 
-  /** A mesh whose host has the actor types of the tests, and these options. */
-  static RunningMesh withTestTypes(String... options) {
-    return new RunningMesh(Program::meshWithTestTypes, options);
+  /** A mesh with the actor types of the tests, and these settings. */
+  static RunningMesh withTestTypes(String... settings) {
+    return new RunningMesh(Installation.current().with(settings)::startWithTestTypes);
   }
 
-  private RunningMesh(Function<String[], Program> hosts, String... options) {
-    int port = freePort();
-    seed = "akka://mesh@127.0.0.1:" + port;
-    List<String> all = new ArrayList<>(List.of("host", "--seed", seed, "--label=gpu=h1"));
-    all.addAll(List.of(options));
-    host = hosts.apply(all.toArray(String[]::new));
-    assertThat(host.stdout().awaitLine("host listens at ")).endsWith(", joins " + seed);
-    system = Program.mesh("system", "--port", Integer.toString(port), "--store", "off");
-    assertThat(addressOf("system", system)).isEqualTo(seed);
+  private RunningMesh(Function<String[], Program> nodes) {
+    system = nodes.apply(new String[] {"system", "--port=0"});
+    seed = addressOf("system", system);
+    host = nodes.apply(new String[] {"host", "--seed", seed, "--label=gpu=h1"});
     addressOf("host", host);
   }
 
-  static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Waits until the control plane knows a host, which is after it is up. Returns its address. */
+  String awaitHost(Program program) {
+    String address = addressOf("host", program);
+    Waiting.untilAsserted(
+        () -> assertThat(run("tree").succeeds().stdout().toString()).contains(address));
+    return address;
   }
 
   /** The address that a node prints when it is up. */

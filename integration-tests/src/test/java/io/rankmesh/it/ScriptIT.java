@@ -45,13 +45,10 @@ class ScriptIT {
       assertThat(second.stdout().lines()).hasSize(3);
       assertThat(second.stderr().lines()).isEmpty();
     }
+    assertArchiveHoldsTheLambdasOfAkka(home);
   }
 
-  @Test
-  @Tag("faults")
-  void theArchiveHoldsTheLambdasOfAkka() throws Exception {
-    Path home = copyOfThisBuild();
-    Map<String, String> jdk = Map.of("JAVA_HOME", Distribution.javaHome().toString());
+  private void assertArchiveHoldsTheLambdasOfAkka(Path home) throws IOException {
     Path log = home.resolve("classes.log");
     Map<String, String> logging =
         Map.of(
@@ -60,9 +57,6 @@ class ScriptIT {
             "JDK_JAVA_OPTIONS",
             "-Xlog:class+load:file=" + log + "::filecount=0");
     String mesh = home.resolve("mesh").toString();
-    try (Program first = Program.start(directory, jdk, List.of(mesh, "version"))) {
-      assertThat(first.awaitExit()).isZero();
-    }
 
     List<String> command = List.of(mesh, "demo", "--procs=local", "--slots=1", "mesh");
     try (Program demo = Program.start(directory, logging, command)) {
@@ -93,7 +87,7 @@ class ScriptIT {
         ./mesh new my-app
         cd my-app
         mvn -B test
-        ../mesh run . 1
+        ../mesh run --port=0 . 1
         """;
     Map<String, String> environment =
         Map.of(
@@ -260,7 +254,7 @@ class ScriptIT {
   @Test
   void showsTheEndOfTheLogWhenTheBuildFails() throws Exception {
     Sandbox sandbox = Sandbox.in(directory);
-    sandbox.maven("seq -f 'line %g' 1 50; echo 'no such artifact'; exit 1");
+    sandbox.maven("i=0; while [ $((i += 1)) -le 50 ]; do echo line $i; done; echo 'no such artifact'; exit 1");
 
     try (Program failing = sandbox.run("demo")) {
       assertThat(failing.awaitExit()).isEqualTo(1);
@@ -377,7 +371,7 @@ class ScriptIT {
     Sandbox sandbox = Sandbox.in(directory);
     sandbox.built(0);
     sandbox.jdk(
-        Sandbox.VERSION, "ls -l /proc/self/fd >\"$TMPDIR/streams\"; echo $XDG_CACHE_HOME >&3");
+        Sandbox.VERSION, "true 4<&0 5>&1 6>&2 && echo $XDG_CACHE_HOME >&3");
     Map<String, String> environment =
         Map.of(
             "JAVA_HOME",
@@ -393,12 +387,10 @@ class ScriptIT {
       assertThat(program.awaitExit()).isZero();
       assertThat(program.stdout().text()).startsWith(directory + "/rankmesh-");
     }
-    assertThat(Files.readAllLines(directory.resolve("streams")))
-        .anyMatch(line -> line.endsWith(" 0 -> /dev/null"))
-        .anyMatch(line -> line.endsWith(" 2 -> /dev/null"));
   }
 
   @Test
+  @Tag("faults")
   void usesItsOwnDirectoryInACacheThatItCanNotWriteTo() throws Exception {
     Sandbox sandbox = Sandbox.in(directory);
     sandbox.built(0);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rankmesh.it.program.Program;
+import io.rankmesh.it.program.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +45,12 @@ class TorchIT {
       }
       try (Program training = train(mesh, python, killed, 4)) {
         training.stdout().awaitLine("epoch 3: ");
+        long writer =
+            mesh.run("snapshot", "--json").json().requiredAt("/worlds/0/procs/0/pid").asLong();
+        assertThat(writer).isPositive();
+        Signal.STOP.sendTo(writer); // it may not have opened the pipe yet
         Files.delete(part);
-        second.awaitChild(TRAINING.toString()).destroyForcibly();
+        Signal.KILL.sendTo(writer);
 
         assertThat(lastLine(training)).isEqualTo(undisturbed);
         assertThat(training.stderr().text()).contains("was ended by signal 9");

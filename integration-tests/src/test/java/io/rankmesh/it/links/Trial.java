@@ -1,11 +1,9 @@
 package io.rankmesh.it.links;
 
+import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +87,7 @@ final class Trial implements AutoCloseable {
 
   /** Starts another receiver at the address of the one that has ended. */
   void restartReceiver() {
+    receiver.awaitExit();
     String up = receiver.stdout().awaitLine("receiver is up");
     startReceiver(up.replaceAll(".*@", ""));
   }
@@ -125,16 +124,8 @@ final class Trial implements AutoCloseable {
     return Account.of(directory, Integer.parseInt(count));
   }
 
-  /** Returns an address with a free port, or with any port on a host of a lab. */
   private static String address(Place place) {
-    if (!place.equals(Place.HERE)) {
-      return place.host() + ":25520";
-    }
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return place.host() + ":" + socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return place.host() + ":" + Ports.reserve();
   }
 
   @Override

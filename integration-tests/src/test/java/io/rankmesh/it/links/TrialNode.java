@@ -69,7 +69,7 @@ final class TrialNode {
             NodeConfig.SYSTEM_NAME,
             NodeConfig.detached()
                 .address(hostAndPort[0], Integer.parseInt(hostAndPort[1]))
-                .over(ConfigFactory.parseString("akka.loglevel = WARNING")));
+                .over(ConfigFactory.parseString("akka.loglevel = WARNING").withFallback(ConfigFactory.defaultApplication())));
     ActorRef<SystemMessage> nobody = system.<SystemMessage>deadLetters();
     ProcSetup setup =
         new ProcSetup(
@@ -116,7 +116,7 @@ final class TrialNode {
     node.reach(receiver);
     var client = node.proc.newClient(node.returnsTo(returned)).toCompletableFuture().join();
     client.send(RECEIVER.actor(TAKER, 0), pace.first());
-    Waiting.until("the first delivery", () -> node.link().begun() > 0);
+    Waiting.until("the first outcome", () -> node.isSettled(1, returned));
     System.out.println("sender is up at " + node.system.address());
     CompletableFuture<Void> enough = CompletableFuture.runAsync(TrialNode::readInput);
     int count = pace.rest(n -> client.send(RECEIVER.actor(TAKER, 0), n), enough::isDone);

@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The packaged programs, and the commands that run them with the JVM of the tests. */
 public final class Distribution {
@@ -46,7 +47,7 @@ public final class Distribution {
   static List<String> mesh() {
     String archive = Archive.PATH.toString();
     List<String> command = java(directory(), "-XX:SharedArchiveFile=" + archive);
-    command.addAll(command.size() - 3, patience("-Dmesh.host.jvm.shared-archive=" + archive));
+    command.add(command.size() - 3, "-Dmesh.host.jvm.shared-archive=" + archive);
     return command;
   }
 
@@ -56,22 +57,20 @@ public final class Distribution {
       return mesh();
     }
     List<String> command = java(directory, "-Xshare:auto");
-    command.addAll(command.size() - 3, patience("-Dmesh.host.jvm.shared-archive="));
+    command.add(command.size() - 3, "-Dmesh.host.jvm.shared-archive=");
     return command;
   }
 
-  /** Returns the option for longer timeouts on slow machines, with the value of this JVM. */
-  private static List<String> patience(String option) {
-    List<String> options = new ArrayList<>(List.of(option));
-    System.getProperties().stringPropertyNames().stream()
-        .filter(name -> name.matches("mesh\\.(detection|client\\..+|host\\..+)"))
-        .forEach(name -> options.add("-D" + name + "=" + System.getProperty(name)));
-    return options;
+  /** Returns the JVM options that give a program the timeouts of this JVM. */
+  public static List<String> timeouts() {
+    return Stream.of("config.file", "mesh.client.subscription-renewal")
+        .map(name -> "-D" + name + "=" + System.getProperty(name))
+        .toList();
   }
 
-  /** Like {@link #mesh()}, with the test classes added to the class path. */
-  static List<String> meshWithTestClasses() {
-    List<String> command = mesh();
+  /** Like {@link #mesh(Path)}, with the test classes added to the class path. */
+  static List<String> meshWithTestClasses(Path directory) {
+    List<String> command = mesh(directory);
     int classPath = command.indexOf("-cp") + 1;
     command.set(
         classPath, command.get(classPath) + File.pathSeparator + property("mesh.testClasses"));
@@ -105,6 +104,7 @@ public final class Distribution {
     }
     command.add("-XX:SharedArchiveFile=" + Archive.PATH);
     command.addAll(List.of("-Xlog:cds*=off", "-Xshare:auto"));
+    command.addAll(timeouts());
     command.addAll(options);
     String classPath = directory().resolve("mesh.jar") + File.pathSeparator + classes;
     command.addAll(List.of("-cp", classPath, mainClass));
@@ -119,6 +119,7 @@ public final class Distribution {
     List<String> command = new ArrayList<>();
     command.add(javaHome().resolve("bin/java").toString());
     command.addAll(OPTIONS);
+    command.addAll(timeouts());
     if (Runtime.version().feature() >= UNSAFE_WARNS_SINCE) {
       command.add("--sun-misc-unsafe-memory-access=allow");
     }

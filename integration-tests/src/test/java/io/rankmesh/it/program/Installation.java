@@ -39,7 +39,16 @@ public record Installation(Path directory, List<String> options) {
 
   /** Runs {@code mesh} with these arguments. */
   public Program start(String... arguments) {
-    List<String> command = new ArrayList<>(Distribution.mesh(directory));
+    return start(Distribution.mesh(directory), arguments);
+  }
+
+  /** Like {@link #start}, with the actor types of the tests registered. */
+  public Program startWithTestTypes(String... arguments) {
+    return start(Distribution.meshWithTestClasses(directory), arguments);
+  }
+
+  private Program start(List<String> mesh, String[] arguments) {
+    List<String> command = new ArrayList<>(mesh);
     command.addAll(command.indexOf("-cp"), options);
     return Program.start(command, arguments);
   }

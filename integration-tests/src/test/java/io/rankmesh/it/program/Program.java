@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,17 +14,15 @@ import java.util.concurrent.CompletableFuture;
  * the failure includes the output of its programs: {@link OutputOfPrograms}.
  */
 public final class Program implements AutoCloseable {
-  private static final String GUARD = "mesh-guard";
-
   private final String name;
   private final Process process;
   private final ProcessTree family;
   private final Output stdout;
   private final Output stderr;
 
-  private Program(String name, Process process, ProcessTree family) {
+  private Program(String name, ProcessTree family) {
     this.name = name;
-    this.process = process;
+    this.process = family.root();
     this.family = family;
     this.stdout = Output.of("stdout of " + process.pid(), process.getInputStream());
     this.stderr = Output.of("stderr of " + process.pid(), process.getErrorStream());
@@ -58,6 +55,7 @@ public final class Program implements AutoCloseable {
    */
   public static Program meshInTerminal(Path output, String... arguments) {
     List<String> command = new ArrayList<>(Distribution.mesh());
+    command.add(command.indexOf("-cp"), "-Dmesh.client.subscription-renewal=1s"); // its default
     command.addAll(List.of(arguments));
     String inTerminal =
         "stty rows 30 cols 120; before=$(stty -g); '%s'; [ $before = $(stty -g) ] && echo restored"
@@ -78,11 +76,6 @@ public final class Program implements AutoCloseable {
     List<String> shell = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" < " + input, "sh"));
     shell.addAll(Distribution.mesh());
     return start(shell, arguments);
-  }
-
-  /** Like {@link #mesh}, with the actor types of the tests registered. */
-  public static Program meshWithTestTypes(String... arguments) {
-    return start(Distribution.meshWithTestClasses(), arguments);
   }
 
   /**
@@ -115,13 +108,9 @@ public final class Program implements AutoCloseable {
     ProcessBuilder builder =
         new ProcessBuilder(Signal.interruptible(command))
             .directory(directory.toAbsolutePath().toFile());
-    ProcessTree family = new ProcessTree();
     builder.environment().putAll(environment);
-    family.mark(builder.environment());
     try {
-      Process process = builder.start();
-      family.watch(process.toHandle());
-      Program program = new Program(name(command), process, family);
+      Program program = new Program(name(command), new ProcessTree(builder));
       OutputOfPrograms.add(program);
       return program;
     } catch (IOException e) {
@@ -191,24 +180,16 @@ public final class Program implements AutoCloseable {
     return Waiting.present(
         "a child " + text + " of " + this,
         () ->
-            family.members().stream()
-                .filter(member -> member.commandLine().contains(text))
-                .filter(ProcessTree.Member::isRunning)
-                .map(ProcessTree.Member::handle)
-                .findFirst());
+            family.running().stream().filter(child -> describe(child).contains(text)).findFirst());
   }
 
-  /** Returns the command line of this process, if it was ever a child of this program. */
-  public Optional<String> commandLineOf(long pid) {
-    return family.members().stream()
-        .filter(member -> member.handle().pid() == pid)
-        .map(ProcessTree.Member::commandLine)
-        .findFirst();
+  private static String describe(ProcessHandle process) {
+    return process.pid() + " " + process.info().commandLine().orElse("");
   }
 
   /** Returns the running processes of the program and its children, one line each. */
   public List<String> running() {
-    return family.running().stream().map(ProcessTree.Member::toString).toList();
+    return family.running().stream().map(Program::describe).toList();
   }
 
   /**
@@ -216,7 +197,7 @@ public final class Program implements AutoCloseable {
    * guard of a host, which ends shortly after the host.
    */
   public List<String> left() {
-    List<String> left = running().stream().filter(process -> !process.contains(GUARD)).toList();
+    List<String> left = family.runningWithoutGuards().stream().map(Program::describe).toList();
     if (left.isEmpty()) {
       awaitNoneLeft();
     }

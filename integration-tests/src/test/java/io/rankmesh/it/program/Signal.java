@@ -15,6 +15,7 @@ public enum Signal {
   STOP(19);
 
   private static final int EXIT_BASE = 128;
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final Path OWN_STATUS = Path.of("/proc/self/status");
 
   private final int number;
@@ -39,23 +40,26 @@ public enum Signal {
 
   private void send(String target) {
     try {
-      new ProcessBuilder("kill", "-s", name(), "--", target).start().onExit().join();
+      new ProcessBuilder("sh", "-c", "kill -s " + name() + " -- " + target).start().onExit().join();
     } catch (IOException e) {
-      throw new AssertionError("no kill program", e);
+      throw new AssertionError("no shell", e);
     }
   }
 
   /**
    * Returns a command that runs as the leader of its own process group and reacts to Ctrl-C. This
    * also works if the tests were started in the background, where shells make all children ignore
-   * SIGINT.
+   * SIGINT. Without {@code setsid}, the command is unchanged, and can't receive Ctrl-C.
    */
   static List<String> interruptible(List<String> command) {
+    if (!Files.isExecutable(SETSID)) {
+      return command;
+    }
     List<String> wrapped = new ArrayList<>();
     if (isIgnoredHere(INT)) {
       wrapped.addAll(List.of("env", "--default-signal=INT"));
     }
-    wrapped.add("setsid");
+    wrapped.add(SETSID.toString());
     wrapped.addAll(command);
     return wrapped;
   }
