@@ -30,8 +30,8 @@ final class Client implements AutoCloseable {
     this.system = system;
   }
 
-  /** Joins the mesh with a node at {@code address}. */
-  static Client of(String address) {
+  /** Joins the mesh with a node at {@code address}, and these settings. */
+  static Client of(String address, String... settings) {
     return new Client(
         ActorSystem.create(
             Behaviors.empty(),
@@ -40,7 +40,7 @@ final class Client implements AutoCloseable {
                 .address("127.0.0.1", 0)
                 .seeds(List.of(address))
                 .over(
-                    ConfigFactory.parseString(LEAVE_AT_ONCE)
+                    ConfigFactory.parseString(LEAVE_AT_ONCE + "\n" + String.join("\n", settings))
                         .withFallback(ConfigFactory.defaultApplication()))));
   }
 

@@ -6,9 +6,12 @@ import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +31,12 @@ class RestartedControlPlaneIT {
   @ParameterizedTest(name = "with the store {0}")
   @DisplayName("SA-25: hosts and procs continue without a control plane, which finds them again")
   @ValueSource(strings = {"first", "empty"})
-  void findsItsWorlds(String nextStore) {
+  void findsItsWorlds(String nextStore) throws IOException {
+    // A control plane with an empty store restarts to join the host, and drops open requests.
+    Path polling =
+        Files.writeString(
+            directory.resolve("polling.conf"),
+            "mesh.client { attach-timeout = 3s, control-plane-timeout = 3s }");
     try (Program first =
         Program.mesh("system", "--port=" + Ports.reserve(), "--store=" + directory.resolve("first"))) {
       String seed = RunningMesh.addressOf("system", first);
@@ -45,7 +53,7 @@ class RestartedControlPlaneIT {
 
         String store = directory.resolve(nextStore).toString();
         try (Program next = Program.mesh("system", "--port", port(seed), "--store", store)) {
-          Waiting.until("the same procs as before", () -> procs(seed).equals(procs));
+          Waiting.until("the same procs as before", () -> procs(seed, "--config=" + polling).equals(procs));
           Waiting.untilAsserted(
               () ->
                   assertThat(RunningMesh.runAt(seed, "world", "show", "train").stdout())
@@ -130,8 +138,9 @@ class RestartedControlPlaneIT {
   }
 
   /** Returns the pid of each proc, as the control plane knows it. */
-  private static List<String> procs(String seed) {
-    return RunningMesh.runAt(seed, "world", "show", "train").stdout().stream()
+  private static List<String> procs(String seed, String... options) {
+    Stream<String> show = Stream.concat(Stream.of("world", "show", "train"), Stream.of(options));
+    return RunningMesh.runAt(seed, show.toArray(String[]::new)).stdout().stream()
         .filter(line -> line.startsWith("train["))
         .map(line -> line.split(" +")[0] + " " + line.split(" +")[2])
         .toList();

@@ -65,7 +65,8 @@ class RollingUpgradeIT {
     hosts.forEach(node -> start(before, "host", node));
     hosts.forEach(node -> awaitUp("host", node));
 
-    try (Client client = Client.of(systems.get(0))) {
+    // Messages in flight to a proc that exits are returned after this timeout.
+    try (Client client = Client.of(systems.get(0), "mesh.link.delivery-timeout = 30s")) {
       World world =
           client.world(
               WorldSpec.named("train")

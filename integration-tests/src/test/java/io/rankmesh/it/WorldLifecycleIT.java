@@ -40,7 +40,7 @@ class WorldLifecycleIT {
   }
 
   @Test
-  @DisplayName("AM-1, AM-9, SA-16: a world is created, receives each cast in order, and is stopped")
+  @DisplayName("AM-1, SA-16: a world is created, receives each cast in order, and is stopped")
   void createsCastsAndStops() {
     World world = create("counting");
     List<ProcessHandle> procs = processes(world);
@@ -78,7 +78,7 @@ class WorldLifecycleIT {
   }
 
   private static World create(String name) {
-    return client.world(WorldSpec.named(name).shape("slot=2").jvm("-XX:TieredStopAtLevel=1"));
+    return client.world(WorldSpec.named(name).shape("slot=2").jvm());
   }
 
   private static List<ProcessHandle> processes(World world) {

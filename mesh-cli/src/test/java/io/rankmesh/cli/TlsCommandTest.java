@@ -29,6 +29,7 @@ class TlsCommandTest {
   }
 
   @Test
+  @Tag("faults")
   void createsKeysOfOneAuthorityForHosts() throws Exception {
     Files.createDirectory(keys);
     assertThat(Main.run("tls", "new", keys.toString())).isZero();
