@@ -30,8 +30,8 @@ final class Client implements AutoCloseable {
     this.system = system;
   }
 
-  /** Joins the mesh with a node at {@code address}. */
-  static Client of(String address) {
+  /** Joins the mesh with a node at {@code address}, and these settings. */
+  static Client of(String address, String... settings) {
     return new Client(
         ActorSystem.create(
             Behaviors.empty(),
@@ -39,7 +39,9 @@ final class Client implements AutoCloseable {
             NodeConfig.withRoles(MeshRoles.CLIENT)
                 .address("127.0.0.1", 0)
                 .seeds(List.of(address))
-                .over(ConfigFactory.parseString(LEAVE_AT_ONCE))));
+                .over(
+                    ConfigFactory.parseString(LEAVE_AT_ONCE + "\n" + String.join("\n", settings))
+                        .withFallback(ConfigFactory.defaultApplication()))));
   }
 
   ActorSystem<?> system() {
