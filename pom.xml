@@ -252,10 +252,12 @@
           <systemPropertyVariables>
             <mesh.test.patience>${mesh.test.patience}</mesh.test.patience>
             <akka.logger-startup-timeout>2m</akka.logger-startup-timeout>
+            <akka.remote.artery.bind.bind-timeout>2m</akka.remote.artery.bind.bind-timeout>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Control planes of tests keep out of the developer's home directory. -->
+            <!-- Tests keep out of the developer's home directory. -->
             <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
+            <XDG_CACHE_HOME>${project.build.directory}/cache</XDG_CACHE_HOME>
           </environmentVariables>
         </configuration>
       </plugin>

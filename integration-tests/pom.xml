@@ -63,9 +63,6 @@
           <systemPropertyVariables>
             <config.file>${mesh.timeouts}</config.file>
           </systemPropertyVariables>
-          <environmentVariables>
-            <XDG_CACHE_HOME>${project.build.directory}/cache</XDG_CACHE_HOME>
-          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -9,7 +9,7 @@ import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.internal.ReservedPort;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ class EmbeddedMeshTest {
                   """)
           .withFallback(ConfigFactory.load());
 
-  @AutoClose private final ReservedPort port = new ReservedPort();
+  private final int port = ReservedPorts.next();
   private final List<ActorSystem<Void>> nodes = new ArrayList<>();
 
   @AfterEach
@@ -53,7 +53,7 @@ class EmbeddedMeshTest {
   void theApplicationSurvivesTheMesh() {
     ActorSystem<Void> shop = node();
     ActorSystem<Void> other = node();
-    ActorSystem<Void> control = node(port.number(), MeshRoles.SYSTEM);
+    ActorSystem<Void> control = node(port, MeshRoles.SYSTEM);
     ActorSystem<Void> host = node(MeshRoles.HOST);
     Nodes.join(shop, other, control, host);
     createWorld(shop, "before");

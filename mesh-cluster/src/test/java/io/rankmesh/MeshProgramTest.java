@@ -12,7 +12,7 @@ import akka.cluster.typed.SelfUp;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.internal.ReservedPort;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,7 +35,7 @@ class MeshProgramTest {
   /** Programs block, and the common pool may have a single thread. */
   private static final Executor NEW_THREAD = task -> new Thread(task).start();
 
-  @AutoClose private final ReservedPort port = new ReservedPort();
+  private final int port = ReservedPorts.next();
 
   /** A cluster that admits no node as long as it has a single host. */
   private final ActorSystem<Void> cluster =
@@ -77,7 +77,7 @@ class MeshProgramTest {
   @Test
   @DisplayName("SY-8: a node that starts again waits until its port is free")
   void waitsForItsPort() throws IOException {
-    ServerSocket socket = new ServerSocket(port.number(), 1, InetAddress.getLoopbackAddress());
+    ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     Config config =
         NodeConfig.withRoles(MeshRoles.HOST).address("127.0.0.1", socket.getLocalPort()).load();
     Instant latest = Instant.now().plus(Duration.ofHours(1));

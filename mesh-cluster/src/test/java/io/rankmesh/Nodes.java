@@ -13,7 +13,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.internal.ReservedPort;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.HostId;
 import java.util.ArrayList;
@@ -30,7 +30,6 @@ final class Nodes implements AutoCloseable {
   /** Settings with which a client soon repeats a request that was lost with a node. */
   static final String QUICK_RETRY = "mesh.client.retry-interval = 200ms\n";
 
-  private final List<ReservedPort> ports = new ArrayList<>();
   private final List<ActorSystem<Void>> all = new ArrayList<>();
   private final Config settings;
 
@@ -61,9 +60,7 @@ final class Nodes implements AutoCloseable {
   }
 
   ActorSystem<Void> node(String... roles) {
-    ReservedPort port = new ReservedPort();
-    ports.add(port);
-    return node(port.number(), roles);
+    return node(ReservedPorts.next(), roles);
   }
 
   ActorSystem<Void> node(int port, String... roles) {
@@ -120,6 +117,5 @@ final class Nodes implements AutoCloseable {
   public void close() {
     all.forEach(ActorSystem::terminate);
     all.forEach(node -> get(node.getWhenTerminated()));
-    ports.forEach(ReservedPort::close);
   }
 }

@@ -90,7 +90,7 @@ class ReadmeTest {
 
   @Test
   void resizesMatchTheGuide() {
-    try (LocalMesh local = LocalMesh.start(3, ConfigFactory.empty(), Counter.TYPE)) {
+    try (LocalMesh local = LocalMesh.start(3, ConfigFactory.defaultApplication(), Counter.TYPE)) {
       WorldSpec spec = WorldSpec.named("growing").shape("host=2,slot=2");
 
       assertThat(ResizeExample.run(Waiting.get(local.mesh().createWorld(spec)))).isEqualTo(6);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.internal.ReservedPort;
+import io.rankmesh.testing.ReservedPorts;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class RestartedContactTest {
   private static final String ADDRESS = "akka://mesh@127.0.0.1:";
 
-  @AutoClose private final ReservedPort port = new ReservedPort();
-  @AutoClose private final ReservedPort firstPort = new ReservedPort();
+  private final int port = ReservedPorts.next();
+  private final int firstPort = ReservedPorts.next();
   private final Outside outside = new Outside();
 
   @AfterEach
@@ -37,12 +37,12 @@ class RestartedContactTest {
   @DisplayName("AM-8: an application uses its contact again when that node was restarted")
   void usesARestartedContact() {
     Mesh mesh;
-    try (LocalMesh before = start(port.number())) {
+    try (LocalMesh before = start(port)) {
       mesh = get(Mesh.attach(outside.client("remote", Nodes.QUICK_RETRY), List.of(before.mesh().address())));
       assertAnswers(mesh);
     }
 
-    try (LocalMesh restarted = start(port.number())) {
+    try (LocalMesh restarted = start(port)) {
       assertAnswers(restarted.mesh());
       assertAnswers(mesh);
     }
@@ -52,13 +52,13 @@ class RestartedContactTest {
   @DisplayName("AM-8: an application uses another contact when the first one has ended")
   void usesAnotherContact() {
     Mesh mesh;
-    try (LocalMesh first = start(firstPort.number())) {
-      List<String> contacts = List.of(first.mesh().address(), ADDRESS + port.number());
+    try (LocalMesh first = start(firstPort)) {
+      List<String> contacts = List.of(first.mesh().address(), ADDRESS + port);
       mesh = get(Mesh.attach(outside.client("remote", Nodes.QUICK_RETRY), contacts));
       assertAnswers(mesh);
     }
 
-    try (LocalMesh other = start(port.number())) {
+    try (LocalMesh other = start(port)) {
       assertAnswers(other.mesh());
       assertAnswers(mesh);
     }

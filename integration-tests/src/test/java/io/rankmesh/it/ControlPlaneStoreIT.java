@@ -2,9 +2,9 @@ package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ class ControlPlaneStoreIT {
       "SA-19: the only control plane finds its worlds after kill -9, and none after a stop")
   void findsItsWorldsAfterItWasKilled() {
     String store = directory.resolve("store").toString();
-    String port = Integer.toString(Ports.reserve());
+    String port = Integer.toString(ReservedPorts.next());
     try (Program system = Program.mesh("system", "--port", port, "--store", store)) {
       String seed = RunningMesh.addressOf("system", system);
       try (Program host = Program.mesh("host", "--seed", seed)) {
@@ -70,7 +70,7 @@ class ControlPlaneStoreIT {
   @Test
   void continuesInMemoryIfTheUserHasNoStateDirectory() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "");
-    String port = Integer.toString(Ports.reserve());
+    String port = Integer.toString(ReservedPorts.next());
     Map<String, String> environment = Map.of("XDG_STATE_HOME", file.toString());
 
     try (Program system = Program.meshWith(environment, "system", "--port", port)) {

@@ -1,7 +1,6 @@
 package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
@@ -9,9 +8,10 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.MainInThisJvm;
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.Prerequisites;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,23 +42,14 @@ class DiscoveryIT {
   private static final String NAME = "mesh.test";
 
   @TempDir private Path directory;
-  private final int port = Ports.reserve();
-  private final int dnsPort = Ports.reserve();
+  private final int port = ReservedPorts.next();
+  private final int dnsPort = ReservedPorts.next();
   private final Map<String, Program> nodes = new HashMap<>();
   private Program dns;
   private Path settings;
 
-  /** Users without administrator rights may have no {@code /usr/sbin} on their path. */
-  private static Optional<Path> dnsmasq() {
-    return Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":"))
-        .map(directory -> Path.of(directory, "dnsmasq"))
-        .filter(Files::isExecutable)
-        .findFirst();
-  }
-
   @BeforeEach
   void startNameServer() throws IOException {
-    assumeTrue(dnsmasq().isPresent(), "there is no dnsmasq; Debian's package is dnsmasq-base");
     Path records = directory.resolve("records");
     Files.write(records, SYSTEMS.stream().map(address -> address + " " + NAME).toList());
     dns =
@@ -66,7 +57,7 @@ class DiscoveryIT {
             directory,
             Map.of(),
             List.of(
-                dnsmasq().orElseThrow().toString(),
+                Prerequisites.program("dnsmasq", "dnsmasq-base").toString(),
                 "--keep-in-foreground",
                 "--log-facility=-",
                 "--conf-file=/dev/null",

@@ -6,8 +6,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.rankmesh.cli.MainInThisJvm;
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
+import io.rankmesh.testing.ReservedPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +44,7 @@ class KubernetesIT {
           .formatted(NODE);
 
   @TempDir private Path directory;
-  private final String port = Integer.toString(Ports.reserve());
+  private final String port = Integer.toString(ReservedPorts.next());
 
   @Test
   @DisplayName("SY-8: nodes find each other by the labels of their pods")

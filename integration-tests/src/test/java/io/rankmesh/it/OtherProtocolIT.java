@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.it.program.Installation;
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.ReservedPorts;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -80,7 +80,7 @@ class OtherProtocolIT {
   void keepsTheStoreOfARefusedNode() {
     String store = "--store=" + directory;
     String seed = "--seed=" + mesh.seed();
-    String port = "--port=" + Ports.reserve();
+    String port = "--port=" + ReservedPorts.next();
     try (Program node = Program.mesh("system", port, store, seed)) {
       RunningMesh.addressOf("system", node);
       node.send(Signal.TERM);

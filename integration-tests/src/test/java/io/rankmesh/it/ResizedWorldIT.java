@@ -14,9 +14,9 @@ import io.rankmesh.it.CastCounter.Message;
 import io.rankmesh.it.CastCounter.Next;
 import io.rankmesh.it.CastCounter.Numbered;
 import io.rankmesh.it.program.Installation;
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,7 +106,7 @@ class ResizedWorldIT {
       "SA-28, SA-19: a resize continues after the control plane was killed; no unwanted rank runs")
   void continuesAfterTheControlPlaneWasKilled() {
     String store = "--store=" + directory;
-    String port = "--port=" + Ports.reserve();
+    String port = "--port=" + ReservedPorts.next();
     try (Program first = Program.mesh("system", port, store)) {
       String seed = RunningMesh.addressOf("system", first);
       try (Program host = Program.mesh("host", "--seed", seed)) {

@@ -2,9 +2,9 @@ package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.net.URI;
@@ -38,9 +38,9 @@ class RestartedControlPlaneIT {
             directory.resolve("polling.conf"),
             "mesh.client { attach-timeout = 3s, control-plane-timeout = 3s }");
     try (Program first =
-        Program.mesh("system", "--port=" + Ports.reserve(), "--store=" + directory.resolve("first"))) {
+        Program.mesh("system", "--port=" + ReservedPorts.next(), "--store=" + directory.resolve("first"))) {
       String seed = RunningMesh.addressOf("system", first);
-      try (Program host = Program.mesh("host", "--port=" + Ports.reserve(), "--seed", seed)) {
+      try (Program host = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
         RunningMesh.addressOf("host", host);
         RunningMesh.runAt(seed, WORLD).succeeds();
         List<String> procs = procs(seed);
@@ -70,15 +70,15 @@ class RestartedControlPlaneIT {
   @DisplayName("SA-25: without surviving members, a control plane creates a new cluster")
   void createsAClusterWhenNobodyIsLeft() {
     String store = "--store=" + directory;
-    try (Program first = Program.mesh("system", "--port=" + Ports.reserve(), store)) {
+    try (Program first = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
       String seed = RunningMesh.addressOf("system", first);
-      try (Program host = Program.mesh("host", "--port=" + Ports.reserve(), "--seed", seed)) {
+      try (Program host = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
         RunningMesh.addressOf("host", host);
         first.send(Signal.KILL);
         first.awaitExit();
         host.stderr().awaitLine("the control plane has ended");
       }
-      try (Program next = Program.mesh("system", "--port=" + Ports.reserve(), store)) {
+      try (Program next = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
         RunningMesh.addressOf("system", next);
       }
     }
@@ -90,9 +90,9 @@ class RestartedControlPlaneIT {
     String store = "--store=" + directory;
     String seed;
     String host;
-    try (Program system = Program.mesh("system", "--port=" + Ports.reserve(), store)) {
+    try (Program system = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
       seed = RunningMesh.addressOf("system", system);
-      try (Program first = Program.mesh("host", "--port=" + Ports.reserve(), "--seed", seed)) {
+      try (Program first = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
         host = port(RunningMesh.addressOf("host", first));
         RunningMesh.runAt(seed, "shutdown").succeeds();
         assertThat(first.awaitExit()).isZero();
@@ -108,9 +108,9 @@ class RestartedControlPlaneIT {
     String store = "--store=" + directory;
     String seed;
     String host;
-    try (Program system = Program.mesh("system", "--port=" + Ports.reserve(), store)) {
+    try (Program system = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
       seed = RunningMesh.addressOf("system", system);
-      try (Program first = Program.mesh("host", "--port=" + Ports.reserve(), "--seed", seed)) {
+      try (Program first = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
         host = port(RunningMesh.addressOf("host", first));
         first.send(Signal.KILL);
         system.send(Signal.KILL);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.it.consumer.GreetingProgram;
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class RunIT {
 
   @Test
   void printsTheOutputAndExitCodeOfTwoProgramsThatWantTheSamePort() {
-    int port = Ports.reserve();
+    int port = ReservedPorts.next();
     try (Program one = run(port);
         Program other = run(port)) {
       for (Program program : List.of(one, other)) {

@@ -3,8 +3,8 @@ package io.rankmesh.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.cli.MainInThisJvm;
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,7 +115,7 @@ class TopIT {
   @Test
   @DisplayName("ST-6: top reports that the mesh does not answer, and continues when it does again")
   void survivesARestartOfTheMesh() {
-    int port = Ports.reserve();
+    int port = ReservedPorts.next();
     String seed = "akka://mesh@127.0.0.1:" + port;
     String[] system = {
       "system", "--port", "" + port, "--store", directory.resolve("store").toString()

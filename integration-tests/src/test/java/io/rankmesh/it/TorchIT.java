@@ -1,10 +1,10 @@
 package io.rankmesh.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +68,7 @@ class TorchIT {
         }
       }
     }
-    assumeTrue(false, "no python3 has PyTorch; Debian's package is python3-torch");
-    return "";
+    throw Prerequisites.missing("no python3 has PyTorch (Debian: python3-torch)");
   }
 
   private static Program train(RunningMesh mesh, String python, Path directory, int epochs) {

@@ -65,7 +65,7 @@ public final class ClientMain {
     log.add(new Fact.Started(self, "", 0, 0));
     ScheduledExecutorService beats = Executors.newSingleThreadScheduledExecutor();
     beats.scheduleWithFixedDelay(this::beat, 0, BEAT_MS, TimeUnit.MILLISECONDS);
-    mesh.events(SnapshotFilter.all(), this::onEvent);
+    mesh.events(SnapshotFilter.all(), this::onEvent).join();
     System.out.println("client is up at " + mesh.address());
     while (Phase.now() != Phase.SHUT_DOWN) {
       write(population.tend());

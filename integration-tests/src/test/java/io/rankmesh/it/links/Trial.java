@@ -1,8 +1,8 @@
 package io.rankmesh.it.links;
 
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,7 +125,7 @@ final class Trial implements AutoCloseable {
   }
 
   private static String address(Place place) {
-    return place.host() + ":" + Ports.reserve();
+    return place.host() + ":" + ReservedPorts.next();
   }
 
   @Override

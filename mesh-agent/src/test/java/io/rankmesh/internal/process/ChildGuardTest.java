@@ -3,8 +3,8 @@ package io.rankmesh.internal.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 
@@ -155,10 +156,10 @@ class ChildGuardTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HA-5: the guard uses ps if /proc does not exist")
   void usesPsWithoutProc() throws Exception {
-    assumeTrue(
-        Files.isExecutable(Path.of("/bin/ps")) || Files.isExecutable(Path.of("/usr/bin/ps")));
+    Prerequisites.program("ps", "procps");
     ProcessHandle child = sleeper();
     ProcessHandle other = sleeper();
     Process guard =

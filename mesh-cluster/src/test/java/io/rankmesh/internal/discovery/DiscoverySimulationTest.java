@@ -337,7 +337,7 @@ class DiscoverySimulationTest {
   @Test
   @DisplayName("SY-8: whatever the order of starts and failures, the nodes form one cluster")
   void formsOneCluster() {
-    for (int seed = 0; seed < 100; seed++) {
+    for (int seed = 0; seed < 300; seed++) {
       run(seed);
     }
   }

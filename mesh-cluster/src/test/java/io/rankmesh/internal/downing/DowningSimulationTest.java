@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -145,7 +146,11 @@ class DowningSimulationTest {
   @DisplayName(
       "SY-3: after any kills and one partition, control plane nodes run on one side at most")
   void oneSideHasTheControlPlane() {
-    for (int seed = 0; seed < 100; seed++) {
+ checkPartitions(100);
+}
+
+private void checkPartitions(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       Random random = new Random(seed);
       Cluster cluster = new Cluster(random, 1 + random.nextInt(5));
       List<String> all = new ArrayList<>(cluster.all());
@@ -176,7 +181,11 @@ class DowningSimulationTest {
   @Test
   @DisplayName("HA-6: hosts survive the end of all control plane nodes, in any order")
   void hostsSurviveTheControlPlane() {
-    for (int seed = 0; seed < 20; seed++) {
+ checkKills(20);
+}
+
+private void checkKills(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       Random random = new Random(seed);
       Cluster cluster = new Cluster(random, 1 + random.nextInt(3));
       Map<Integer, String> kills = new HashMap<>();
@@ -203,7 +212,11 @@ class DowningSimulationTest {
   @Test
   @DisplayName("SY-3: a firewall that refuses connections of one node ends no running node at once")
   void aLieOfOneFirewall() {
-    for (int seed = 0; seed < 20; seed++) {
+ checkFirewalls(20);
+}
+
+private void checkFirewalls(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       Random random = new Random(seed);
       Cluster cluster = new Cluster(random, 3);
       List<String> all = new ArrayList<>(cluster.all());
@@ -219,5 +232,14 @@ class DowningSimulationTest {
       }
       assertThat(cluster.running).as("seed %d: %s", seed, cluster.story).hasSize(7);
     }
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("SY-3, HA-6: the same holds in thousands of histories")
+  void holdsInFurtherHistories() {
+    checkPartitions(2_000);
+    checkKills(500);
+    checkFirewalls(500);
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.internal.ReservedPort;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ProbingFailureDetectorTest {
   private static final ActorTestKit KIT = TestKits.create();
 
-  @AutoClose private final ReservedPort port = new ReservedPort();
+  private final int port = ReservedPorts.next();
 
   @AfterAll
   static void end() {
@@ -29,7 +29,7 @@ class ProbingFailureDetectorTest {
   @Test
   @DisplayName("SY-3: a silent node on the same machine is available as long as it may be paused")
   void aSilentNodeOnThisMachine() throws IOException {
-    ServerSocket process = new ServerSocket(port.number(), 5, InetAddress.getLoopbackAddress());
+    ServerSocket process = new ServerSocket(port, 5, InetAddress.getLoopbackAddress());
     ProbingFailureDetector patient = detector(process, "1h");
     ProbingFailureDetector impatient = detector(process, "1ms");
 

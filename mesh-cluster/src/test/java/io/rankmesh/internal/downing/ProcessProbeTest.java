@@ -2,8 +2,8 @@ package io.rankmesh.internal.downing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.ReservedPort;
 import io.rankmesh.internal.downing.ProcessProbe.Answer;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class ProcessProbeTest {
-  @AutoClose private final ReservedPort port = new ReservedPort();
+  private final int port = ReservedPorts.next();
 
   @Test
   @DisplayName("SY-3: the machine of an ended process refuses connections")
@@ -60,7 +60,7 @@ class ProcessProbeTest {
   }
 
   private ServerSocket listener() throws IOException {
-    return new ServerSocket(port.number(), 5, InetAddress.getLoopbackAddress());
+    return new ServerSocket(port, 5, InetAddress.getLoopbackAddress());
   }
 
   private static ProcessProbe probe(ServerSocket process) {
