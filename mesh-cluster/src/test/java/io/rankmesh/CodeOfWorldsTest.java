@@ -79,7 +79,9 @@ class CodeOfWorldsTest {
     ActorSystem<Void> second = nodes.control();
     Nodes.join(first, second);
     Mesh attached =
-        Waiting.get(Mesh.attach(outside.client("remote", Nodes.QUICK_RETRY), List.of(Nodes.address(second))));
+        Waiting.get(
+            Mesh.attach(
+                outside.client("remote", Nodes.QUICK_RETRY), List.of(Nodes.address(second))));
 
     CoordinatedShutdown.get(first).runAll(CoordinatedShutdown.clusterLeavingReason());
 

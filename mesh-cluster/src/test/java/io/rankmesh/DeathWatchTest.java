@@ -88,8 +88,9 @@ class DeathWatchTest {
                 .createWorld(WorldSpec.named("members").jvm("-Dmesh.proc.cluster-member=on")));
 
     Waiting.untilAsserted(
-        () -> assertThat(Cluster.get(local.system()).state().getMembers())
-        .anyMatch(member -> member.hasRole(MeshRoles.PROC)));
+        () ->
+            assertThat(Cluster.get(local.system()).state().getMembers())
+                .anyMatch(member -> member.hasRole(MeshRoles.PROC)));
     get(members.stop());
   }
 }

@@ -43,7 +43,7 @@ class LostNodesTest {
     Mesh mesh = Mesh.get(control);
     World torn = get(mesh.createWorld(WorldSpec.named("torn").shape("host=2").procsPerHost(1)));
     get(mesh.events(SnapshotFilter.world(torn.id()), events::add));
-    
+
     crashing.terminate();
 
     WorldEvent.ProcLost lost = next(WorldEvent.ProcLost.class);

@@ -27,7 +27,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -84,7 +83,8 @@ class MeshProgramTest {
 
     CompletableFuture<ActorSystem<SelfUp>> start =
         CompletableFuture.supplyAsync(
-            () -> MeshProgram.start("host", Behaviors.ignore(), "mesh", config, latest), NEW_THREAD);
+            () -> MeshProgram.start("host", Behaviors.ignore(), "mesh", config, latest),
+            NEW_THREAD);
 
     Waiting.until("the wait for the port", MeshProgramTest::isWaitingForPort);
     socket.close();
@@ -108,7 +108,8 @@ class MeshProgramTest {
             .address("127.0.0.1", 0)
             .seeds(List.of(Cluster.get(cluster).selfMember().address().toString()))
             .load();
-    return CompletableFuture.supplyAsync(() -> MeshProgram.run("host", host, starts::add), NEW_THREAD);
+    return CompletableFuture.supplyAsync(
+        () -> MeshProgram.run("host", host, starts::add), NEW_THREAD);
   }
 
   private static int idleHosts(Mesh mesh) {

@@ -34,7 +34,11 @@ class RequestedRestartsTest {
 
   @BeforeAll
   static void start() {
-    local = LocalMesh.start(3, ConfigFactory.parseString(Nodes.QUICK_RETRY).withFallback(ConfigFactory.defaultApplication()));
+    local =
+        LocalMesh.start(
+            3,
+            ConfigFactory.parseString(Nodes.QUICK_RETRY)
+                .withFallback(ConfigFactory.defaultApplication()));
     Waiting.until(
         "three hosts",
         () -> get(local.mesh().snapshot(SnapshotFilter.all())).idleHosts().size() == 3);

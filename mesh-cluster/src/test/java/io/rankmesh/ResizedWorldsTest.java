@@ -225,7 +225,10 @@ class ResizedWorldsTest {
   void notEnoughHosts() {
     try (LocalMesh small =
         LocalMesh.start(
-            1, ConfigFactory.parseString("mesh.client.create-world-timeout = 2s").withFallback(ConfigFactory.defaultApplication()), Echo.TYPE)) {
+            1,
+            ConfigFactory.parseString("mesh.client.create-world-timeout = 2s")
+                .withFallback(ConfigFactory.defaultApplication()),
+            Echo.TYPE)) {
       WorldSpec spec = WorldSpec.named("alone").shape("host=1,slot=2").within(Waiting.LIMIT);
       World world = get(small.mesh().createWorld(spec));
       ActorMesh<Command> mesh = spawn(world);

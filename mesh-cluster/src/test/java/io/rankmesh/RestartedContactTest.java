@@ -8,7 +8,6 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.ReservedPorts;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +37,10 @@ class RestartedContactTest {
   void usesARestartedContact() {
     Mesh mesh;
     try (LocalMesh before = start(port)) {
-      mesh = get(Mesh.attach(outside.client("remote", Nodes.QUICK_RETRY), List.of(before.mesh().address())));
+      mesh =
+          get(
+              Mesh.attach(
+                  outside.client("remote", Nodes.QUICK_RETRY), List.of(before.mesh().address())));
       assertAnswers(mesh);
     }
 

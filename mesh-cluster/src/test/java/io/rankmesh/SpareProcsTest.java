@@ -36,7 +36,12 @@ class SpareProcsTest {
                 new MeshSetup.Output(
                     (proc, line) -> {}, (proc, line) -> lines.add(proc + ": " + line)));
     try (LocalMesh local =
-        LocalMesh.start(1, 0, ConfigFactory.parseString("mesh.host.spare-procs = 1").withFallback(ConfigFactory.defaultApplication()), setup)) {
+        LocalMesh.start(
+            1,
+            0,
+            ConfigFactory.parseString("mesh.host.spare-procs = 1")
+                .withFallback(ConfigFactory.defaultApplication()),
+            setup)) {
       Waiting.until("a spare", () -> !jvms().isEmpty());
       long spare = jvms().get(0);
 

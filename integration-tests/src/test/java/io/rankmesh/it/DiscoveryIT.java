@@ -21,7 +21,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -194,7 +193,10 @@ class DiscoveryIT {
         ActorSystem.create(
             Behaviors.empty(),
             "client",
-            NodeConfig.detached().over(ConfigFactory.parseFile(settings.toFile()).withFallback(ConfigFactory.defaultApplication())));
+            NodeConfig.detached()
+                .over(
+                    ConfigFactory.parseFile(settings.toFile())
+                        .withFallback(ConfigFactory.defaultApplication())));
     try {
       assertThat(Waiting.get(Mesh.discover(client, "dns:_mesh._tcp." + NAME)))
           .containsExactly("akka://mesh@system-0." + NAME + ":4711");

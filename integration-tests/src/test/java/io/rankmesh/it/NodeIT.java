@@ -49,7 +49,10 @@ class NodeIT {
   @Test
   void endsAWatchWhenTheMeshHasEnded() {
     try (RunningMesh mesh = new RunningMesh();
-        Program watch = Installation.current().with("mesh.client.subscription-renewal=1s").start("watch", "--seed", mesh.seed())) {
+        Program watch =
+            Installation.current()
+                .with("mesh.client.subscription-renewal=1s")
+                .start("watch", "--seed", mesh.seed())) {
       watch.stdout().awaitLine("there are no worlds");
       mesh.run("shutdown").succeeds();
 

@@ -53,8 +53,7 @@ class OtherProtocolIT {
     List<String> log = mesh.host().stderr().lines();
     try (Program node = OTHER.start(kind, "--port=0", "--seed", mesh.seed())) {
       assertThat(node.awaitExit()).isEqualTo(1);
-      String address =
-          node.stdout().awaitLine(kind + " listens at ").replaceAll(".* at |,.*", "");
+      String address = node.stdout().awaitLine(kind + " listens at ").replaceAll(".* at |,.*", "");
       assertThat(node.stderr().lines())
           .filteredOn(line -> !line.contains(": waits for "))
           .containsExactly(

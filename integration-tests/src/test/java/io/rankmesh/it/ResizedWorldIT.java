@@ -39,7 +39,8 @@ class ResizedWorldIT {
   @DisplayName("SA-28: ranks are added on a new host and removed again; the others keep running")
   void ranksAreAddedAndRemoved() {
     try (RunningMesh mesh = new RunningMesh()) {
-      mesh.run("world", "create", "train", "--shape=host=1,slot=2", "--exec=sleep", "--arg=600").succeeds();
+      mesh.run("world", "create", "train", "--shape=host=1,slot=2", "--exec=sleep", "--arg=600")
+          .succeeds();
       List<Long> first = pids(mesh.seed());
 
       try (Program second = mesh.start("host")) {
@@ -140,7 +141,9 @@ class ResizedWorldIT {
 
           Signal.STOP.sendTo(four.get(3)); // so that it ends late, by SIGKILL
           try (Program shrinks =
-              Installation.current().with("mesh.client.stop-timeout=5s").start("world", "resize", "train", "slot=2", "--seed", seed)) {
+              Installation.current()
+                  .with("mesh.client.stop-timeout=5s")
+                  .start("world", "resize", "train", "slot=2", "--seed", seed)) {
             Waiting.until("new shape", () -> shape(seed).equals("slot=2"));
             next.send(Signal.KILL);
             next.awaitExit();

@@ -38,7 +38,8 @@ class RestartedControlPlaneIT {
             directory.resolve("polling.conf"),
             "mesh.client { attach-timeout = 3s, control-plane-timeout = 3s }");
     try (Program first =
-        Program.mesh("system", "--port=" + ReservedPorts.next(), "--store=" + directory.resolve("first"))) {
+        Program.mesh(
+            "system", "--port=" + ReservedPorts.next(), "--store=" + directory.resolve("first"))) {
       String seed = RunningMesh.addressOf("system", first);
       try (Program host = Program.mesh("host", "--port=" + ReservedPorts.next(), "--seed", seed)) {
         RunningMesh.addressOf("host", host);
@@ -53,7 +54,8 @@ class RestartedControlPlaneIT {
 
         String store = directory.resolve(nextStore).toString();
         try (Program next = Program.mesh("system", "--port", port(seed), "--store", store)) {
-          Waiting.until("the same procs as before", () -> procs(seed, "--config=" + polling).equals(procs));
+          Waiting.until(
+              "the same procs as before", () -> procs(seed, "--config=" + polling).equals(procs));
           Waiting.untilAsserted(
               () ->
                   assertThat(RunningMesh.runAt(seed, "world", "show", "train").stdout())
@@ -103,7 +105,8 @@ class RestartedControlPlaneIT {
   }
 
   @Test
-  @DisplayName("SA-25, HA-6: a control plane and hosts that were all killed form a new cluster at once")
+  @DisplayName(
+      "SA-25, HA-6: a control plane and hosts that were all killed form a new cluster at once")
   void createsAClusterWhenAllNodesWereKilled() {
     String store = "--store=" + directory;
     String seed;

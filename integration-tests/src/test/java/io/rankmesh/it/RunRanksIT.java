@@ -15,7 +15,8 @@ class RunRanksIT {
   void runsAProgramOnEachRankAndExitsWithTheCodeOfTheFirstFailure() {
     String script =
         "[ $RANK != 2 ] || { echo no license >&2; exit 3; }; echo $GROUP_RANK/$LOCAL_RANK";
-    try (Program run = Program.mesh("run", "--port=0", "--shape", "host=2,slot=2", "--", "sh", "-c", script)) {
+    try (Program run =
+        Program.mesh("run", "--port=0", "--shape", "host=2,slot=2", "--", "sh", "-c", script)) {
       assertThat(run.awaitExit()).isEqualTo(3);
 
       assertThat(run.stdout().lines())
@@ -30,7 +31,8 @@ class RunRanksIT {
   @Tag("faults")
   void namesTheRanksThatWaitForAHost() {
     try (Program run =
-        Program.mesh("run", "--port=0", "--hosts", "1", "--shape", "host=2,slot=1", "--", "sleep", "600")) {
+        Program.mesh(
+            "run", "--port=0", "--hosts", "1", "--shape", "host=2,slot=1", "--", "sleep", "600")) {
       run.stderr().awaitLine("mesh run: sleep[1]: waiting for a host");
 
       run.send(Signal.TERM);
@@ -42,7 +44,9 @@ class RunRanksIT {
   @Test
   void endsItsRanksWhenNobodyReadsTheirOutput() {
     String script = "while echo y; do sleep 1; done";
-    try (Program run = Program.meshPiped("head -n 1", "run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
+    try (Program run =
+        Program.meshPiped(
+            "head -n 1", "run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
       assertThat(run.awaitExit()).isZero();
 
       assertThat(run.stdout().lines()).singleElement().asString().endsWith("] | y");
@@ -53,9 +57,11 @@ class RunRanksIT {
   @Test
   @Tag("faults")
   void leavesNothingOfARankThatIgnoresSignalsAndHasADaemon() {
-    String script = "trap '' INT TERM; setsid sleep 600 & echo up $RANK; while :; do sleep 600; done";
+    String script =
+        "trap '' INT TERM; setsid sleep 600 & echo up $RANK; while :; do sleep 600; done";
     Installation impatient = Installation.current().with("mesh.client.stop-timeout=100ms");
-    try (Program run = impatient.start("run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
+    try (Program run =
+        impatient.start("run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
       run.stdout().awaitLine("| up 0");
       run.stdout().awaitLine("| up 1");
 
@@ -86,8 +92,10 @@ class RunRanksIT {
   @Test
   @Tag("faults")
   void letsEachRankFinishItsWorkWhenInterrupted() {
-    String script = "trap 'echo saved $RANK; exit 0' TERM; echo up $RANK; while :; do sleep 1; done";
-    try (Program run = Program.mesh("run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
+    String script =
+        "trap 'echo saved $RANK; exit 0' TERM; echo up $RANK; while :; do sleep 1; done";
+    try (Program run =
+        Program.mesh("run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
       run.stdout().awaitLine("| up 0");
       run.stdout().awaitLine("| up 1");
 

@@ -254,7 +254,8 @@ class ScriptIT {
   @Test
   void showsTheEndOfTheLogWhenTheBuildFails() throws Exception {
     Sandbox sandbox = Sandbox.in(directory);
-    sandbox.maven("i=0; while [ $((i += 1)) -le 50 ]; do echo line $i; done; echo 'no such artifact'; exit 1");
+    sandbox.maven(
+        "i=0; while [ $((i += 1)) -le 50 ]; do echo line $i; done; echo 'no such artifact'; exit 1");
 
     try (Program failing = sandbox.run("demo")) {
       assertThat(failing.awaitExit()).isEqualTo(1);
@@ -370,8 +371,7 @@ class ScriptIT {
   void needsNeitherStandardStreamsNorAHomeDirectory() throws Exception {
     Sandbox sandbox = Sandbox.in(directory);
     sandbox.built(0);
-    sandbox.jdk(
-        Sandbox.VERSION, "true 4<&0 5>&1 6>&2 && echo $XDG_CACHE_HOME >&3");
+    sandbox.jdk(Sandbox.VERSION, "true 4<&0 5>&1 6>&2 && echo $XDG_CACHE_HOME >&3");
     Map<String, String> environment =
         Map.of(
             "JAVA_HOME",

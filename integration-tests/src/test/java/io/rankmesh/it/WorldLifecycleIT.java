@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Worlds from creation to removal. The control plane, the host and each proc have their own JVM. */
+/**
+ * Worlds from creation to removal. The control plane, the host and each proc have their own JVM.
+ */
 class WorldLifecycleIT {
   private static final int CASTS = 100;
 
@@ -60,7 +62,8 @@ class WorldLifecycleIT {
   }
 
   @Test
-  @DisplayName("HA-4, SA-12, SA-13, SA-18: a world that loses a proc is evicted with its other procs")
+  @DisplayName(
+      "HA-4, SA-12, SA-13, SA-18: a world that loses a proc is evicted with its other procs")
   void evictsAWorldThatLosesAProc() {
     try (Program watch = mesh.start("watch", "--json", "--world=losing")) {
       watch.stdout().awaitLine("\"event\":\"current\"");

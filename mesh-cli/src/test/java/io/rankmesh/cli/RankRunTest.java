@@ -65,7 +65,6 @@ class RankRunTest {
                         .withFallback(ConfigFactory.defaultApplication())));
 
     assertThat(code).isZero();
-    assertThat(printed.toString(StandardCharsets.UTF_8).lines())
-        .containsExactly("greeter[0] | hi");
+    assertThat(printed.toString(StandardCharsets.UTF_8).lines()).containsExactly("greeter[0] | hi");
   }
 }

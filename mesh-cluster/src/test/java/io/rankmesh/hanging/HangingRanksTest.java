@@ -47,7 +47,10 @@ class HangingRanksTest {
 
   @BeforeAll
   static void start() {
-    Config patient = ConfigFactory.parseString("mesh.host { proc-start-timeout = 0s, terminate-after = 10ms, kill-after = 100ms }").withFallback(ConfigFactory.defaultApplication());
+    Config patient =
+        ConfigFactory.parseString(
+                "mesh.host { proc-start-timeout = 0s, terminate-after = 10ms, kill-after = 100ms }")
+            .withFallback(ConfigFactory.defaultApplication());
     local = LocalMesh.start(2, patient, Hanging.TYPE, Chained.TYPE);
     // An actor is reported after a second, which these worlds spend together.
     Stream.of(Way.LOCK, Way.FORGOTTEN_PERMIT, Way.CHILD, Way.NOT_AT_ALL, Way.THREAD, Way.ANSWER)

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
-import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;
@@ -14,8 +13,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 

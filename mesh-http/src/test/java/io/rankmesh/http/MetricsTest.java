@@ -46,7 +46,9 @@ class MetricsTest extends HttpTest {
   /** The metrics cover the whole mesh, which the tests share. */
   @AfterEach
   void stopWorlds(Mesh api) {
-    Waiting.get(api.snapshot(SnapshotFilter.all())).worlds().forEach(world -> Waiting.get(api.stop(world.world())));
+    Waiting.get(api.snapshot(SnapshotFilter.all()))
+        .worlds()
+        .forEach(world -> Waiting.get(api.stop(world.world())));
   }
 
   @Test
@@ -56,14 +58,16 @@ class MetricsTest extends HttpTest {
     World world = mesh.world(WorldSpec.named("counted").shape("slot=2").procsPerHost(2).respawn());
     mesh.kill(world, 1);
 
-    Waiting.untilAsserted(() -> assertThat(get("/metrics").body())
-        .contains("mesh_rank_restarts_total{world=\"counted\"} 1\n")
-        .contains("mesh_world_ranks{world=\"counted\",state=\"ALIVE\"} 2\n")
-        .containsPattern("mesh_rank_exits_total\\{world=\"counted\",cause=\"[A-Z_]+\"} 1\n")
-        .contains("mesh_rank_exits_total{world=\"counted\",cause=\"NOT_STARTED\"} 0\n")
-        .contains("mesh_control_plane_up 1\n", "mesh_hosts{state=\"USED\"} 1\n")
-        .containsPattern("mesh_control_plane_epoch [1-9]")
-        .contains("mesh_envelopes_total{result=\"delivered\"}", "mesh_envelopes_waiting "));
+    Waiting.untilAsserted(
+        () ->
+            assertThat(get("/metrics").body())
+                .contains("mesh_rank_restarts_total{world=\"counted\"} 1\n")
+                .contains("mesh_world_ranks{world=\"counted\",state=\"ALIVE\"} 2\n")
+                .containsPattern("mesh_rank_exits_total\\{world=\"counted\",cause=\"[A-Z_]+\"} 1\n")
+                .contains("mesh_rank_exits_total{world=\"counted\",cause=\"NOT_STARTED\"} 0\n")
+                .contains("mesh_control_plane_up 1\n", "mesh_hosts{state=\"USED\"} 1\n")
+                .containsPattern("mesh_control_plane_epoch [1-9]")
+                .contains("mesh_envelopes_total{result=\"delivered\"}", "mesh_envelopes_waiting "));
   }
 
   @Test
@@ -176,7 +180,9 @@ class MetricsTest extends HttpTest {
           akka.actor.typed.ActorSystem.create(
               akka.actor.typed.javadsl.Behaviors.empty(),
               "mesh",
-              io.rankmesh.NodeConfig.withRoles().address("127.0.0.1", 0).over(ConfigFactory.parseString("mesh.http.ready-timeout = 50ms"))));
+              io.rankmesh.NodeConfig.withRoles()
+                  .address("127.0.0.1", 0)
+                  .over(ConfigFactory.parseString("mesh.http.ready-timeout = 50ms"))));
     }
 
     @Override

@@ -47,10 +47,12 @@ class PageTest extends HttpTest {
     browser =
         new ChromeDriver(
             new ChromeDriverService.Builder()
-                .usingDriverExecutable(Prerequisites.program("chromedriver", "chromium-driver").toFile())
+                .usingDriverExecutable(
+                    Prerequisites.program("chromedriver", "chromium-driver").toFile())
                 .build(),
             new ChromeOptions()
-                .setScriptTimeout(Waiting.LIMIT).setBinary(Prerequisites.program("chromium", "chromium").toFile())
+                .setScriptTimeout(Waiting.LIMIT)
+                .setBinary(Prerequisites.program("chromium", "chromium").toFile())
                 // Chromium has no sandbox for root, and containers have little shared memory.
                 .addArguments("--headless=new", "--no-sandbox", "--disable-dev-shm-usage"));
   }
@@ -138,7 +140,8 @@ class PageTest extends HttpTest {
     see("#rank-name", "train[1]");
     press(Keys.ESCAPE);
 
-    Waiting.untilAsserted(() -> assertThat(browser.executeScript(FOCUSED)).isEqualTo("train[1] alive"));
+    Waiting.untilAsserted(
+        () -> assertThat(browser.executeScript(FOCUSED)).isEqualTo("train[1] alive"));
   }
 
   @Test

@@ -63,7 +63,9 @@ final class Lockstep {
     return START.plusMillis(scheduler.currentTimeMs());
   }
 
-  /** Returns a future that completes when the actor has handled all earlier messages, or is dead. */
+  /**
+   * Returns a future that completes when the actor has handled all earlier messages, or is dead.
+   */
   CompletableFuture<?> ping(ActorRef<?> actor) {
     return Patterns.ask(Adapter.toClassic(actor), new Identify(0), timeout).toCompletableFuture();
   }

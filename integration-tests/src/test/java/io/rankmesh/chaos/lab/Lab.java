@@ -47,7 +47,8 @@ public final class Lab implements AutoCloseable {
       throws IOException {
     netlab.up(Stream.of(Machine.values()).map(Machine::toString).toList());
     Files.createDirectories(run.resolve("nodes"));
-    Programs programs = Programs.prepare(run, systems, settings, machine -> netlab.addressOf(machine.toString()));
+    Programs programs =
+        Programs.prepare(run, systems, settings, machine -> netlab.addressOf(machine.toString()));
     RunProcesses marked = new RunProcesses();
     Fleet fleet = new Fleet(netlab, programs, marked, run, plant, log, timeline, systems);
     return new Lab(netlab, marked, run, fleet);

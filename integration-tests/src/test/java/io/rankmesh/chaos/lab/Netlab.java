@@ -1,15 +1,11 @@
 package io.rankmesh.chaos.lab;
 
-import io.rankmesh.chaos.schedule.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A lab of {@code integration-tests/netlab}: machines in network namespaces, and faults of the
@@ -18,7 +14,8 @@ import java.util.stream.Stream;
 public final class Netlab implements AutoCloseable {
   private final List<String> program =
       List.of(
-          Path.of(System.getProperty("mesh.checkout"), "integration-tests/netlab/netlab").toString(),
+          Path.of(System.getProperty("mesh.checkout"), "integration-tests/netlab/netlab")
+              .toString(),
           "--quiet",
           "--lab",
           "mesh" + ProcessHandle.current().pid());

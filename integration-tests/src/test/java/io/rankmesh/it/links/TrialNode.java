@@ -69,7 +69,9 @@ final class TrialNode {
             NodeConfig.SYSTEM_NAME,
             NodeConfig.detached()
                 .address(hostAndPort[0], Integer.parseInt(hostAndPort[1]))
-                .over(ConfigFactory.parseString("akka.loglevel = WARNING").withFallback(ConfigFactory.defaultApplication())));
+                .over(
+                    ConfigFactory.parseString("akka.loglevel = WARNING")
+                        .withFallback(ConfigFactory.defaultApplication())));
     ActorRef<SystemMessage> nobody = system.<SystemMessage>deadLetters();
     ProcSetup setup =
         new ProcSetup(

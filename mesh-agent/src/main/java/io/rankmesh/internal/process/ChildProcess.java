@@ -90,7 +90,8 @@ public final class ChildProcess {
                   }
                   return endOfTerminated();
                 })
-            .thenCompose(ended -> output.copy().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
+            .thenCompose(
+                ended -> output.copy().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
             .thenCompose(read -> endOrphans.get())
             .thenCompose(
                 alone -> output.completeOnTimeout(null, outputTimeout.toMillis(), MILLISECONDS))
@@ -191,8 +192,8 @@ public final class ChildProcess {
 
   /**
    * Returns the exit of the process. The stage always completes normally. It completes after the
-   * process has ended, its output has been read, and its remaining descendants have been killed.
-   * A blocked output delays it by a limited time. Dependent actions must not block.
+   * process has ended, its output has been read, and its remaining descendants have been killed. A
+   * blocked output delays it by a limited time. Dependent actions must not block.
    *
    * <p>The JVM reports an end by signal n as exit code 128 + n. A shell reports the end of its own
    * child in the same way, so the two cases cannot be distinguished. Codes 129 to 159 (signals 1 to

@@ -13,7 +13,9 @@ import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 
-/** A control plane that forwards reports to probes and acknowledges only stops and exits of procs. */
+/**
+ * A control plane that forwards reports to probes and acknowledges only stops and exits of procs.
+ */
 final class Listener {
   private Listener() {}
 

@@ -110,7 +110,8 @@ class ProgramEndsTest {
   @DisplayName("HA-4: a program that prints 10 MB is not blocked, and only its last lines are kept")
   void aProgramThatPrintsMuchIsNotBlocked(@TempDir Path directory) throws IOException {
     int lines = TEN_MB / 4096; // a pipe transfers whole pages, so no pause splits a line
-    Path text = Files.write(directory.resolve("text"), Collections.nCopies(lines, "0".repeat(4095)));
+    Path text =
+        Files.write(directory.resolve("text"), Collections.nCopies(lines, "0".repeat(4095)));
     host.spawn(TestHost.sh("cat " + text), TRAIN, 0);
 
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Exited(0)));

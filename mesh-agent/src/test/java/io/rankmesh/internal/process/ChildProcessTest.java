@@ -64,8 +64,7 @@ class ChildProcessTest {
 
   @Test
   void endsAProcessThatIgnoresTheRequestToEnd() throws Exception {
-    ChildProcess child =
-        children.sh("trap 'echo not yet' TERM; echo ready; " + AWAIT_SIGNAL);
+    ChildProcess child = children.sh("trap 'echo not yet' TERM; echo ready; " + AWAIT_SIGNAL);
     assertThat(children.nextLine()).isEqualTo("ready");
 
     child.terminate();
@@ -78,8 +77,7 @@ class ChildProcessTest {
   @Test
   void readsTheOutputAfterARequestToEnd() throws Exception {
     ChildProcess child =
-        children.sh(
-            "trap 'echo bye; echo so long >&2; exit 4' TERM; echo ready; " + AWAIT_SIGNAL);
+        children.sh("trap 'echo bye; echo so long >&2; exit 4' TERM; echo ready; " + AWAIT_SIGNAL);
     assertThat(children.nextLine()).isEqualTo("ready");
 
     child.terminate();
@@ -132,7 +130,8 @@ class ChildProcessTest {
   void aGrandchildDetectsTheEndOfItsParent() throws Exception {
     // Without the mark, the grandchild is not killed as an orphan before it has printed.
     ChildProcess child =
-        children.sh(OrphanReaper.MARK + "= sh -c 'echo ready; cat >/dev/null; echo saw it'; exit 0");
+        children.sh(
+            OrphanReaper.MARK + "= sh -c 'echo ready; cat >/dev/null; echo saw it'; exit 0");
     assertThat(children.nextLine()).isEqualTo("ready");
 
     Children.killAlone(child);
@@ -156,8 +155,7 @@ class ChildProcessTest {
   @DisplayName("HA-4: a program's exit is reported although a grandchild holds its output open")
   void reportsItsExitAlthoughAGrandchildHoldsItsOutput() throws Exception {
     ChildProcess child =
-        children.sh(
-            "sleep 6000 & trap 'echo dying >&2; exit 6' TERM; echo $!; " + AWAIT_SIGNAL);
+        children.sh("sleep 6000 & trap 'echo dying >&2; exit 6' TERM; echo $!; " + AWAIT_SIGNAL);
     ProcessHandle grandchild = children.nextProcess();
 
     child.terminate();

@@ -39,7 +39,8 @@ class SlowCreationTest {
   private static final Duration IDLE = Duration.ofSeconds(60);
 
   @AutoClose("shutdownTestKit")
-  private static final ActorTestKit KIT = SynchronousKits.create("mesh.client { control-plane-timeout = 10h, retry-interval = 10h }");
+  private static final ActorTestKit KIT =
+      SynchronousKits.create("mesh.client { control-plane-timeout = 10h, retry-interval = 10h }");
 
   private static final ManualTime TIME = ManualTime.get(KIT.system());
 

@@ -23,11 +23,12 @@ class AddressSourceTest {
           NodeConfig.detached()
               .over(
                   ConfigFactory.parseString(
-                      """
+                          """
                       akka.discovery.config.services.shop.endpoints = [
                         { host = "10.0.0.2", port = 4711 }, { host = "10.0.0.1" }, { host = "::1" }
                       ]
-                      """).withFallback(ConfigFactory.defaultApplication())));
+                      """)
+                      .withFallback(ConfigFactory.defaultApplication())));
 
   @AfterAll
   static void stop() {

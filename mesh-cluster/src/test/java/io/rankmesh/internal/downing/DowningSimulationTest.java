@@ -146,10 +146,10 @@ class DowningSimulationTest {
   @DisplayName(
       "SY-3: after any kills and one partition, control plane nodes run on one side at most")
   void oneSideHasTheControlPlane() {
- checkPartitions(100);
-}
+    checkPartitions(100);
+  }
 
-private void checkPartitions(int seeds) {
+  private void checkPartitions(int seeds) {
     for (int seed = 0; seed < seeds; seed++) {
       Random random = new Random(seed);
       Cluster cluster = new Cluster(random, 1 + random.nextInt(5));
@@ -181,10 +181,10 @@ private void checkPartitions(int seeds) {
   @Test
   @DisplayName("HA-6: hosts survive the end of all control plane nodes, in any order")
   void hostsSurviveTheControlPlane() {
- checkKills(20);
-}
+    checkKills(20);
+  }
 
-private void checkKills(int seeds) {
+  private void checkKills(int seeds) {
     for (int seed = 0; seed < seeds; seed++) {
       Random random = new Random(seed);
       Cluster cluster = new Cluster(random, 1 + random.nextInt(3));
@@ -212,10 +212,10 @@ private void checkKills(int seeds) {
   @Test
   @DisplayName("SY-3: a firewall that refuses connections of one node ends no running node at once")
   void aLieOfOneFirewall() {
- checkFirewalls(20);
-}
+    checkFirewalls(20);
+  }
 
-private void checkFirewalls(int seeds) {
+  private void checkFirewalls(int seeds) {
     for (int seed = 0; seed < seeds; seed++) {
       Random random = new Random(seed);
       Cluster cluster = new Cluster(random, 3);

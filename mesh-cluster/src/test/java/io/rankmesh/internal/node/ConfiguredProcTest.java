@@ -36,7 +36,9 @@ class ConfiguredProcTest {
             NodeConfig.SYSTEM_NAME,
             NodeConfig.detached()
                 .address("127.0.0.1", 0)
-                .over(ConfigFactory.parseString("mesh.proc.join = off").withFallback(ConfigFactory.defaultApplication())));
+                .over(
+                    ConfigFactory.parseString("mesh.proc.join = off")
+                        .withFallback(ConfigFactory.defaultApplication())));
     try {
       String address = system.address().toString();
       ProcEnvironment environment =

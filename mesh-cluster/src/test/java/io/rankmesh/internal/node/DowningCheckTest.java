@@ -45,7 +45,8 @@ class DowningCheckTest {
                 NodeConfig.withRoles(MeshRoles.CLIENT)
                     .address("127.0.0.1", 0)
                     .over(
-                        ConfigFactory.parseString("akka.cluster.downing-provider-class = \"\"").withFallback(ConfigFactory.defaultApplication()))));
+                        ConfigFactory.parseString("akka.cluster.downing-provider-class = \"\"")
+                            .withFallback(ConfigFactory.defaultApplication()))));
     try {
       LoggingTestKit.warn("akka.cluster.downing-provider-class is empty")
           .expect(node.system(), () -> MeshNode.get(node.system()));

@@ -42,7 +42,7 @@ class OtherVersionsTest {
                   "trainer",
                   new Status.Running(),
                   Optional.empty(),
-                Optional.empty(),
+                  Optional.empty(),
                   Instant.EPOCH)));
 
   private static final MeshWire wire = MeshWire.SHARED;

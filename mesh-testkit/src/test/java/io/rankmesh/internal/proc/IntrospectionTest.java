@@ -151,8 +151,12 @@ class IntrospectionTest {
         .isEqualTo(
             new IntrospectReply.ActorNode(
                 new ActorInfo(
-                    AGENT, "mesh agent", new Status.Running(), Optional.empty(),
-                    Optional.empty(), proc.fixture.now())));
+                    AGENT,
+                    "mesh agent",
+                    new Status.Running(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    proc.fixture.now())));
     assertThat(TestProc.error(proc.spawn("worker", "proc_agent"))).contains("the name is in use");
   }
 
