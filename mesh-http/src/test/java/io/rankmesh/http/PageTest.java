@@ -51,10 +51,10 @@ class PageTest extends HttpTest {
                     Prerequisites.program("chromedriver", "chromium-driver").toFile())
                 .build(),
             new ChromeOptions()
-                .setScriptTimeout(Waiting.LIMIT)
                 .setBinary(Prerequisites.program("chromium", "chromium").toFile())
                 // Chromium has no sandbox for root, and containers have little shared memory.
                 .addArguments("--headless=new", "--no-sandbox", "--disable-dev-shm-usage"));
+    browser.manage().timeouts().scriptTimeout(Waiting.LIMIT);
   }
 
   @AfterEach

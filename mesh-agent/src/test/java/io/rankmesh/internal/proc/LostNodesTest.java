@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
+import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.admin.LinkStats;
@@ -171,7 +172,9 @@ class LostNodesTest {
     client.send(port, 1); // sent to the node that has ended
     assertThat(near.returned.receiveMessage().reason()).isEqualTo(new Unknown());
     client.send(port, 2);
-    assertThat(near.returned.receiveMessage().reason()).isInstanceOf(NodeRemoved.class);
+    // The closed link refuses it, or the new node does if it has answered the link's probe by now.
+    assertThat(near.returned.receiveMessage().reason())
+        .isInstanceOfAny(NodeRemoved.class, StaleIncarnation.class);
     client.send(port, 3);
     near.expectAsks(far);
     near.hears(far);

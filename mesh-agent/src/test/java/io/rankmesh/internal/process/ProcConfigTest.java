@@ -43,12 +43,13 @@ class ProcConfigTest {
   void aProcReceivesTheSettingsOfItsHost() throws IOException {
     Config received = ProcConfig.ofHost(Map.of(ProcConfig.FILE, config.file().toString()));
 
-    assertThat( // without the system properties of this test
-            received.withoutPath("mesh.test").withoutPath("akka.logger-startup-timeout"))
-        .isEqualTo(
+    assertThat(received.entrySet())
+        .filteredOn(setting -> System.getProperty(setting.getKey()) == null) // not set by the build
+        .containsExactlyInAnyOrderElementsOf(
             ConfigFactory.parseString(SETTINGS)
                 .withoutPath("mesh.proc.report-delay")
-                .withoutPath("akka.remote.artery.bind"));
+                .withoutPath("akka.remote.artery.bind")
+                .entrySet());
   }
 
   @Test
