@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Meshes with an owner, in running worlds. */
@@ -38,7 +39,7 @@ class OwnedMeshTest {
 
   @Test
   @DisplayName(
-      "AM-6, AM-7: owned members outlive their lease and fail with their mesh, and the next "
+      "AM-6, AM-7: orphans stop, owned members fail with their mesh, and the next "
           + "mesh starts without failures")
   void anOwnedMeshRunsAndFails() {
     World world = get(Mesh.get(node).createWorld(WorldSpec.named("owned").shape("slot=3")));
@@ -82,6 +83,7 @@ class OwnedMeshTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName(
       "AM-6, PA-12: when the process of its owner ends, a mesh stops, and other actors keep "
           + "running")

@@ -20,9 +20,15 @@ class SpareProcsTest {
     return ProcessHandle.current()
         .children()
         .filter(child -> !earlier.contains(child))
-        .filter(child -> child.info().command().orElse("").endsWith("java"))
+        .filter(child -> isAnotherJvm(child.info()))
         .map(ProcessHandle::pid)
         .toList();
+  }
+
+  /** Between fork and exec, any child looks like this JVM. */
+  private static boolean isAnotherJvm(ProcessHandle.Info child) {
+    return child.command().orElse("").endsWith("java")
+        && !child.commandLine().equals(ProcessHandle.current().info().commandLine());
   }
 
   @Test
@@ -39,19 +45,20 @@ class SpareProcsTest {
         LocalMesh.start(
             1,
             0,
-            ConfigFactory.parseString("mesh.host.spare-procs = 1")
+            ConfigFactory.parseString("mesh.host.spare-procs = 2")
                 .withFallback(ConfigFactory.defaultApplication()),
             setup)) {
-      Waiting.until("a spare", () -> !jvms().isEmpty());
-      long spare = jvms().get(0);
+      // A process is visible before its host can use it. The second starts once the first is ready.
+      Waiting.until("two spares", () -> jvms().size() == 2);
+      List<Long> spares = jvms();
 
       World world = get(local.mesh().createWorld(WorldSpec.named("quick").jvm()));
 
-      assertThat(world.procs().get(0).pid()).isEqualTo(spare);
+      assertThat(world.procs().get(0).pid()).isIn(spares);
       var echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
       echo.cast(new Echo.Complain("done"));
       Waiting.until("output", () -> lines.contains("quick[0]: done"));
-      Waiting.until("the next spare", () -> jvms().stream().anyMatch(pid -> pid != spare));
+      Waiting.until("the next spare", () -> !spares.containsAll(jvms()));
       get(world.stop());
     }
     Waiting.until("the end of all spares", () -> jvms().isEmpty());

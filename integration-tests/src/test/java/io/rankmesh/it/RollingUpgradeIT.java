@@ -8,11 +8,11 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.it.program.Installation;
-import io.rankmesh.it.program.Ports;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.it.upgrade.CountedTraffic;
 import io.rankmesh.it.upgrade.Counter;
+import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ class RollingUpgradeIT {
   @TempDir private Path directory;
 
   private static List<String> addresses() {
-    return IntStream.generate(Ports::reserve)
+    return IntStream.generate(ReservedPorts::next)
         .limit(NODES)
         .mapToObj(port -> "akka://mesh@127.0.0.1:" + port)
         .toList();

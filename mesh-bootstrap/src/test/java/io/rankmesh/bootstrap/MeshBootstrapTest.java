@@ -85,7 +85,10 @@ class MeshBootstrapTest {
                 stable-margin = 100ms
                 interval = 100ms
               }
-              cluster.bootstrap.contact-point.probe-interval = 100ms
+              cluster.bootstrap.contact-point {
+                filter-on-fallback-port = false
+                probe-interval = 100ms
+              }
             }
             """
                 .formatted(MeshRoles.SYSTEM, MeshRoles.HOST, endpoints, port));

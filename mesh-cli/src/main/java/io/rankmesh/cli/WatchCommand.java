@@ -70,7 +70,7 @@ final class WatchCommand extends MeshCommand {
       Await.value(CompletableFuture.anyOf(done.copy(), events.whenEnded().toCompletableFuture()));
       return true;
     } catch (MeshException silence) {
-      return false;
+      return done.isDone();
     }
   }
 

@@ -244,9 +244,9 @@ public final class TestMesh implements AutoCloseable {
 
   private static void signal(String name, long pid) {
     try {
-      new ProcessBuilder("kill", "-" + name, Long.toString(pid)).start().onExit().join();
+      new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().onExit().join();
     } catch (IOException e) {
-      throw new UncheckedIOException("can't run the program kill", e);
+      throw new UncheckedIOException("can't run sh to signal process " + pid, e);
     }
   }
 

@@ -64,7 +64,7 @@ class NewerStartsTest extends HostTest {
   void aPausedProcessIsKilledToo() throws IOException, InterruptedException {
     host = new TestHost(kit, SHORT, Duration.ZERO);
     ProcessHandle older = host.running(TestHost.sleep(), TRAIN);
-    new ProcessBuilder("kill", "-STOP", Long.toString(older.pid())).start().waitFor();
+    new ProcessBuilder("sh", "-c", "kill -STOP " + older.pid()).start().waitFor();
     Waiting.until("the pause", () -> ProcessState.of(older.pid()).orElseThrow().isSuspended());
 
     spawn(NEXT, TestHost.sleep());

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
@@ -30,6 +31,17 @@ public final class WarmUp {
   /** Timeout in minutes. A process at the lowest priority may hardly ever run. */
   private static final long PATIENCE_MIN = 10;
 
+  private static final Config PATIENT =
+      ConfigFactory.parseString(
+          """
+          akka.logger-startup-timeout = %1$sm
+          akka.actor.creation-timeout = %1$sm
+          akka.remote.artery.bind.bind-timeout = %1$sm
+          mesh.client.subscription-renewal = 2m
+          mesh.system.subscription-lease = %1$sm
+          """
+              .formatted(PATIENCE_MIN));
+
   private WarmUp() {}
 
   /** Runs the warm-up. Returns when the proc and the control plane have ended. */
@@ -53,7 +65,7 @@ public final class WarmUp {
     ProcEnvironment environment =
         ProcEnvironment.from(
             new ProcEnvironment(PROC, 1, self, Shape.parse("slot=1"), 0).variables());
-    ActorSystem<Void> proc = ProcNode.start(self, ConfigFactory.empty());
+    ActorSystem<Void> proc = ProcNode.start(self, PATIENT);
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     ProcNode.startAgent(proc, environment, ended::complete);
     await(joined);
@@ -65,7 +77,7 @@ public final class WarmUp {
 
   private static ActorSystem<Void> start(NodeConfig config) {
     return ActorSystem.create(
-        Behaviors.empty(), NodeConfig.SYSTEM_NAME, config.over(ConfigFactory.empty()));
+        Behaviors.empty(), NodeConfig.SYSTEM_NAME, config.over(PATIENT));
   }
 
   private static void end(ActorSystem<?> system) {
