@@ -180,7 +180,8 @@ public final class ControlPlaneClient {
         timeout,
         replyTo -> new SystemMessage.Snapshot(filter, replyTo),
         SystemSnapshot::last,
-        SystemSnapshot::join);
+        SystemSnapshot::join,
+        /* isQuery= */ true);
   }
 
   /**
@@ -234,7 +235,8 @@ public final class ControlPlaneClient {
             settings.controlPlaneTimeout(),
             replyTo -> new SystemMessage.UpsertWorld(world, replyTo),
             only -> true,
-            all -> all.get(0)));
+            all -> all.get(0),
+            /* isQuery= */ false));
   }
 
   /**
@@ -278,7 +280,8 @@ public final class ControlPlaneClient {
                 procTimeout.plus(settings.controlPlaneTimeout()),
                 replyTo -> new SystemMessage.Stop(scope, procTimeout, true, replyTo),
                 part -> ((StopReply.Stopped) part).last(),
-                parts -> new StopReply.Stopped(ShutdownReport.join(reports(parts)), true)))
+                parts -> new StopReply.Stopped(ShutdownReport.join(reports(parts)), true),
+                /* isQuery= */ false))
         .thenApply(reply -> ((StopReply.Stopped) reply).report());
   }
 
@@ -302,7 +305,8 @@ public final class ControlPlaneClient {
             settings.controlPlaneTimeout(),
             replyTo -> new SystemMessage.RestartRanks(world, ranks, newestStart, move, replyTo),
             only -> true,
-            all -> all.get(0)));
+            all -> all.get(0),
+            /* isQuery= */ false));
   }
 
   CompletableFuture<ResizeReply> resize(WorldId world, Shape before, int size) {
@@ -312,7 +316,8 @@ public final class ControlPlaneClient {
             settings.controlPlaneTimeout(),
             replyTo -> new SystemMessage.ResizeWorld(world, before, size, replyTo),
             only -> true,
-            all -> all.get(0)));
+            all -> all.get(0),
+            /* isQuery= */ false));
   }
 
   CompletableFuture<DrainReply> drain(String node, DrainHost.Step step) {
@@ -322,7 +327,8 @@ public final class ControlPlaneClient {
             settings.controlPlaneTimeout(),
             replyTo -> new DrainHost(node, step, replyTo),
             only -> true,
-            all -> all.get(0)));
+            all -> all.get(0),
+            /* isQuery= */ false));
   }
 
   private <T> CompletableFuture<T> request(ReplyAssembler.Request<T> request) {

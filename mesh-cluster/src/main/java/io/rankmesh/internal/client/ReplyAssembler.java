@@ -31,6 +31,7 @@ final class ReplyAssembler<T> {
   private final Duration retry;
   private Instant since = Instant.now();
   private boolean hasPart;
+  private ActorRef<T> replyTo;
 
   /**
    * The request and the form of its answer. The request must be idempotent.
@@ -39,13 +40,15 @@ final class ReplyAssembler<T> {
    * @param idle timeout for the first part and each further one
    * @param isLast whether a part is the last one
    * @param join joins all parts into one answer
+   * @param isQuery whether the request changes nothing, so that the reply to any attempt will do
    */
   record Request<T>(
       String what,
       Duration idle,
       Function<ActorRef<T>, SystemMessage> message,
       Predicate<T> isLast,
-      Function<List<T>, T> join) {}
+      Function<List<T>, T> join,
+      boolean isQuery) {}
 
   sealed interface Command {}
 
@@ -98,23 +101,32 @@ final class ReplyAssembler<T> {
         .build();
   }
 
-  /** Each attempt has its own reference for answers, which joins only the parts of one answer. */
+  /**
+   * Each attempt of a query has its own recipient, which joins only the parts of one reply. The
+   * attempts of a command share one, so that the first reply wins: a repeated stop finds nothing to
+   * stop, and its empty report must not overtake the real one.
+   */
   private Behavior<Command> ask() {
-    ActorRef<Command> self = context.getSelf();
-    List<T> parts = new ArrayList<>();
-    ActorRef<T> replyTo =
-        context.spawnAnonymous(
-            Behaviors.receiveMessage(
-                part -> {
-                  parts.add(part);
-                  if (request.isLast().test(part)) {
-                    result.complete(request.join().apply(parts));
-                  }
-                  self.tell(new PartArrived());
-                  return Behaviors.same();
-                }));
+    if (replyTo == null || request.isQuery()) {
+      replyTo = spawnRecipient();
+    }
     controlPlane.tell(request.message().apply(replyTo));
     return Behaviors.same();
+  }
+
+  private ActorRef<T> spawnRecipient() {
+    ActorRef<Command> self = context.getSelf();
+    List<T> parts = new ArrayList<>();
+    return context.spawnAnonymous(
+        Behaviors.receiveMessage(
+            part -> {
+              parts.add(part);
+              if (request.isLast().test(part)) {
+                result.complete(request.join().apply(parts));
+              }
+              self.tell(new PartArrived());
+              return Behaviors.same();
+            }));
   }
 
   private Behavior<Command> onPart() {

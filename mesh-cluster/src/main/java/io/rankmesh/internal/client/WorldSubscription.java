@@ -37,7 +37,7 @@ final class WorldSubscription<C> {
   private final List<SystemSnapshot> parts = new ArrayList<>();
   private Instant lastMessage = Instant.now();
   private boolean isUnanswered;
-  private int renewalsSincePart;
+  private boolean isAnsweredSincePart;
 
   /** A message for the subscription. */
   sealed interface Message {}
@@ -88,9 +88,8 @@ final class WorldSubscription<C> {
   /** Handles a message. Returns an update if worlds have changed or the state has arrived. */
   Optional<Update> on(Message message) {
     if (message instanceof Renew) {
-      renewalsSincePart++;
+      controlPlane.tell(isAlive); // first, so that its reply precedes a repeated state
       controlPlane.tell(subscribe);
-      controlPlane.tell(isAlive);
       awaitAnswer();
       return Optional.empty();
     }
@@ -100,6 +99,7 @@ final class WorldSubscription<C> {
       renewAfter(settings.subscriptionRenewal());
     }
     if (!(message instanceof Happened happened)) {
+      isAnsweredSincePart = true;
       return Optional.empty();
     }
     if (happened.event() instanceof WorldEvent.Current current) {
@@ -127,12 +127,12 @@ final class WorldSubscription<C> {
   }
 
   /**
-   * The parts of one state are sent together, so at most one renewal comes between them, however
-   * long this client is paused. Older parts, and those of another control plane, stay incomplete.
+   * The parts of one state are sent together, however late they arrive. Parts that precede another
+   * reply, and those of another control plane, stay incomplete.
    */
   private Optional<Update> onState(SystemSnapshot part) {
-    parts.removeIf(earlier -> renewalsSincePart > 1 || earlier.epoch() != part.epoch());
-    renewalsSincePart = 0;
+    parts.removeIf(earlier -> isAnsweredSincePart || earlier.epoch() != part.epoch());
+    isAnsweredSincePart = false;
     parts.add(part);
     if (!part.last()) {
       return Optional.empty();

@@ -27,7 +27,6 @@ import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +97,8 @@ class PartsTest {
                 Duration.ofMillis(100),
                 replyTo -> new SystemMessage.Snapshot(SnapshotFilter.all(), replyTo),
                 SystemSnapshot::last,
-                SystemSnapshot::join),
+                SystemSnapshot::join,
+                /* isQuery= */ true),
             Duration.ofSeconds(1),
             snapshot));
     system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part(false, "a"));
@@ -165,24 +165,32 @@ class PartsTest {
   }
 
   @Test
-  @DisplayName("SA-18: a client that is paused between the parts of a state receives all of it")
-  void aPauseLosesNoPart() {
-    ActorTestKit paused = SynchronousKits.create("mesh.client.retry-interval = 1ms");
-    try {
-      new ControlPlaneClient(paused.system(), system.ref())
-          .events(SnapshotFilter.all(), events::add, ended);
-      var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
+  @DisplayName("SA-18: a delay between the parts of a state loses none of them")
+  void aDelayLosesNoPart() {
+    ActorRef<EventStream.Command> stream = subscribe();
+    var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
 
-      subscriber.tell(new WorldEvent.Current(part(false, "a")));
-      Instant later = Instant.now().plusMillis(1);
-      Waiting.until("the retry interval", () -> Instant.now().isAfter(later));
-      ManualTime.get(paused.system()).timePasses(Duration.ofSeconds(5));
-      subscriber.tell(new WorldEvent.Current(part(true, "b")));
+    subscriber.tell(new WorldEvent.Current(part(false, "a")));
+    ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(20));
+    subscriber.tell(new WorldEvent.Current(part(true, "b")));
 
-      assertThat(events).containsExactly(new WorldEvent.Current(part(true, "a", "b")));
-    } finally {
-      paused.shutdownTestKit();
-    }
+    assertThat(events).containsExactly(new WorldEvent.Current(part(true, "a", "b")));
+    stream.tell(new EventStream.Close());
+  }
+
+  @Test
+  @DisplayName("SA-18: a repeated state replaces one whose last part was lost")
+  void aRepeatedStateReplacesAnIncompleteOne() {
+    ActorRef<EventStream.Command> stream = subscribe();
+    var subscriber = system.expectMessageClass(SystemMessage.Subscribe.class).subscriber();
+
+    subscriber.tell(new WorldEvent.Current(part(false, "a")));
+    ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(5));
+    system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part(true));
+    subscriber.tell(new WorldEvent.Current(part(true, "b")));
+
+    assertThat(events).containsExactly(new WorldEvent.Current(part(true, "b")));
+    stream.tell(new EventStream.Close());
   }
 
   @Test
@@ -206,9 +214,10 @@ class PartsTest {
     var first = system.expectMessageClass(SystemMessage.Subscribe.class);
 
     passRetryInterval();
-    assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     system.expectMessageClass(SystemMessage.Snapshot.class);
+    assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     passRetryInterval();
+    system.expectMessageClass(SystemMessage.Snapshot.class);
     assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
 
     stream.tell(new EventStream.Close());
@@ -230,9 +239,10 @@ class PartsTest {
         .tell(new UpsertWorldReply.Accepted(new WorldId("slow")));
 
     passRetryInterval();
-    assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     system.expectMessageClass(SystemMessage.Snapshot.class);
+    assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     passRetryInterval();
+    system.expectMessageClass(SystemMessage.Snapshot.class);
     assertThat(system.expectMessageClass(SystemMessage.Subscribe.class)).isEqualTo(first);
     kit.stop(creation);
   }

@@ -107,6 +107,20 @@ class RepeatedRequestsTest {
   }
 
   @Test
+  @DisplayName("SA-16: the empty reply to a repeated stop can't overtake the report")
+  void repliesToARepeatedStopKeepTheirOrder() {
+    var stopped = calls.stop(TRAIN);
+    var first = system.expectMessageClass(SystemMessage.Stop.class);
+    passRetryInterval();
+    var second = system.expectMessageClass(SystemMessage.Stop.class);
+
+    assertThat(second.replyTo())
+        .as("Akka orders messages per recipient")
+        .isEqualTo(first.replyTo());
+    stopped.cancel(false);
+  }
+
+  @Test
   @DisplayName(
       "SA-26: if the control plane stays silent, the error says that the result is unknown")
   void theResultOfARestartIsUnknown() {

@@ -87,13 +87,14 @@ class WorldWatchTest {
   void theSubscriptionIsRenewed() {
     answer();
     TIME.timePasses(RENEWAL);
-    controlPlane.expectMessage(subscription);
     SystemMessage.Snapshot areYouThere =
         controlPlane.expectMessageClass(SystemMessage.Snapshot.class);
+    controlPlane.expectMessage(subscription);
     areYouThere.replyTo().tell(new SystemSnapshot(List.of(), List.of(), "run", 1, true));
     settle();
     TIME.expectNoMessageFor(RENEWAL.minusMillis(1), controlPlane);
     TIME.timePasses(Duration.ofMillis(1));
+    controlPlane.expectMessageClass(SystemMessage.Snapshot.class);
     controlPlane.expectMessage(subscription);
   }
 
@@ -204,11 +205,11 @@ class WorldWatchTest {
   @DisplayName("SA-19: an unanswered subscription is repeated after a short pause")
   void anUnansweredSubscriptionIsRepeatedSoon() {
     TIME.timePasses(RETRY);
-    controlPlane.expectMessage(subscription);
     controlPlane.expectMessageClass(SystemMessage.Snapshot.class);
+    controlPlane.expectMessage(subscription);
     TIME.timePasses(RETRY);
-    controlPlane.expectMessage(subscription);
     controlPlane.expectMessageClass(SystemMessage.Snapshot.class);
+    controlPlane.expectMessage(subscription);
     answer();
     TIME.expectNoMessageFor(RENEWAL.minusMillis(1), controlPlane);
   }
