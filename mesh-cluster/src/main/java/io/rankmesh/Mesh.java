@@ -315,7 +315,8 @@ public final class Mesh implements Extension, AutoCloseable {
    * @param consumer called with one part at a time, on a thread that it may block. An exception
    *     from the consumer ends the subscription.
    * @return the subscription, once it includes all lines that are printed from now on. The consumer
-   *     may be called earlier. For a host that has not replied in time, {@code lastLines} counts from its first reply. The result, or later {@link EventSubscription#whenEnded}, fails with
+   *     may be called earlier. For a host that has not replied in time, {@code lastLines} counts
+   *     from its first reply. The result, or later {@link EventSubscription#whenEnded}, fails with
    *     {@link MeshException} if the world or a rank does not exist, or if a host does not answer
    *     and its output is missing.
    */

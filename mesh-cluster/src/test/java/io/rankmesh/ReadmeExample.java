@@ -3,24 +3,24 @@ package io.rankmesh;
 import io.rankmesh.Greeter.Greet;
 import io.rankmesh.Greeter.Greeting;
 import io.rankmesh.Greeter.Params;
-import io.rankmesh.topology.ValueMesh;
+import java.util.List;
 
 /** The example of the README. */
 final class ReadmeExample {
   private ReadmeExample() {}
 
-  static ValueMesh<Greeting> run() {
+  static List<Greeting> greet() {
     try (LocalMesh local = LocalMesh.start(Greeter.TYPE)) {
       WorldSpec spec = WorldSpec.named("hello").shape("row=2,column=2").procsPerHost(4);
-      return local
-          .mesh()
-          .createWorld(spec)
-          .thenCompose(world -> world.spawn("greeter", Greeter.TYPE, new Params("Hello")))
-          .thenCompose(
-              greeters ->
-                  greeters.ask(Greeting.class, replyTo -> new Greet("Ann", replyTo)).gather())
-          .thenApply(Gathered::valuesOrThrow)
-          .join();
+      World world = local.mesh().createWorld(spec).join();
+      ActorMesh<Greet> greeters = world.spawn("greeter", Greeter.TYPE, new Params("Hello")).join();
+      Gathered<Greeting> replies =
+          greeters.ask(Greeting.class, replyTo -> new Greet("Ann", replyTo)).gather().join();
+      return replies.valuesOrThrow().values();
     }
+  }
+
+  public static void main(String[] arguments) {
+    greet().forEach(reply -> System.out.println(reply.text())); // Hello Ann from row=0,column=0 ...
   }
 }

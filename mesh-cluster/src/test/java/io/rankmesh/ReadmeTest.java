@@ -35,7 +35,7 @@ class ReadmeTest {
 
   @Test
   void theExampleGreetsFromEveryPoint() {
-    assertThat(ReadmeExample.run().values())
+    assertThat(ReadmeExample.greet())
         .extracting(Greeter.Greeting::text)
         .containsExactly(
             "Hello Ann from row=0,column=0",

@@ -38,7 +38,7 @@ class ProtocolsTest {
   void evictsTheWorldOfARemovedHost() {
     TestSystemActor system = TestSystemActor.spawn(kit);
     TestProbe<HostMessage> host = system.hostUp("a");
-    system.createWorld("train", "gpu=2", 2);
+    system.createWorld("train", "gpu=2", 2); // 2 procs per host
     system.startProcs("a", host.expectMessageClass(SpawnProc.class));
     assertInstanceOf(WorldStatus.Live.class, system.snapshot().worlds().get(0).status());
 

@@ -76,8 +76,7 @@ public final class WarmUp {
   }
 
   private static ActorSystem<Void> start(NodeConfig config) {
-    return ActorSystem.create(
-        Behaviors.empty(), NodeConfig.SYSTEM_NAME, config.over(PATIENT));
+    return ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config.over(PATIENT));
   }
 
   private static void end(ActorSystem<?> system) {

@@ -114,7 +114,7 @@ class TicklessSchedulerTest {
     ExecutionContext full =
         ExecutionContexts.fromExecutor(
             task -> {
-              throw new OutOfMemoryError("unable to create native thread");
+              throw new OutOfMemoryError("simulated by this test");
             });
     scheduler.scheduleOnce(Duration.ofMillis(10), () -> {}, full);
     once(Duration.ofMillis(100), "next");
