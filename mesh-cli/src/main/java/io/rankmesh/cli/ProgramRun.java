@@ -114,9 +114,11 @@ final class ProgramRun {
               for (int i = 0; i < application.classPath().size(); i++) {
                 options.add("-Dmesh.client.code." + i + "=" + application.classPath().get(i));
               }
-              return start(seeds, bind, options, !keys.isEmpty()).waitFor();
-            } finally {
-              stopWorlds(mesh, ofProgram);
+              try {
+                return start(seeds, bind, options, !keys.isEmpty()).waitFor();
+              } finally {
+                stopWorlds(mesh, ofProgram); // first, because their output ends only with them
+              }
             }
           }
         });
