@@ -8,6 +8,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,7 @@ public final class ProcessProbe {
   public enum Answer {
     /** The port accepts connections. */
     OPEN,
-    /** No process listens at the port. */
+    /** No process listens at the port, or a firewall rejects connections to it. */
     REFUSED,
     /** The machine has not answered yet, or no longer answers. */
     NONE
@@ -102,7 +103,23 @@ public final class ProcessProbe {
     return node.isDone() && !node.isCompletedExceptionally();
   }
 
-  /** Returns whether the node is on this machine, so that no firewall can refuse for it. */
+  /**
+   * Returns whether the node has certainly exited: it was on this machine, and its port is free. A
+   * refused connection alone proves nothing, because a firewall refuses in the same way.
+   */
+  public boolean hasExited() {
+    if (!isOnThisMachine() || ask() != Answer.REFUSED) {
+      return false;
+    }
+    try (SocketChannel socket = SocketChannel.open()) {
+      socket.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(node.join().address());
+      return true;
+    } catch (IOException inUse) {
+      return false;
+    }
+  }
+
+  /** Returns whether the node has an address of this machine. */
   boolean isOnThisMachine() {
     return isFound() && node.join().isOnThisMachine();
   }

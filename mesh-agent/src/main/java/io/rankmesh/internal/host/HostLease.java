@@ -1,0 +1,22 @@
+package io.rankmesh.internal.host;
+
+import java.time.Duration;
+
+/**
+ * A host's permission to run ranks that can be restarted elsewhere. The control plane replaces such
+ * ranks only after this lease has expired or was released (docs/adr/0008). Thread-safe; no method
+ * blocks.
+ */
+public interface HostLease {
+  /** The remaining time of a host whose ranks no other node can replace. */
+  Duration UNLIMITED = Duration.ofDays(365);
+
+  /**
+   * Returns the time until the lease expires, by the monotonic clock; zero if it is not held. The
+   * latest result replaces earlier ones, even if it is shorter. Cheap enough to call per message.
+   */
+  Duration remaining();
+
+  /** Reports that all ranks of the host have stopped, and that it will start no more. */
+  default void release() {}
+}
