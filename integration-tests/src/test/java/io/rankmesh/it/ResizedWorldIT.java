@@ -130,7 +130,7 @@ class ResizedWorldIT {
           first.awaitExit();
           grows.send(Signal.KILL);
         }
-        host.stderr().awaitLine("the control plane has ended");
+        host.stderr().awaitLine("waits for the control plane");
         try (Program next = Program.mesh("system", port, store);
             Program other = Program.mesh("host", "--seed", seed)) {
           RunningMesh.addressOf("system", next);

@@ -8,6 +8,7 @@ import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -18,7 +19,7 @@ class ScriptedMembership implements Membership {
   private final Map<String, MembershipEvent.HostUp> hosts = new TreeMap<>();
 
   @Override
-  public void subscribe(ActorRef<MembershipEvent> actor) {
+  public void subscribe(ActorRef<MembershipEvent> actor, Set<ClusterNode> storedHosts) {
     subscriber.complete(actor);
   }
 

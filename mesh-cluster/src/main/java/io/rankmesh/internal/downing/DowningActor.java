@@ -1,87 +1,72 @@
 package io.rankmesh.internal.downing;
 
 import akka.actor.AbstractActorWithTimers;
-import akka.actor.ActorSelection;
 import akka.actor.Address;
 import akka.actor.Props;
+import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import akka.event.Logging;
 import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.internal.downing.EndReports.EndReport;
-import io.rankmesh.internal.downing.ProbingFailureDetector.ProcessEnded;
+import io.rankmesh.internal.downing.DowningStrategy.Wait;
+import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Checks the cluster at intervals and carries out the decisions of the {@link DowningStrategy}. */
 final class DowningActor extends AbstractActorWithTimers {
-  private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
-  private static final Duration SHORTEST = Duration.ofMillis(100);
-  private static final Duration LONGEST = Duration.ofMillis(500);
+  private static final Duration IDLE = Duration.ofMillis(500);
+  private static final Duration BUSY = Duration.ofMillis(50);
+  private static final Duration CALLS = Duration.ofSeconds(5);
 
-  private static final Set<MemberStatus> COUNTED =
-      Set.of(MemberStatus.up(), MemberStatus.leaving());
-
-  private static final Set<MemberStatus> ARRIVING =
-      Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
-
-  private static final Set<String> MESH_ROLES =
-      Set.of(MeshRoles.SYSTEM, MeshRoles.HOST, MeshRoles.PROC, MeshRoles.CLIENT);
-
-  private final Cluster cluster;
-  private final Map<String, Address> addresses = new HashMap<>(); // in the latest view
-  private final Set<String> removed = new HashSet<>(); // and still in the latest view
-  private final EndReports endReports = new EndReports();
-  private final LastControlPlane lastControlPlane = new LastControlPlane();
+  private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
+  private final Cluster cluster = Cluster.get(getContext().getSystem());
+  private final Leases leases = Leases.get(Adapter.toTyped(getContext().getSystem()));
+  private final String self = ClusterView.name(cluster.selfUniqueAddress());
+  private final Map<String, ProcessProbe> probes = new HashMap<>();
+  private final Set<String> downed = new HashSet<>();
   private final DowningStrategy strategy;
   private final Duration grace;
-  private final Duration interval;
-  private boolean isWaiting;
-  private boolean isEnding;
+  private List<Address> lastVoters = List.of();
+  private Wait waitsFor = Wait.NOTHING;
+  private boolean isExiting;
 
   private enum Tick {
-    NOW
+    CHECK,
+    CALL
   }
 
-  /** Answer to {@link WaitingNode}: this control plane node already has other hosts. */
+  /** Reply to {@link WaitingNode}: this control plane node already has other hosts. */
   record OtherMesh(String address) implements MeshSerializable {}
 
-  private DowningActor(Duration stableAfter, Duration grace) {
-    this.cluster = Cluster.get(getContext().getSystem());
-    this.strategy = new DowningStrategy(name(cluster.selfUniqueAddress()), stableAfter, grace);
-    this.grace = grace;
-    Duration tenth = stableAfter.dividedBy(10);
-    this.interval =
-        tenth.compareTo(SHORTEST) < 0 ? SHORTEST : tenth.compareTo(LONGEST) > 0 ? LONGEST : tenth;
+  private DowningActor(Duration stableAfter, LeaseSettings settings) {
+    this.strategy = new DowningStrategy(self, stableAfter, settings);
+    this.grace = settings.grace();
   }
 
   /**
    * Returns the props of the actor.
    *
    * @param stableAfter how long a node must be lost before it is removed
-   * @param grace how long to wait for a new control plane when all its nodes have ended
    */
-  static Props props(Duration stableAfter, Duration grace) {
-    return Props.create(DowningActor.class, () -> new DowningActor(stableAfter, grace));
+  static Props props(Duration stableAfter, LeaseSettings settings) {
+    return Props.create(DowningActor.class, () -> new DowningActor(stableAfter, settings));
   }
 
   @Override
@@ -90,226 +75,151 @@ final class DowningActor extends AbstractActorWithTimers {
         .getSystem()
         .eventStream()
         .subscribe(getSelf(), ThisActorSystemQuarantinedEvent.class);
-    getContext().getSystem().eventStream().subscribe(getSelf(), ProcessEnded.class);
-    getTimers().startSingleTimer(Tick.NOW, Tick.NOW, interval);
+    cluster.subscribe(
+        getSelf(),
+        ClusterEvent.initialStateAsEvents(),
+        ClusterEvent.UnreachableMember.class,
+        ClusterEvent.MemberUp.class);
+    getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, IDLE);
   }
 
   @Override
   public Receive createReceive() {
     return receiveBuilder()
-        .matchEquals(
-            Tick.NOW,
-            now -> {
-              Duration next = endReports.isEmpty() ? interval : SHORTEST;
-              getTimers().startSingleTimer(Tick.NOW, Tick.NOW, next);
-              onTick();
-            })
-        .match(ProcessEnded.class, this::onProcessEnded)
-        .match(EndReport.class, this::onEndReport)
+        .matchEquals(Tick.CHECK, tick -> check())
+        .matchEquals(Tick.CALL, tick -> callControlPlane())
+        .match(
+            ClusterEvent.ClusterDomainEvent.class,
+            event -> getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, BUSY))
         .match(WaitingNode.class, this::onWaitingNode)
         .match(OtherMesh.class, this::onOtherMesh)
         .match(ThisActorSystemQuarantinedEvent.class, this::onQuarantined)
         .build();
   }
 
-  private void onTick() {
-    ReachabilityView view = view();
-    String self = name(cluster.selfUniqueAddress());
-    if (!COUNTED.contains(cluster.selfMember().status()) && !view.controlPlane().contains(self)) {
+  private void check() {
+    ClusterView view = ClusterView.of(cluster.state());
+    boolean hasNewLoss = !probes.keySet().containsAll(view.unreachable());
+    getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, hasNewLoss ? BUSY : IDLE);
+    if (!view.members().containsKey(self)
+        || cluster.selfMember().status() == MemberStatus.exiting()) {
       return;
     }
-    DowningStrategy.Verdict verdict = strategy.at(view, machinesAnswer(view), System.nanoTime());
-    verdict.end().ifPresent(this::end);
-    removed.retainAll(addresses.keySet());
-    for (String node : verdict.down()) {
-      if (removed.add(node)) {
-        log.warning(
-            "node {} is removed from the cluster: {}",
-            node,
-            view.ended().contains(node)
-                ? "its process has ended"
-                : "it can't be reached, or reach others");
-      }
-      Optional.ofNullable(addresses.get(node)).ifPresent(cluster::down);
-    }
-    if (verdict.waits() != isWaiting) {
-      isWaiting = verdict.waits();
-      if (isWaiting) {
-        log.warning(
-            "the control plane has ended; this node and its procs keep running, and wait {} s for"
-                + " it. Start `mesh system` again",
-            grace.toSeconds());
-      } else {
-        PROGRESS.info("the control plane is back");
-      }
+    List<Loss> losses = new ArrayList<>(ClusterView.losses(cluster));
+    losses.addAll(leases.losses());
+    Set<String> exited = exited(view);
+    DowningStrategy.Verdict verdict =
+        strategy.at(
+            new DowningStrategy.Observation(view.roster(), view.members().keySet(), losses, exited),
+            System.nanoTime());
+    verdict.exit().ifPresent(this::exit);
+    downed.retainAll(view.members().keySet());
+    verdict.down().stream()
+        .filter(downed::add)
+        .forEach(node -> down(view.members().get(node), exited.contains(node)));
+    List<Address> voters =
+        view.members().values().stream().filter(ClusterView::isVoter).map(Member::address).toList();
+    lastVoters = voters.isEmpty() ? lastVoters : voters;
+    if (verdict.waitsFor() != waitsFor) {
+      waitsFor = verdict.waitsFor();
+      onWait(view);
     }
   }
 
-  /** Returns whether the machines of the last control plane nodes answer. */
-  private boolean machinesAnswer(ReachabilityView view) {
-    if (!view.refused().containsAll(view.controlPlane())) {
-      lastControlPlane.update(view.controlPlane().stream().map(addresses::get).toList());
-      return true;
-    }
-    boolean answers = lastControlPlane.answers();
-    for (Address node : lastControlPlane.inOtherClusters(System.nanoTime())) {
-      colleague(node).tell(new WaitingNode(cluster.selfAddress().toString()), getSelf());
-    }
-    return answers;
+  /** Returns the unreachable members on this machine whose process has exited. */
+  private Set<String> exited(ClusterView view) {
+    probes.keySet().retainAll(view.unreachable());
+    view.unreachable()
+        .forEach(
+            node ->
+                probes.computeIfAbsent(
+                    node, n -> ProcessProbe.of(view.members().get(n).address())));
+    return probes.keySet().stream()
+        .filter(node -> view.members().get(node).status() != MemberStatus.exiting())
+        .filter(node -> probes.get(node).hasExited())
+        .collect(Collectors.toSet());
   }
 
-  private ActorSelection colleague(Address node) {
-    return getContext().actorSelection(node + getSelf().path().toStringWithoutAddress());
+  private void down(Member member, boolean hasExited) {
+    log.warning(
+        "node {} is removed from the cluster: {}",
+        member.address(),
+        hasExited ? "its process has exited" : "it can't be reached, or reach others");
+    if (hasExited && member.hasRole(MeshRoles.HOST)) {
+      leases.release(member.uniqueAddress());
+    }
+    cluster.down(member.address());
+  }
+
+  private void onWait(ClusterView view) {
+    getTimers().cancel(Tick.CALL);
+    if (waitsFor == Wait.CONTROL_PLANE) {
+      getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
+      log.warning(
+          "this node waits for the control plane {} for up to {} s; its procs keep running. Restart"
+              + " `mesh system` at the same address, or declare lost nodes stopped with `mesh down NODE`",
+          lastVoters,
+          grace.toSeconds());
+    } else if (waitsFor == Wait.HOSTS) {
+      log.warning(
+          "the control plane waits for {} for up to {} s: it has lost most hosts, which may still run"
+              + " their ranks. No rank moves and no node joins until then. If they have stopped, run"
+              + " `mesh down NODE`",
+          view.unreachable().stream()
+              .filter(node -> !node.equals(self))
+              .map(node -> view.members().get(node).address().toString())
+              .sorted()
+              .toList(),
+          grace.toSeconds());
+    } else {
+      PROGRESS.info("this node no longer waits");
+    }
+  }
+
+  /** A control plane node that was restarted with an empty store does not know its hosts. */
+  private void callControlPlane() {
+    if (!ClusterView.isVoter(cluster.selfMember())) {
+      for (Address node : lastVoters) {
+        getContext()
+            .actorSelection(node + getSelf().path().toStringWithoutAddress())
+            .tell(new WaitingNode(cluster.selfAddress().toString()), getSelf());
+      }
+    }
   }
 
   /**
    * The node can join the cluster of the sender as long as no host serves it. Otherwise two meshes
-   * would use the same address, and the sender ends.
+   * would use the same address, and the sender exits.
    */
   private void onWaitingNode(WaitingNode node) {
-    boolean isKnown =
-        members().stream().anyMatch(m -> m.address().toString().equals(node.address()));
-    if (members().stream().allMatch(member -> member.hasRole(MeshRoles.SYSTEM))) {
+    Collection<Member> members = ClusterView.of(cluster.state()).members().values();
+    if (members.stream().allMatch(ClusterView::isVoter)) {
       getContext().getSystem().eventStream().publish(node);
-    } else if (!isKnown) {
+    } else if (members.stream().noneMatch(m -> m.address().toString().equals(node.address()))) {
       getSender().tell(new OtherMesh(cluster.selfAddress().toString()), getSelf());
     }
   }
 
   private void onOtherMesh(OtherMesh mesh) {
-    if (isWaiting) {
-      end(
-          "its control plane was started again at "
-              + mesh.address()
-              + " without its state, and has other hosts");
+    if (waitsFor == Wait.CONTROL_PLANE) {
+      exit("the control plane at " + mesh.address() + " has continued with other hosts");
     }
   }
 
-  // Processes that have ended
-
-  private void onProcessEnded(ProcessEnded event) {
-    for (Member member : members()) {
-      if (member.address().equals(event.node())) {
-        EndReport ended =
-            new EndReport(
-                name(member.uniqueAddress()),
-                name(cluster.selfUniqueAddress()),
-                event.isOnThisMachine());
-        report(ended, isVoter(member));
-        onEndReport(ended);
-      }
-    }
-  }
-
-  /** Reports to those who decide: the voters, or every node if a voter has ended. */
-  private void report(EndReport ended, boolean isVoter) {
-    for (Member member : members()) {
-      if ((isVoter || isVoter(member))
-          && !member.uniqueAddress().equals(cluster.selfUniqueAddress())) {
-        colleague(member.address()).tell(ended, getSelf());
-      }
-    }
-  }
-
-  private void onEndReport(EndReport ended) {
-    endReports.add(ended);
-    getTimers().startSingleTimer(Tick.NOW, Tick.NOW, Duration.ZERO);
-  }
-
-  /**
-   * This node was paused or cut off, and the other nodes have removed it. A node of the application
-   * does not end because nodes of the mesh have removed it, but removes them.
-   */
+  /** This node was paused or cut off, and the other nodes have removed it. */
   private void onQuarantined(ThisActorSystemQuarantinedEvent event) {
     UniqueAddress other =
         UniqueAddress.apply(event.remoteAddress().address(), event.remoteAddress().uid());
-    member(other)
-        .ifPresent(
-            member -> {
-              if (isOfApplication(cluster.selfMember()) && !isOfApplication(member)) {
-                cluster.down(member.address());
-              } else {
-                end(member.address() + " reports that other nodes have removed it");
-              }
-            });
+    if (ClusterView.of(cluster.state()).members().containsKey(ClusterView.name(other))) {
+      exit(other.address() + " reports that other nodes have removed it");
+    }
   }
 
-  private void end(String why) {
-    if (!isEnding) {
-      log.error("node {} ends: {}", cluster.selfAddress(), why);
+  private void exit(String why) {
+    if (!isExiting) {
+      log.error("node {} exits: {}", cluster.selfAddress(), why);
     }
-    isEnding = true;
+    isExiting = true;
     cluster.down(cluster.selfAddress());
-  }
-
-  private static String name(UniqueAddress node) {
-    return node.address() + "#" + node.longUid();
-  }
-
-  /**
-   * Returns the current state of the cluster. Joining and exiting nodes do not count for the
-   * majority; downed nodes are ignored. If all nodes of the control plane have gone, the next one
-   * counts before it is up, because lost nodes would keep it from coming up. Uses Akka's internal
-   * view, because the public API does not report which node has lost which.
-   */
-  private ReachabilityView view() {
-    addresses.clear();
-    Set<String> application = new TreeSet<>();
-    Set<String> controlPlane = new TreeSet<>();
-    Set<String> arriving = new TreeSet<>();
-    Set<String> others = new TreeSet<>();
-    for (Member member : members()) {
-      String name = name(member.uniqueAddress());
-      addresses.put(name, member.address());
-      boolean isCounted = COUNTED.contains(member.status());
-      if (isCounted && isOfApplication(member)) {
-        application.add(name);
-      } else if (isCounted && member.hasRole(MeshRoles.SYSTEM)) {
-        controlPlane.add(name);
-      } else if (ARRIVING.contains(member.status()) && member.hasRole(MeshRoles.SYSTEM)) {
-        arriving.add(name);
-      } else if (!member.status().equals(MemberStatus.down())) {
-        others.add(name);
-      }
-    }
-    (controlPlane.isEmpty() ? controlPlane : others).addAll(arriving);
-    List<PartitionDecision.Loss> losses = losses();
-    endReports.retain(addresses.keySet());
-    return new ReachabilityView(
-        application,
-        controlPlane,
-        others,
-        losses,
-        endReports.refused(losses),
-        endReports.ended(losses));
-  }
-
-  private Collection<Member> members() {
-    return CollectionConverters.asJavaCollection(cluster.readView().members());
-  }
-
-  /** Returns the member with this address, unless it was removed. */
-  private Optional<Member> member(UniqueAddress node) {
-    return members().stream().filter(member -> member.uniqueAddress().equals(node)).findFirst();
-  }
-
-  /** Whether a node belongs to an application that embeds the mesh, and has no role of the mesh. */
-  private static boolean isOfApplication(Member member) {
-    return Collections.disjoint(member.getRoles(), MESH_ROLES);
-  }
-
-  private static boolean isVoter(Member member) {
-    return isOfApplication(member) || member.hasRole(MeshRoles.SYSTEM);
-  }
-
-  private List<PartitionDecision.Loss> losses() {
-    List<PartitionDecision.Loss> losses = new ArrayList<>();
-    for (Reachability.Record record :
-        CollectionConverters.asJava(cluster.readView().reachability().records())) {
-      if (!record.status().equals(Reachability.Reachable$.MODULE$)) {
-        losses.add(new PartitionDecision.Loss(name(record.observer()), name(record.subject())));
-      }
-    }
-    return losses;
   }
 }

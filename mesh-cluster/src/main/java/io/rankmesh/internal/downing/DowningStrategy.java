@@ -1,145 +1,140 @@
 package io.rankmesh.internal.downing;
 
+import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides what one node does about lost nodes. A node that votes in the {@link PartitionDecision}
- * removes them, but only on the side with the majority: at once if their process has ended, and
- * else after they have been lost for long enough. Every node on another side ends itself.
- *
- * <p>If all control plane nodes have ended, the nodes of the mesh wait for a new one, as long as
- * the machine of an old one answers. If it does not, the control plane may be running on the other
- * side of a partition, and they end. Nodes of the application do not need a control plane. If the
- * majority of the application is lost, the mesh continues without it, provided that all control
- * plane nodes are together. So no second control plane can exist on the other side.
+ * Decides what one node does about lost nodes (docs/adr/0008). A side with a quorum removes the
+ * others. A side that the others could remove exits. Any other side waits, for at most the grace
+ * period.
  */
 final class DowningStrategy {
-  /**
-   * Factor for the waiting time before the mesh removes the application. If the application
-   * continues, it has removed the mesh by then.
-   */
-  private static final int WITHOUT_APPLICATION = 2;
-
   private final String self;
   private final long stableAfterNs;
-  private final long graceNs;
+  private final LeaseSettings leases;
   private final Map<String, Long> lostSince = new HashMap<>();
-  private Optional<Long> isolatedSince = Optional.empty();
+  private Optional<Long> outvotedSince = Optional.empty();
   private Optional<Long> waitingSince = Optional.empty();
-  private long answeredAt;
   private boolean hadControlPlane;
+
+  /**
+   * What this node knows.
+   *
+   * @param members the nodes of the roster that are not down
+   * @param exited members whose process has certainly exited
+   */
+  record Observation(Roster roster, Set<String> members, List<Loss> losses, Set<String> exited) {}
+
+  /** What a node waits for. */
+  enum Wait {
+    NOTHING,
+    /** Most voters are lost, but nobody can remove this node. */
+    CONTROL_PLANE,
+    /** This node is the sole voter, and has lost most hosts. */
+    HOSTS
+  }
 
   /**
    * The actions to take now.
    *
    * @param down nodes to remove
-   * @param waits whether this node waits for a new control plane
-   * @param end why this node must end, if it must
+   * @param exit why this node must exit, if it must
    */
-  record Verdict(List<String> down, boolean waits, Optional<String> end) {}
+  record Verdict(Set<String> down, Wait waitsFor, Optional<String> exit) {}
 
   /**
    * Creates a strategy without lost nodes.
    *
    * @param self name of this node
    * @param stableAfter how long a node must be lost without interruption
-   * @param grace how long to wait for a new control plane when all its nodes have ended
    */
-  DowningStrategy(String self, Duration stableAfter, Duration grace) {
+  DowningStrategy(String self, Duration stableAfter, LeaseSettings leases) {
     this.self = self;
     this.stableAfterNs = stableAfter.toNanos();
-    this.graceNs = grace.toNanos();
+    this.leases = leases;
   }
 
-  /**
-   * @param answers whether the machine of a control plane node that has ended still answers;
-   *     ignored while the cluster has a control plane
-   */
-  Verdict at(ReachabilityView view, boolean answers, long nowNs) {
-    boolean isOfMesh = !view.application().contains(self);
-    hadControlPlane |= !view.controlPlane().isEmpty();
-    PartitionDecision sides = PartitionDecision.of(view);
-    int removalFactor = 1;
-    if (isOfMesh && !view.application().isEmpty() && !continues(sides)) {
-      PartitionDecision ofMesh = PartitionDecision.of(view.withoutVotesOfTheApplication());
-      if (ofMesh.together().containsAll(view.controlPlane())) {
-        sides = ofMesh;
-        removalFactor = WITHOUT_APPLICATION;
+  Verdict at(Observation seen, long nowNs) {
+    Roster roster = seen.roster();
+    hadControlPlane |= !roster.voters().isEmpty();
+    Set<String> running = new TreeSet<>(seen.members());
+    running.removeAll(seen.exited());
+    Set<String> reached = new TreeSet<>(running);
+    seen.losses().stream()
+        .filter(loss -> loss.observer().equals(self))
+        .forEach(loss -> reached.remove(loss.subject()));
+    Set<String> side = PartitionDecision.of(running, roster.voters(), seen.losses()).together();
+    lostSince.keySet().removeIf(node -> side.contains(node) || !seen.members().contains(node));
+    seen.members().stream()
+        .filter(node -> !side.contains(node))
+        .forEach(node -> lostSince.putIfAbsent(node, nowNs));
+
+    Set<String> down = down(seen, side, nowNs);
+    boolean isOutvoted = !roster.hasVeto(reached);
+    boolean lacksControlPlane = hadControlPlane && !hasControlPlane(roster, reached);
+    outvotedSince = since(outvotedSince, isOutvoted, nowNs);
+    waitingSince = since(waitingSince, lacksControlPlane, nowNs);
+    boolean lacksHosts =
+        roster.voters().equals(Set.of(self)) && !down.containsAll(lostFor(stableAfterNs, nowNs));
+    Wait wait =
+        lacksControlPlane && !isOutvoted
+            ? Wait.CONTROL_PLANE
+            : lacksHosts ? Wait.HOSTS : Wait.NOTHING;
+    return new Verdict(down, wait, exit(roster, nowNs));
+  }
+
+  private static boolean hasControlPlane(Roster roster, Set<String> reached) {
+    return 2 * roster.voters().stream().filter(reached::contains).count() > roster.voters().size();
+  }
+
+  private Set<String> down(Observation seen, Set<String> side, long nowNs) {
+    Roster roster = seen.roster();
+    Set<String> voters = roster.voters();
+    // Even a certain exit does not reduce the number of voters without a majority of them.
+    Set<String> down = new TreeSet<>(seen.exited());
+    down.removeIf(node -> voters.size() > 1 && voters.contains(node) && !roster.hasQuorum(side));
+    if (side.contains(self) && (voters.contains(self) || voters.isEmpty())) {
+      if (roster.hasQuorum(side) || roster.hasVeto(side) && lostOnlyNewcomers(roster, side)) {
+        down.addAll(lostFor(stableAfterNs, nowNs));
+      } else if (roster.hasMostVoters(side)) {
+        down.addAll(lostFor(leases.grace().plus(leases.expiry()).toNanos(), nowNs));
       }
     }
-    lostSince.keySet().retainAll(sides.lost());
-    sides.lost().forEach(node -> lostSince.putIfAbsent(node, nowNs));
-    boolean waits = isOfMesh && hadControlPlane && view.refused().containsAll(view.controlPlane());
-    Optional<String> end =
-        waits ? endOfWaiting(answers, nowNs) : endOfIsolation(view, sides, nowNs);
-    if (!waits) {
-      waitingSince = Optional.empty();
-    }
-    return new Verdict(down(view, sides, removalFactor, nowNs), waits, end);
+    return down;
   }
 
-  /** Returns why this node no longer waits for a new control plane. */
-  private Optional<String> endOfWaiting(boolean answers, long nowNs) {
-    isolatedSince = Optional.empty();
-    if (waitingSince.isEmpty() || answers) {
-      answeredAt = nowNs;
-    }
-    waitingSince = waitingSince.or(() -> Optional.of(nowNs));
-    if (nowNs - waitingSince.get() >= graceNs) {
+  /** Nodes that have never been up have no ranks. */
+  private static boolean lostOnlyNewcomers(Roster roster, Set<String> side) {
+    return side.containsAll(roster.names(node -> node.status() != Roster.Status.JOINING));
+  }
+
+  private List<String> lostFor(long durationNs, long nowNs) {
+    return lostSince.keySet().stream()
+        .filter(node -> nowNs - lostSince.get(node) >= durationNs)
+        .toList();
+  }
+
+  private Optional<String> exit(Roster roster, long nowNs) {
+    if (outvotedSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
       return Optional.of(
-          "the control plane has ended, and was not started again within "
-              + Duration.ofNanos(graceNs).toSeconds()
-              + " s");
+          roster.voters().size() > 1
+              ? "it can't reach a majority of the control plane nodes"
+              : "it can reach neither the control plane nor most hosts");
     }
-    return nowNs - answeredAt >= stableAfterNs
-        ? Optional.of("the control plane has ended, and its machine no longer answers")
-        : Optional.empty();
+    return waitingSince
+        .filter(since -> nowNs - since >= leases.grace().toNanos())
+        .map(
+            since ->
+                "the control plane has not returned within " + leases.grace().toSeconds() + " s");
   }
 
-  /** Returns why this node can't continue on its side of the cluster. */
-  private Optional<String> endOfIsolation(
-      ReachabilityView view, PartitionDecision sides, long nowNs) {
-    boolean isIsolated = !continues(sides) && (hadControlPlane || !view.application().isEmpty());
-    isolatedSince = isIsolated ? isolatedSince.or(() -> Optional.of(nowNs)) : Optional.empty();
-    return isolatedSince
-        .filter(since -> nowNs - since >= stableAfterNs)
-        .map(since -> why(view, sides));
-  }
-
-  private boolean continues(PartitionDecision sides) {
-    return sides.hasMajority() && !sides.lost().contains(self);
-  }
-
-  private static String why(ReachabilityView view, PartitionDecision sides) {
-    if (sides.hasMajority()) {
-      return "it can't reach, or is not reached by, the side of " + sides.together();
-    }
-    return view.application().isEmpty()
-        ? "the majority of the control plane's nodes " + view.controlPlane() + " is lost"
-        : "the majority of the application's nodes " + view.application() + " is lost";
-  }
-
-  /** Returns the nodes that this node removes. If no voter is left, every node removes voters. */
-  private List<String> down(
-      ReachabilityView view, PartitionDecision sides, int factor, long nowNs) {
-    if (!continues(sides)) {
-      return List.of();
-    }
-    boolean votes = view.application().contains(self) || view.controlPlane().contains(self);
-    boolean hasVoter =
-        sides.together().stream()
-            .anyMatch(n -> view.application().contains(n) || view.controlPlane().contains(n));
-    return new TreeSet<>(lostSince.keySet())
-        .stream()
-            .filter(
-                node ->
-                    view.ended().contains(node) && (votes || !hasVoter)
-                        || votes && nowNs - lostSince.get(node) >= factor * stableAfterNs)
-            .toList();
+  private static Optional<Long> since(Optional<Long> before, boolean holds, long nowNs) {
+    return holds ? before.or(() -> Optional.of(nowNs)) : Optional.empty();
   }
 }

@@ -12,10 +12,8 @@ import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * The downing provider of a mesh: set {@code akka.cluster.downing-provider-class} to this class on
- * all nodes. The side with the majority of the control plane's nodes continues, with all nodes that
- * it can reach (SY-3). In a cluster with nodes that have no role of the mesh, the side with the
- * majority of these nodes continues.
+ * The downing provider of a standalone mesh. The side with the majority of the control plane nodes
+ * continues, with all nodes that it can reach (docs/adr/0008).
  *
  * <p>In contrast to Akka's provider, only nodes that count for the majority remove others, and the
  * cluster survives when two nodes die one after the other. The settings are Akka's: {@code
@@ -26,7 +24,7 @@ public final class MeshDowning extends DowningProvider {
 
   private final Duration stableAfter;
   private final Duration margin;
-  private final Duration grace;
+  private final LeaseSettings leases;
 
   /**
    * Called by Akka.
@@ -37,7 +35,7 @@ public final class MeshDowning extends DowningProvider {
     Config config = system.settings().config();
     this.stableAfter =
         Settings.at(config, "akka.cluster.split-brain-resolver").positiveDuration("stable-after");
-    this.grace = Settings.at(config, "mesh.host").positiveDuration("control-plane-grace");
+    this.leases = LeaseSettings.from(config);
     Config cluster = config.getConfig("akka.cluster");
     boolean isOff = cluster.getString(MARGIN).equals("off");
     this.margin = isOff ? Duration.ZERO : cluster.getDuration(MARGIN);
@@ -51,6 +49,6 @@ public final class MeshDowning extends DowningProvider {
 
   @Override
   public Option<Props> downingActorProps() {
-    return Some.apply(DowningActor.props(stableAfter, grace));
+    return Some.apply(DowningActor.props(stableAfter, leases));
   }
 }

@@ -9,33 +9,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.ToIntFunction;
 
 /**
  * Divides the nodes of a cluster into nodes that continue together and nodes that are lost, based
  * on reports of which node can't reach which.
  *
- * <p>Nodes of the application and of the control plane vote. One node of the application has more
- * votes than all nodes of the control plane, so the loss of mesh nodes never costs the application
- * its majority. In a cluster without nodes of the application, the control plane decides alone.
- *
- * <p>The first step selects the voters with the most votes that have not lost each other; of
- * several sets, the one with the lowest names. It omits a voter that has ended according to several
- * other nodes, because in a large cluster Akka lets only nine nodes watch each node, and no voter
- * may be among them. The second step adds the other nodes, starting with those that the fewest
- * nodes have lost. A node is left out if it has lost a selected node or a selected node has lost
- * it.
+ * <p>The first step selects the most voters that have not lost each other; of several sets, the one
+ * with the lowest names. Reports of other nodes never exclude a voter. The second step adds the
+ * other nodes, starting with those that have the fewest broken links. A node is left out if it has
+ * lost a selected node or a selected node has lost it.
  *
  * <p>As a result, earlier reports of a node that has died have no effect, and of two nodes that
  * have lost only each other, one stays. All nodes with the same reports reach the same decision.
  *
  * @param together nodes that continue
  * @param lost nodes that do not
- * @param hasMajority whether the nodes that continue have more than half of the votes, or exactly
- *     half and the voter with the lowest name; or whether all other voters have ended, so that no
- *     other side can continue
  */
-record PartitionDecision(Set<String> together, Set<String> lost, boolean hasMajority) {
+record PartitionDecision(Set<String> together, Set<String> lost) {
   /** Maximum number of nodes for which every subset is examined. */
   private static final int FEW = 10;
 
@@ -43,38 +33,21 @@ record PartitionDecision(Set<String> together, Set<String> lost, boolean hasMajo
   record Loss(String observer, String subject) {}
 
   /** Divides the nodes. Ignores reports that involve unknown nodes. */
-  static PartitionDecision of(ReachabilityView view) {
-    List<String> voters = new ArrayList<>(new TreeSet<>(view.application()));
-    voters.addAll(new TreeSet<>(view.controlPlane()));
-    Set<String> all = new TreeSet<>(voters);
-    all.addAll(view.others());
-    Conflicts conflicts = new Conflicts(all, view.losses());
-    ToIntFunction<String> votes =
-        node -> view.application().contains(node) ? 1 + view.controlPlane().size() : 1;
-    List<String> running =
-        voters.stream()
-            .filter(node -> !view.ended().contains(node))
-            .filter(node -> !conflicts.hasEnded(node, view.others()))
-            .toList();
-    Set<String> chosen = conflicts.most(running, votes);
-    Set<String> together = new TreeSet<>(chosen);
-    view.others().stream()
-        .filter(node -> !view.ended().contains(node))
+  static PartitionDecision of(Set<String> nodes, Set<String> voters, Collection<Loss> losses) {
+    Conflicts conflicts = new Conflicts(nodes, losses);
+    Set<String> together =
+        conflicts.most(voters.stream().filter(nodes::contains).sorted().toList());
+    Set<String> others = new TreeSet<>(nodes);
+    others.removeIf(node -> voters.contains(node) || conflicts.isAny(node, together));
+    others.stream()
         .sorted(
-            Comparator.comparingInt(conflicts::timesLost).thenComparing(Comparator.naturalOrder()))
+            Comparator.comparingLong((String node) -> conflicts.count(node, others))
+                .thenComparingInt(conflicts::timesLost))
         .filter(node -> !conflicts.isAny(node, together))
         .forEach(together::add);
-    all.removeAll(together);
-    int balance = 2 * sum(chosen, votes) - sum(voters, votes);
-    boolean isLowest = !voters.isEmpty() && chosen.contains(voters.get(0));
-    boolean isOnlySide =
-        voters.stream().allMatch(node -> chosen.contains(node) || view.refused().contains(node));
-    return new PartitionDecision(
-        together, all, balance > 0 || balance == 0 && isLowest || isOnlySide);
-  }
-
-  private static int sum(Collection<String> nodes, ToIntFunction<String> votes) {
-    return nodes.stream().mapToInt(votes).sum();
+    Set<String> lost = new TreeSet<>(nodes);
+    lost.removeAll(together);
+    return new PartitionDecision(together, lost);
   }
 
   /** The pairs of nodes of which at least one has lost the other. */
@@ -97,23 +70,18 @@ record PartitionDecision(Set<String> together, Set<String> lost, boolean hasMajo
     }
 
     boolean isAny(String node, Set<String> among) {
-      return of.getOrDefault(node, Set.of()).stream().anyMatch(among::contains);
+      return count(node, among) > 0;
     }
 
-    /** Whether several of these nodes have lost the node, which has lost none of them. */
-    boolean hasEnded(String node, Set<String> watchers) {
-      Set<String> witnesses = new HashSet<>(observers.getOrDefault(node, Set.of()));
-      witnesses.retainAll(watchers);
-      return witnesses.size() > 1
-          && witnesses.stream()
-              .noneMatch(witness -> observers.getOrDefault(witness, Set.of()).contains(node));
+    long count(String node, Set<String> among) {
+      return of.getOrDefault(node, Set.of()).stream().filter(among::contains).count();
     }
 
     /**
-     * Returns the nodes with the most votes that have no conflict; the first of several sets. Large
-     * clusters use a greedy search instead, which may find fewer votes.
+     * Returns the most nodes that have no conflict; the first of several sets. Large clusters use a
+     * greedy search instead, which may find fewer.
      */
-    Set<String> most(List<String> sorted, ToIntFunction<String> votes) {
+    Set<String> most(List<String> sorted) {
       if (sorted.size() > FEW) {
         Set<String> some = new TreeSet<>();
         sorted.stream()
@@ -122,21 +90,16 @@ record PartitionDecision(Set<String> together, Set<String> lost, boolean hasMajo
             .forEach(some::add);
         return some;
       }
-      return most(sorted, votes, 0, new ArrayList<>(), new ArrayList<>());
+      return most(sorted, 0, new ArrayList<>(), new ArrayList<>());
     }
 
     /**
      * Tries each node first with and then without it, so that the first result has the lowest
      * names.
      */
-    private Set<String> most(
-        List<String> all,
-        ToIntFunction<String> votes,
-        int next,
-        List<String> chosen,
-        List<String> best) {
+    private Set<String> most(List<String> all, int next, List<String> chosen, List<String> best) {
       if (next == all.size()) {
-        if (sum(chosen, votes) > sum(best, votes)) {
+        if (chosen.size() > best.size()) {
           best.clear();
           best.addAll(chosen);
         }
@@ -145,10 +108,10 @@ record PartitionDecision(Set<String> together, Set<String> lost, boolean hasMajo
       String node = all.get(next);
       if (chosen.stream().noneMatch(of.getOrDefault(node, Set.of())::contains)) {
         chosen.add(node);
-        most(all, votes, next + 1, chosen, best);
+        most(all, next + 1, chosen, best);
         chosen.remove(chosen.size() - 1);
       }
-      return most(all, votes, next + 1, chosen, best);
+      return most(all, next + 1, chosen, best);
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The downing provider for Akka Cluster. Decides which nodes are removed when nodes can't reach
- * each other (SY-3). {@link io.rankmesh.internal.downing.PartitionDecision} contains the decision
- * in plain Java.
+ * Quorums and leases (docs/adr/0008): which nodes are removed when nodes can't reach each other,
+ * and how long a host may run ranks that can be restarted elsewhere. {@code Roster}, {@code Lease},
+ * {@code PartitionDecision} and {@code DowningStrategy} decide in plain Java.
  */
 package io.rankmesh.internal.downing;

@@ -28,7 +28,8 @@ class PartitionDecisionTest {
     "a node of the control plane has died that had lost another, s1>s2 s2>s1 s3>s1, s1",
     "two of the control plane have lost only each other, s1>s2 s2>s1, s2",
     "a dead host that only another one watches, c>a, a",
-    "a dead node of the control plane that only hosts watch, a>s1 b>s1, s1"
+    "two hosts have lost a node of the control plane, a>s1 b>s1, a b",
+    "a host has lost several that do not watch it, d>a d>b d>c, d"
   })
   @DisplayName(
       "SY-3: lost nodes are determined from the observations, those of the control plane first")
@@ -36,7 +37,6 @@ class PartitionDecisionTest {
     PartitionDecision sides = decide(THREE, HOSTS, losses(losses));
 
     assertThat(new TreeSet<>(sides.lost())).as(what).isEqualTo(words(lost));
-    assertThat(sides.hasMajority()).isTrue();
   }
 
   @Test
@@ -49,51 +49,7 @@ class PartitionDecisionTest {
     for (List<Loss> seen : List.of(here, there)) {
       PartitionDecision sides = decide(THREE, hosts, seen);
       assertThat(sides.together()).containsExactlyInAnyOrder("s2", "s3", "b");
-      assertThat(sides.hasMajority()).isTrue();
     }
-  }
-
-  @Test
-  @DisplayName("SY-3: of two equal halves, both sides keep the one with the lowest node name")
-  void halves() {
-    Set<String> four = Set.of("s1", "s2", "s3", "s4");
-
-    for (String seen : List.of("s1>s3 s1>s4 s2>s3 s2>s4", "s3>s1 s3>s2 s4>s1 s4>s2")) {
-      PartitionDecision sides = decide(four, Set.of(), losses(seen));
-      assertThat(sides.together()).containsExactlyInAnyOrder("s1", "s2");
-      assertThat(sides.hasMajority()).isTrue();
-    }
-  }
-
-  @Test
-  @DisplayName("SY-3: without the only control-plane node, no side has a majority")
-  void withoutTheOnlyOne() {
-    PartitionDecision sides = decide(Set.of("s1"), Set.of("a", "b"), losses("a>s1 b>s1"));
-
-    assertThat(sides.hasMajority()).isFalse();
-  }
-
-  @ParameterizedTest(name = "{0}: {3} lost")
-  @CsvSource({
-    "the control plane and a host have died, 2, x1>s1 x1>a x2>s1 x2>a, a s1",
-    "only one node of the application remains, 1, x1>s1 x1>a, a s1",
-    "a connection to the control plane is broken, 3, x1>s1 s1>x1, s1",
-    "the smaller part of the application has the control plane, 3, x2>x1 x3>x1 x2>s1 x3>s1, s1 x1",
-    "of two halves one has the control plane, 2, x1>s1 x1>a x1>x2, x1",
-    "a dead node of the application that only the mesh watches, 3, a>x1 b>x1, x1"
-  })
-  @DisplayName(
-      "SY-3: in a cluster with an application, the majority of the application's nodes continues")
-  void theApplicationsMajorityContinues(String what, int nodes, String losses, String lost) {
-    Set<String> application = Set.copyOf(List.of("x1", "x2", "x3").subList(0, nodes));
-
-    PartitionDecision sides =
-        PartitionDecision.of(
-            new ReachabilityView(
-                application, Set.of("s1"), Set.of("a", "b"), losses(losses), Set.of(), Set.of()));
-
-    assertThat(new TreeSet<>(sides.lost())).as(what).isEqualTo(words(lost));
-    assertThat(sides.hasMajority()).isTrue();
   }
 
   @Test
@@ -122,18 +78,19 @@ class PartitionDecisionTest {
 
   private static PartitionDecision decide(
       Set<String> controlPlane, Set<String> others, List<Loss> losses) {
-    return PartitionDecision.of(
-        new ReachabilityView(Set.of(), controlPlane, others, losses, Set.of(), Set.of()));
+    Set<String> all = new TreeSet<>(controlPlane);
+    all.addAll(others);
+    return PartitionDecision.of(all, controlPlane, losses);
   }
 
-  private static List<Loss> losses(String text) {
+  static List<Loss> losses(String text) {
     return words(text).stream()
         .map(word -> word.split(">"))
         .map(pair -> new Loss(pair[0], pair[1]))
         .toList();
   }
 
-  private static TreeSet<String> words(String text) {
+  static TreeSet<String> words(String text) {
     TreeSet<String> words = new TreeSet<>(List.of(text.trim().split(" ")));
     words.remove("");
     return words;

@@ -8,6 +8,7 @@ import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -31,6 +32,20 @@ class ProcessProbeTest {
     connection.close();
 
     Waiting.until("the refusal", () -> probe.ask() == Answer.REFUSED);
+    Waiting.until("the free port", probe::hasExited);
+  }
+
+  @Test
+  @DisplayName("SY-3: a refused connection proves no exit while a process holds the port")
+  void aRefusalAlone() throws IOException {
+    try (Socket process = new Socket()) {
+      process.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      ProcessProbe probe = new ProcessProbe("127.0.0.1", process.getLocalPort());
+
+      Waiting.until("the refusal", () -> probe.ask() == Answer.REFUSED);
+
+      assertThat(probe.hasExited()).isFalse();
+    }
   }
 
   @Test

@@ -31,6 +31,9 @@ public sealed interface MembershipEvent {
   /** The node is reachable again. */
   record NodeReachable(ClusterNode node) implements MembershipEvent {}
 
-  /** The node was removed from the cluster because it left or was downed. */
+  /**
+   * The node was removed from the cluster because it left or was downed. If it was a host, its
+   * leased ranks have stopped.
+   */
   record NodeRemoved(ClusterNode node) implements MembershipEvent {}
 }

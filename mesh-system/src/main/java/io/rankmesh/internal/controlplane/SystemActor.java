@@ -160,7 +160,7 @@ public final class SystemActor {
     worlds.restore(previous.worlds(), now());
     isRestoring = !worlds.isRestored();
     timers.startSingleTimer(new RestoreTimeOver(), setup.settings().restoreTime());
-    setup.membership().subscribe(context.getSelf().narrow());
+    setup.membership().subscribe(context.getSelf().narrow(), worlds.hostNodes());
     commit(() -> {});
     return running();
   }

@@ -86,9 +86,32 @@ record Evictions(MeshState state, Shutdowns shutdowns) {
     if (expired.filter(world -> world.status().isOver()).isPresent()) {
       StopScope world = new StopScope.Worlds(List.of(id));
       shutdowns.stop(world, state.limits().procStop(), Optional.empty(), now);
+    } else if (expired.filter(this::waitsForLease).isPresent()) {
+      startDeadline(expired.get(), state.limits().worldEviction(), now);
     } else {
       expired.ifPresent(world -> shutdowns.evict(world, causes(world), now));
     }
+  }
+
+  /** The ranks of an unreachable host may still run, so the world has had no chance to recover. */
+  private boolean waitsForLease(WorldState world) {
+    return canRecover(world)
+        && world.hosts().byRank().values().stream()
+            .anyMatch(host -> state.ledger().isUnreachable(host.clusterNode()));
+  }
+
+  /** Gives a world the whole timeout to replace the ranks of a host that it has waited for. */
+  void hostGone(WorldState world, Instant now) {
+    if (world.evictionAt().isPresent() && waitsForLease(world)) {
+      startDeadline(world, state.limits().worldEviction(), now);
+    }
+  }
+
+  private boolean canRecover(WorldState world) {
+    return world.respawns()
+        && !world.restarts().hasGivenUp()
+        && !world.status().isOver()
+        && !state.isStopping(world.id());
   }
 
   /** Evicts the worlds of an owner that has ended or can't be reached. */

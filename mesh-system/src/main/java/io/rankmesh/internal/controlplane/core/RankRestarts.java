@@ -6,6 +6,7 @@ import io.rankmesh.internal.controlplane.core.Effect.Deadline;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
@@ -93,6 +94,23 @@ record RankRestarts(MeshState state, RankPlacement placement) {
     return slot.isLost()
         || slot.hasCompleted()
         || slot.joined().isPresent() && state.ledger().isGone(slot.proc());
+  }
+
+  /**
+   * Returns whether the rank was lost with its host, and has no lease that would have stopped it.
+   */
+  boolean mayStillRun(WorldState world, ProcSlot slot) {
+    Optional<ProcHealth> health =
+        slot.stage() instanceof ProcSlot.Lost lost
+            ? Optional.of(lost.health())
+            : state
+                .ledger()
+                .state(slot.proc())
+                .filter(slot::isJoinOf)
+                .map(ProcSupervisionState::health);
+    return !world.respawns()
+        && health.equals(Optional.of(new ProcHealth.Expired(true)))
+        && slot.host().filter(host -> !state.isRemoved(host.clusterNode())).isEmpty();
   }
 
   /** Requests the hosts to end these ranks in order. */

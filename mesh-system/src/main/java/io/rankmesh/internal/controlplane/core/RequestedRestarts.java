@@ -2,7 +2,6 @@ package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.topology.RankSet;
@@ -45,6 +44,12 @@ record RequestedRestarts(
     List<String> obstacles = new ArrayList<>();
     for (int rank : ranks.stream().toArray()) {
       Optional<ProcSlot> slot = world.slot(id.proc(rank));
+      if (slot.filter(its -> restarts.mayStillRun(world, its)).isPresent()) {
+        return refused(
+            world,
+            id.proc(rank) + " was lost with its host and may still run, because it has no lease",
+            "stop the world and create it again; ranks of worlds with respawn have a lease");
+      }
       if (slot.filter(its -> isRestarted(world, its, newestStart)).isEmpty()) {
         Optional<String> obstacle = obstacle(slot, move.isPresent(), wanted);
         obstacle.ifPresent(why -> obstacles.add(id.proc(rank) + " " + why));
@@ -67,8 +72,7 @@ record RequestedRestarts(
     }
     begin(world, withJointRanks(world, chosen), targets, now);
     RankSet all = world.restartsJointly() ? RankSet.range(0, world.shape().size()) : ranks;
-    return new RestartReply.Restarting(
-        all, world.request().orElseThrow().recovery() instanceof Recovery.Respawn);
+    return new RestartReply.Restarting(all, world.respawns());
   }
 
   /** Returns why no rank of the world can be restarted, if that is the case. */

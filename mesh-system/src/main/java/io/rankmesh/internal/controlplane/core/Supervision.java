@@ -259,6 +259,12 @@ record Supervision(
    * does not restart ranks (SA-3).
    */
   private void newestLost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
+    if (world.restarts().isRequested(slot)
+        && world.hasRankOf(slot)
+        && restarts.mayStillRun(world, slot)) {
+      world.restarts().remove(slot.proc().rank().value());
+      failed(world, slot, health, now);
+    }
     if (world.restarts().isRequested(slot)) {
       if (health instanceof ProcHealth.Expired && !isHostRemoved(slot)) {
         return; // the process has left the cluster; its host reports its end

@@ -208,6 +208,9 @@ final class TakeOver {
       world.failures().recovered(now);
     }
     restoreSlots(world, record, now);
+    if (world.restarts().isWaiting()) {
+      restarts.awaitProgramsEnd(world); // the previous control plane may have been waiting, too
+    }
     for (WorldRecord.Restart restart : record.restarts()) {
       restart.ranks().stream()
           .mapToObj(rank -> world.slot(world.id().proc(rank)))

@@ -89,6 +89,11 @@ final class WorldState {
     return runsPrograms() && !restartsJointly();
   }
 
+  /** Returns whether lost ranks are restarted. Only such ranks run under their host's lease. */
+  boolean respawns() {
+    return request.filter(r -> r.recovery() instanceof Recovery.Respawn).isPresent();
+  }
+
   /** Returns whether the loss of a rank restarts all ranks. */
   boolean restartsJointly() {
     return request

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Holds all worlds and makes every decision about them; the entry point of the core.
@@ -124,6 +125,11 @@ public final class Worlds {
 
   // Nodes and hosts
 
+  /** Returns the nodes of all known hosts. */
+  public Set<ClusterNode> hostNodes() {
+    return state.hosts().all().stream().map(HostNode::clusterNode).collect(Collectors.toSet());
+  }
+
   /**
    * Sets the present members of the cluster. Removes all other hosts before anything starts on
    * them.
@@ -204,6 +210,7 @@ public final class Worlds {
           .forEach(slot -> supervision.lost(slot, new ProcHealth.Expired(true), now));
       if (world.hosts().isOn(host.node())) {
         restarts.awaitProgramsEnd(world);
+        evictions.hostGone(world, now);
         world.hosts().remove(host.node());
         state.changed(world);
       }

@@ -318,4 +318,20 @@ class ProgramWorldsTest {
     scene.programsHaveEnded(TRAIN);
     assertThat(scene.spawned()).containsExactly("akka://mesh@10.0.0.3:25520: train[2] train[3]");
   }
+
+  @Test
+  @DisplayName("SA-14: a take-over does not cut short the wait for the programs of a lost host")
+  void theWaitSurvivesATakeOver() {
+    create(new Recovery.Respawn(2, Duration.ofMinutes(1), false));
+    join(0, 1, 2, 3);
+    scene.removed(Q);
+
+    scene.movesControlPlane();
+    scene.poolHosts("akka://mesh@10.0.0.3:25520");
+    scene.restoreTimeIsOver();
+    assertThat(scene.spawned()).isEmpty();
+
+    scene.programsHaveEnded(TRAIN);
+    assertThat(scene.spawned()).containsExactly("akka://mesh@10.0.0.3:25520: train[2] train[3]");
+  }
 }

@@ -7,9 +7,9 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
@@ -213,13 +213,8 @@ class RequestedRestartTest {
     scene.restart(TRAIN, ANYWHERE, 2, 3);
     endsAndJoins(TRAIN.proc(2));
     endsAndJoins(LAST);
-    scene.removed("r");
-    assertThat(scene.deadlines()).hasSize(1);
 
-    scene.forgetEffects();
-    scene.restart(TRAIN, Optional.empty(), 2, 3);
-
-    assertThat(scene.spawned()).containsExactly("q: train[2] train[3]");
+    assertThat(scene.worlds.idleHosts(SnapshotFilter.all())).containsExactly("q");
   }
 
   @Test
@@ -251,14 +246,18 @@ class RequestedRestartTest {
   }
 
   @Test
-  @DisplayName("SA-26: a rank whose host is lost during the restart starts on another host")
+  @DisplayName("SA-26: a rank without a lease may outlive its lost host, so it is not restarted")
   void theHostIsLost() {
     scene.poolHosts("r");
-    scene.restart(TRAIN, Optional.empty(), 2, 3);
-    scene.worlds.nodeRemoved(new ClusterNode("q", 1), scene.now);
+    scene.restart(TRAIN, Optional.empty(), 3);
 
-    assertThat(scene.effectsOf(worlds -> {})).isNotNull();
-    assertThat(scene.spawned()).containsExactly("r: train[2] train[3]");
+    scene.removed("q");
+
+    assertThat(scene.spawned()).isEmpty();
+    assertThat(scene.deadlines()).hasSize(1);
+    assertThat(scene.restart(TRAIN, Optional.empty(), 2)).asString().contains("may still run");
+    scene.movesControlPlane();
+    assertThat(scene.restart(TRAIN, Optional.empty(), 3)).asString().contains("may still run");
   }
 
   @Test

@@ -75,6 +75,34 @@ class RespawnTest {
   }
 
   @Test
+  @DisplayName("SA-14: a world waits for an unreachable host, and then has its whole timeout")
+  void waitsForTheLease() {
+    scene.poolHosts("r");
+    scene.unreachable("q");
+    scene.exits(LAST, 137);
+
+    scene.evictionIsDue(TRAIN);
+    assertThat(scene.all(Effect.StopProc.class)).isEmpty();
+    assertThat(scene.spawned()).isEmpty();
+
+    scene.passes(Duration.ofSeconds(29));
+    scene.removed("q");
+    assertThat(scene.spawned()).containsExactly("r: train[2] train[3]");
+    assertThat(scene.recordOf(TRAIN).evictionAt()).contains(scene.now.plusSeconds(30));
+  }
+
+  @Test
+  @DisplayName("SA-26: a leased rank whose host is lost during its restart starts on another host")
+  void theHostIsLostDuringARestart() {
+    scene.poolHosts("r");
+    scene.restart(TRAIN, Optional.empty(), 2, 3);
+
+    scene.removed("q");
+
+    assertThat(scene.spawned()).containsExactly("r: train[2] train[3]");
+  }
+
+  @Test
   @DisplayName("SA-14: repeated exits before the join do not extend the deadline")
   void repeatedExitsDoNotExtendTheDeadline() {
     scene.exits(LAST, 1);

@@ -1,0 +1,88 @@
+package io.rankmesh.internal.downing;
+
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.Reachability;
+import akka.cluster.UniqueAddress;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * A snapshot of Akka's cluster state, by the names of the {@link Roster}.
+ *
+ * @param members all members that are not down
+ * @param unreachable those that any failure detector has lost
+ */
+record ClusterView(Roster roster, Map<String, Member> members, Set<String> unreachable) {
+
+  static ClusterView of(CurrentClusterState state) {
+    List<Member> all = StreamSupport.stream(state.getMembers().spliterator(), false).toList();
+    List<Member> admitted = all.stream().filter(ClusterView::hasBeenUp).toList();
+    long voters = admitted.stream().filter(ClusterView::isVoter).count();
+    List<Roster.Node> nodes = new ArrayList<>();
+    Map<String, Member> members = new HashMap<>();
+    for (Member member : all) {
+      // The founders of a cluster decide as if they were up.
+      Roster.Status status = admitted.isEmpty() ? Roster.Status.UP : status(member, voters);
+      nodes.add(
+          new Roster.Node(name(member), isVoter(member), member.hasRole(MeshRoles.HOST), status));
+      if (member.status() != MemberStatus.down()) {
+        members.put(name(member), member);
+      }
+    }
+    Set<String> unreachable =
+        state.getUnreachable().stream()
+            .map(ClusterView::name)
+            .filter(members::containsKey)
+            .collect(Collectors.toSet());
+    return new ClusterView(new Roster(nodes), members, unreachable);
+  }
+
+  /** No quorum can down a sole voter. If it is down, it has exited. */
+  private static Roster.Status status(Member member, long voters) {
+    if (!hasBeenUp(member)) {
+      return Roster.Status.JOINING;
+    }
+    if (member.status() == MemberStatus.down()) {
+      return isVoter(member) && voters == 1 ? Roster.Status.GONE : Roster.Status.LEAVING;
+    }
+    if (member.status() == MemberStatus.exiting()) {
+      return Roster.Status.GONE;
+    }
+    return member.status() == MemberStatus.leaving() ? Roster.Status.LEAVING : Roster.Status.UP;
+  }
+
+  private static boolean hasBeenUp(Member member) {
+    return member.upNumber() != Integer.MAX_VALUE;
+  }
+
+  static boolean isVoter(Member member) {
+    return member.hasRole(MeshRoles.SYSTEM);
+  }
+
+  /** Returns which node has lost which. Akka reports that only in its internal view. */
+  static List<Loss> losses(Cluster cluster) {
+    return CollectionConverters.asJava(cluster.readView().reachability().records()).stream()
+        .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))
+        .map(record -> new Loss(name(record.observer()), name(record.subject())))
+        .toList();
+  }
+
+  static String name(Member member) {
+    return name(member.uniqueAddress());
+  }
+
+  static String name(UniqueAddress node) {
+    return node.address() + "#" + node.longUid();
+  }
+}

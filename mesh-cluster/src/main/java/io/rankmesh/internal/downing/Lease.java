@@ -1,0 +1,75 @@
+package io.rankmesh.internal.downing;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Computes when the lease of a host expires (Gray and Cheriton, "Leases", SOSP 1989). Members
+ * confirm that they have not seen the host downed. A renewal counts from the time when the host
+ * sent its request, so delays only shorten it.
+ *
+ * <p>Most voters grant a lease. Any nodes with a {@linkplain Roster#hasVeto veto} extend one that
+ * has not expired, until the grace period after the last grant is over. Not thread-safe.
+ */
+final class Lease {
+  private final Map<String, Confirmation> confirmations = new HashMap<>();
+  private final LeaseSettings own;
+  private LeaseSettings granted;
+  private long grantedNs;
+  private long expiryNs;
+
+  private record Confirmation(long askedNs, LeaseSettings settings) {}
+
+  /** Creates a lease that is not held. */
+  Lease(LeaseSettings settings, long nowNs) {
+    this.own = settings;
+    this.granted = settings;
+    this.grantedNs = nowNs;
+    this.expiryNs = nowNs;
+  }
+
+  /**
+   * Adds the confirmation of a member, which may be the host itself.
+   *
+   * @param askedNs when the host sent the request
+   * @param settings those of the member; a lease never outlasts what a voter will wait for
+   */
+  void confirmed(String member, long askedNs, LeaseSettings settings, Roster roster, long nowNs) {
+    confirmations.put(member, new Confirmation(askedNs, settings));
+    confirmations.values().removeIf(old -> nowNs - old.askedNs > own.duration().toNanos());
+    Set<String> side = new HashSet<>(confirmations.keySet());
+    side.removeIf(node -> confirmations.get(node).askedNs - askedNs < 0);
+    if (roster.hasMostVoters(side)) {
+      grantedNs = askedNs;
+      granted =
+          roster.voters().stream()
+              .filter(side::contains)
+              .map(voter -> confirmations.get(voter).settings)
+              .reduce(own, LeaseSettings::atMost);
+      extend(askedNs);
+    } else if (isHeld(nowNs)
+        && roster.hasVeto(side)
+        && askedNs - grantedNs < granted.grace().toNanos()) {
+      extend(askedNs);
+    }
+  }
+
+  private void extend(long askedNs) {
+    expiryNs += Math.max(0, askedNs + granted.duration().toNanos() - expiryNs);
+  }
+
+  long expiryNs() {
+    return expiryNs;
+  }
+
+  boolean isHeld(long nowNs) {
+    return expiryNs - nowNs > 0;
+  }
+
+  /** Returns whether the voters have missed renewals, so that the other hosts must be asked. */
+  boolean needsHosts(long nowNs) {
+    return isHeld(nowNs) && nowNs - grantedNs > 2 * own.interval().toNanos();
+  }
+}

@@ -1,0 +1,208 @@
+package io.rankmesh.internal.downing;
+
+import akka.actor.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.protocol.host.ClusterNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Asks other members at intervals to confirm that this node is still a member, and replies to their
+ * requests. The replies renew the {@link Lease}. They also show whom this node reaches itself,
+ * which Akka's failure detectors do not, because each node watches only nine others.
+ */
+final class LeaseAgent {
+  static final String NAME = "mesh-leases";
+
+  /** Number of missed replies after which a node is lost, if any failure detector agrees. */
+  private static final int MISSED = 3;
+
+  /** Number of lease durations after which a silent voter is lost, even if none agrees. */
+  private static final int SILENT_LEASES = 7;
+
+  private final ActorSystem<?> system;
+  private final Cluster cluster;
+  private final LeaseSettings settings;
+  private final Consumer<Leases.State> publish;
+  private final String self;
+  private final boolean isStandalone;
+  private final Lease lease;
+  private final ActorRef subscriber;
+
+  /** Counts rounds instead of time, so that a node that was paused does not blame the others. */
+  private final Map<String, Integer> missed = new HashMap<>();
+
+  private final Map<String, List<String>> lostByVoters = new HashMap<>();
+  private final Map<ClusterNode, Long> releasedNs = new HashMap<>();
+  private ClusterView view;
+
+  sealed interface Command {}
+
+  /** Asks for a {@link Confirmed}. A node that is down or unknown gets no reply. */
+  record Confirm(String node, long askedNs) implements Command, MeshSerializable {}
+
+  /**
+   * The reply to {@link Confirm}. Loss, repetition and delay only shorten the lease.
+   *
+   * @param lostVoters the voters that do not reply to the sender
+   */
+  record Confirmed(Confirm request, String sender, LeaseSettings settings, List<String> lostVoters)
+      implements Command, MeshSerializable {}
+
+  /** The ranks of a host have stopped. If this is lost, the voter waits for the lease to expire. */
+  record Released(ClusterNode host) implements Command, MeshSerializable {}
+
+  private record NextRound() implements Command {}
+
+  private record ClusterChanged(Object event) implements Command {}
+
+  private LeaseAgent(
+      ActorContext<Command> context, LeaseSettings settings, Consumer<Leases.State> publish) {
+    this.system = context.getSystem();
+    this.cluster = Cluster.get(system);
+    this.settings = settings;
+    this.publish = publish;
+    this.self = ClusterView.name(cluster.selfUniqueAddress());
+    this.isStandalone = cluster.downingProvider() instanceof MeshDowning;
+    this.lease = new Lease(settings, System.nanoTime());
+    this.view = ClusterView.of(cluster.state());
+    this.subscriber = Adapter.toClassic(context.messageAdapter(Object.class, ClusterChanged::new));
+    cluster.subscribe(
+        subscriber, ClusterEvent.MemberEvent.class, ClusterEvent.ReachabilityEvent.class);
+  }
+
+  static Behavior<Command> create(LeaseSettings settings, Consumer<Leases.State> publish) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new LeaseAgent(context, settings, publish).running(timers)));
+  }
+
+  static void send(ActorSystem<?> system, Member to, Command message) {
+    system
+        .classicSystem()
+        .actorSelection(to.address() + "/system/" + NAME)
+        .tell(message, ActorRef.noSender());
+  }
+
+  private Behavior<Command> running(TimerScheduler<Command> timers) {
+    timers.startTimerWithFixedDelay(new NextRound(), settings.interval());
+    return Behaviors.receive(Command.class)
+        .onMessage(NextRound.class, round -> onNextRound())
+        .onMessage(ClusterChanged.class, this::onClusterChanged)
+        .onMessage(Confirm.class, this::onConfirm)
+        .onMessage(Confirmed.class, this::onConfirmed)
+        .onMessage(Released.class, this::onReleased)
+        .build();
+  }
+
+  private Behavior<Command> onNextRound() {
+    Set<String> asked = ask();
+    missed.keySet().retainAll(asked);
+    lostByVoters.keySet().retainAll(asked);
+    asked.forEach(node -> missed.merge(node, 1, Integer::sum));
+    releasedNs.values().removeIf(at -> System.nanoTime() - at > settings.grace().toNanos());
+    return publish();
+  }
+
+  /** Requests a snapshot for each event, because {@code cluster.state()} may lag behind it. */
+  private Behavior<Command> onClusterChanged(ClusterChanged changed) {
+    if (!(changed.event instanceof CurrentClusterState state)) {
+      cluster.sendCurrentClusterState(subscriber);
+      return Behaviors.same();
+    }
+    view = ClusterView.of(state);
+    if (!lease.isHeld(System.nanoTime())) {
+      ask(); // a new host need not wait for the next round
+    }
+    return publish();
+  }
+
+  /** Sends requests, and returns to whom. */
+  private Set<String> ask() {
+    long nowNs = System.nanoTime();
+    boolean isHost = cluster.getSelfRoles().contains(MeshRoles.HOST);
+    if (!isMember() || !isHost && !isStandalone) {
+      return Set.of();
+    }
+    lease.confirmed(self, nowNs, settings, view.roster(), nowNs);
+    boolean needsHosts = isHost && lease.needsHosts(nowNs);
+    Set<String> asked = view.roster().names(node -> node.isVoter() || needsHosts && node.isHost());
+    if (isStandalone) {
+      asked.addAll(view.unreachable());
+    }
+    asked.removeIf(node -> node.equals(self) || !view.members().containsKey(node));
+    asked.forEach(node -> send(system, view.members().get(node), new Confirm(self, nowNs)));
+    return asked;
+  }
+
+  private Behavior<Command> onConfirm(Confirm request) {
+    if (isMember() && view.members().containsKey(request.node)) {
+      List<String> lostVoters = view.roster().voters().stream().filter(this::isLost).toList();
+      send(
+          system,
+          view.members().get(request.node),
+          new Confirmed(request, self, settings, lostVoters));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onConfirmed(Confirmed reply) {
+    Member sender = view.members().get(reply.sender);
+    if (sender != null && reply.request.node.equals(self)) {
+      missed.put(reply.sender, 0);
+      if (ClusterView.isVoter(sender)) {
+        lostByVoters.put(reply.sender, reply.lostVoters);
+      }
+      lease.confirmed(
+          reply.sender, reply.request.askedNs, reply.settings, view.roster(), System.nanoTime());
+    }
+    return publish();
+  }
+
+  private Behavior<Command> onReleased(Released released) {
+    releasedNs.put(released.host, System.nanoTime());
+    return publish();
+  }
+
+  private boolean isMember() {
+    return view.members().containsKey(self) && !cluster.isTerminated();
+  }
+
+  private boolean isLost(String node) {
+    long tolerated =
+        view.unreachable().contains(node)
+            ? MISSED
+            : SILENT_LEASES * settings.duration().dividedBy(settings.interval());
+    return missed.getOrDefault(node, 0) > tolerated;
+  }
+
+  private Behavior<Command> publish() {
+    List<Loss> losses = new ArrayList<>();
+    missed.keySet().stream().filter(this::isLost).forEach(node -> losses.add(new Loss(self, node)));
+    lostByVoters.forEach((voter, lost) -> lost.forEach(node -> losses.add(new Loss(voter, node))));
+    boolean isUnlimited =
+        isMember()
+            && view.roster().voters().contains(self)
+            && view.roster().names(node -> node.isVoter() || !isStandalone).size() == 1;
+    publish.accept(
+        new Leases.State(isUnlimited, lease.expiryNs(), losses, Set.copyOf(releasedNs.keySet())));
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,48 @@
+package io.rankmesh.internal.downing;
+
+import com.typesafe.config.Config;
+import io.rankmesh.protocol.settings.Settings;
+import java.time.Duration;
+
+/**
+ * The times of host leases, derived from those of the cluster.
+ *
+ * @param duration how long a renewal lasts: as long as a silent node remains a member
+ * @param grace how long hosts may renew each other's leases without the control plane
+ */
+public record LeaseSettings(Duration duration, Duration grace) {
+  private static final int RENEWALS = 10;
+  private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(1);
+
+  /**
+   * Reads the settings.
+   *
+   * @throws IllegalArgumentException if a value is invalid; names its path
+   */
+  public static LeaseSettings from(Config config) {
+    return new LeaseSettings(
+        config
+            .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
+            .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
+        Settings.at(config, "mesh.host").positiveDuration("control-plane-grace"));
+  }
+
+  /** Returns the time from the removal of a host until its guard has killed its leased ranks. */
+  public Duration expiry() {
+    return duration.plus(duration.dividedBy(RENEWALS));
+  }
+
+  /** Returns the interval between renewals. */
+  Duration interval() {
+    return min(duration.dividedBy(RENEWALS), LONGEST_INTERVAL);
+  }
+
+  /** Returns the shorter of each time. */
+  LeaseSettings atMost(LeaseSettings other) {
+    return new LeaseSettings(min(duration, other.duration), min(grace, other.grace));
+  }
+
+  private static Duration min(Duration a, Duration b) {
+    return a.compareTo(b) <= 0 ? a : b;
+  }
+}

@@ -1,0 +1,86 @@
+package io.rankmesh.internal.downing;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.cluster.Cluster;
+import akka.cluster.UniqueAddress;
+import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.internal.host.HostLease;
+import io.rankmesh.internal.proc.ProcAgent;
+import io.rankmesh.protocol.host.ClusterNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The part of a node that holds its own host lease and confirms those of others (docs/adr/0008).
+ * Works with any downing provider. Thread-safe.
+ */
+public final class Leases implements Extension, HostLease {
+  private static final Id ID = new Id();
+
+  private final ActorSystem<?> system;
+  private final Cluster cluster;
+  private volatile State state = new State(false, System.nanoTime(), List.of(), Set.of());
+
+  /**
+   * What the {@link LeaseAgent} knows.
+   *
+   * @param isUnlimited whether no other node can remove this one
+   * @param losses the members that do not reply to this node, and the voters that do not reply to
+   *     other voters
+   * @param released hosts whose ranks have stopped
+   */
+  record State(boolean isUnlimited, long expiryNs, List<Loss> losses, Set<ClusterNode> released) {}
+
+  private Leases(ActorSystem<?> system) {
+    this.system = system;
+    this.cluster = Cluster.get(system);
+    LeaseSettings settings = LeaseSettings.from(system.settings().config());
+    system.systemActorOf(
+        LeaseAgent.create(settings, next -> state = next), LeaseAgent.NAME, ProcAgent.DISPATCHER);
+  }
+
+  /** Returns the leases of a cluster node. The first call starts its agent. */
+  public static Leases get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  @Override
+  public Duration remaining() {
+    State now = state;
+    return now.isUnlimited
+        ? UNLIMITED
+        : Duration.ofNanos(Math.max(0, now.expiryNs - System.nanoTime()));
+  }
+
+  @Override
+  public void release() {
+    release(cluster.selfUniqueAddress());
+  }
+
+  /** Tells the voters that they need not wait for the lease of a host to expire. */
+  void release(UniqueAddress host) {
+    ClusterNode node = new ClusterNode(host.address().toString(), host.longUid());
+    ClusterView.of(cluster.state()).members().values().stream()
+        .filter(ClusterView::isVoter)
+        .forEach(voter -> LeaseAgent.send(system, voter, new LeaseAgent.Released(node)));
+  }
+
+  /** Returns whether this control plane node has heard that the ranks of a host have stopped. */
+  public boolean isReleased(ClusterNode host) {
+    return state.released.contains(host);
+  }
+
+  List<Loss> losses() {
+    return state.losses;
+  }
+
+  private static final class Id extends ExtensionId<Leases> {
+    @Override
+    public Leases createExtension(ActorSystem<?> system) {
+      return new Leases(system);
+    }
+  }
+}

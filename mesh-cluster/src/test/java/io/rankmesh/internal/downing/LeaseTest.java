@@ -1,0 +1,57 @@
+package io.rankmesh.internal.downing;
+
+import static io.rankmesh.internal.downing.Rosters.seconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class LeaseTest {
+  private final Lease lease = new Lease(Rosters.LEASES, 0);
+  private Roster roster = Rosters.of("s1 h1 h2 h3");
+
+  @Test
+  @DisplayName("SY-3: most voters grant a lease, which counts from the request")
+  void granted() {
+    roster = Rosters.of("s1 s2 s3 h1");
+    assertThat(confirmed(1, "h1 s1")).isZero();
+    assertThat(confirmed(2, "h1 s2")).as("s1 has not confirmed this request").isZero();
+
+    lease.confirmed("s1", seconds(2), Rosters.LEASES, roster, seconds(9));
+
+    assertThat(lease.expiryNs()).isEqualTo(seconds(12));
+  }
+
+  @Test
+  @DisplayName("SY-3: most hosts extend a lease, but do not revive it")
+  void extended() {
+    confirmed(0, "h1 s1");
+
+    assertThat(confirmed(4, "h1")).isEqualTo(10);
+    assertThat(confirmed(5, "h1 h2")).isEqualTo(15);
+    assertThat(confirmed(15, "h1 h2 h3")).isEqualTo(15);
+    assertThat(confirmed(16, "h1 s1")).isEqualTo(26);
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a lease outlasts neither the duration nor the grace period of the control plane")
+  void bounded() {
+    lease.confirmed(
+        "s1", 0, new LeaseSettings(Duration.ofSeconds(3), Duration.ofSeconds(20)), roster, 0);
+
+    IntStream.range(1, 100).forEach(second -> confirmed(second, "h1 h2"));
+
+    assertThat(lease.expiryNs()).isEqualTo(seconds(19 + 3));
+  }
+
+  /** Returns the expiry in seconds. */
+  private long confirmed(int second, String members) {
+    for (String member : members.split(" ")) {
+      lease.confirmed(member, seconds(second), Rosters.LEASES, roster, seconds(second));
+    }
+    return lease.expiryNs() / seconds(1);
+  }
+}
