@@ -47,17 +47,11 @@ final class ChaosMain implements Callable<Integer> {
 
   @Option(
       names = "--single",
-      description = "One control plane node, which is killed and started again.")
+      description = "One control plane node, which is killed or cut off again and again.")
   private boolean single;
 
   @Option(names = "--settle", description = "Seconds until all is well.", defaultValue = "180")
   private int settle;
-
-  @Option(
-      names = "--overlap",
-      description = "Seconds two lives of a rank may both act.",
-      defaultValue = "15")
-  private int overlap;
 
   @Option(
       names = "--plant",
@@ -94,7 +88,7 @@ final class ChaosMain implements Callable<Integer> {
                 new ChaosRun.Plan(
                     schedule(chosen, Duration.ofSeconds(seconds)),
                     Duration.ofSeconds(settle),
-                    Bounds.OF_PROGRAMS.withOverlap(Duration.ofSeconds(overlap)),
+                    Bounds.OF_PROGRAMS,
                     plant,
                     run.toAbsolutePath(),
                     settings.map(Path::toAbsolutePath)))

@@ -106,7 +106,7 @@ final class ChaosRun {
 
   private Verdict judge() {
     List<Entry> facts = new ArrayList<>(facts());
-    facts.addAll(NodeLogs.obeyed(plan.directory()));
+    facts.addAll(NodeLogs.read(plan.directory()));
     return new Checker(plan.bounds()).judge(facts);
   }
 

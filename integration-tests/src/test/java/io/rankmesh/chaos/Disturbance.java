@@ -41,6 +41,9 @@ final class Disturbance {
       if (!isPlanted) {
         isPlanted = lab.startTwice();
       }
+      if (schedule.lacksMajority(event.at())) {
+        log.add(new Fact.Reached(Milestone.NO_MAJORITY, "as scheduled"));
+      }
       play(event);
     }
     Duration rest = start.plus(schedule.length()).minus(timeline.elapsed());

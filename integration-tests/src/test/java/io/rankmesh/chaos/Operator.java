@@ -16,9 +16,12 @@ import java.util.function.BooleanSupplier;
 /** Starts and restarts the nodes, and checks the state of the worlds. */
 final class Operator {
   private static final Duration STAGGER = Duration.ofSeconds(12);
-  private static final Duration FOUNDING = Duration.ofSeconds(30);
+  private static final Duration FOUNDING = Duration.ofSeconds(60);
   private static final Duration FRESH = Duration.ofSeconds(4);
-  private static final Duration AT_REST = Duration.ofSeconds(5);
+
+  /** Longer than a removed node takes to notice that, and to exit. */
+  private static final Duration AT_REST = Duration.ofSeconds(15);
+
   private static final Duration LOOK = Duration.ofMillis(200);
   private static final Duration BETWEEN_READS = Duration.ofSeconds(4);
   private static final Duration TELL = Duration.ofSeconds(20);
@@ -36,12 +39,16 @@ final class Operator {
     this.timeline = timeline;
   }
 
-  /** Starts all nodes, one after another because the start of a JVM uses a whole processor. */
+  /**
+   * Starts the control plane nodes together, because they need a majority. The others follow one by
+   * one, because the start of a JVM uses a whole processor.
+   */
   void start() throws InterruptedException {
-    lab.fleet().found();
-    await(FOUNDING, () -> lab.fleet().isUp(Machine.S1));
+    List<Machine> systems = machines.stream().filter(Machine::isSystem).toList();
+    systems.forEach(lab.fleet()::start);
+    await(FOUNDING, () -> systems.stream().allMatch(lab.fleet()::isUp));
     for (Machine machine : machines) {
-      if (machine != Machine.S1) {
+      if (!machine.isSystem()) {
         lab.fleet().start(machine);
         await(STAGGER, () -> lab.fleet().isUp(machine));
       }

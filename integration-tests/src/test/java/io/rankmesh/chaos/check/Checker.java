@@ -21,7 +21,13 @@ public final class Checker {
     CompletenessRule account = new CompletenessRule(bounds);
     List<Violation> violations = new ArrayList<>();
     for (Rule rule :
-        List.of(lives, new EpochRule(), new OutcomeRule(), account, new RecoveryRule(bounds))) {
+        List.of(
+            lives,
+            new ControlPlaneRule(bounds),
+            new EpochRule(),
+            new OutcomeRule(),
+            account,
+            new RecoveryRule(bounds))) {
       rule.judge(history, violations::add);
     }
     return new Verdict(counts(history, lives, account), violations);
@@ -54,6 +60,7 @@ public final class Checker {
         account.takenAlong(),
         history.instances().size(),
         history.all(Fact.Obeyed.class).size(),
+        history.all(Fact.Decided.class).size(),
         lives.longestOverlap());
   }
 }

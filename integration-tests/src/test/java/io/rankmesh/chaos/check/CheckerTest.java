@@ -93,7 +93,7 @@ class CheckerTest {
 
   @Test
   void detectsADeliveryToTwoIncarnations() {
-    facts.life(SECOND_B, 2, 99, 100).received(A, SECOND_B, 10, 99.5);
+    facts.life(SECOND_B, 2, 101, 102).received(A, SECOND_B, 10, 101.5);
 
     assertThat(broken()).containsExactly(Guarantee.DELIVERED_ONCE);
   }
@@ -146,21 +146,55 @@ class CheckerTest {
   }
 
   @Test
-  void detectsTwoIncarnationsOfARank() {
-    facts.life(SECOND_B, 2, 86, 100);
-    assertThat(broken()).as("14 s").isEmpty();
+  void detectsABriefOverlapOfTwoIncarnations() {
+    facts.life(SECOND_B, 2, 99.7, 100);
 
-    facts.life("ring[1]~303.b", 3, 80, 100);
-    assertThat(broken()).as("20 s").contains(Guarantee.ONE_LIFE_AT_A_TIME);
+    assertThat(broken()).containsExactly(Guarantee.ONE_LIFE_AT_A_TIME);
   }
 
   @Test
-  void acceptsAPausedIncarnationBesideTheNext() {
-    String paused = "ring[2]~103.p";
-    facts.life(paused, 1, 0, 20).life("ring[2]~104.q", 2, 30, 100).beats(paused, 60, 68);
+  void detectsAnOverlapWithAProcessThatHasNoActorYet() {
+    facts.at(99, new Fact.ProcessStarted("ring[1]", 2));
 
+    assertThat(broken()).containsExactly(Guarantee.ONE_LIFE_AT_A_TIME);
+  }
+
+  @Test
+  void detectsASuccessorWithASmallerStartNumber() {
+    facts.life("ring[2]~103.p", 2, 0, 20).life("ring[2]~104.q", 1, 30, 100);
+
+    assertThat(broken()).containsExactly(Guarantee.ONE_LIFE_AT_A_TIME);
+  }
+
+  @Test
+  void acceptsAReplacedIncarnationOnlyForAMomentAfterItsOwnPause() {
+    String paused = "ring[2]~103.p";
+    facts.life(paused, 1, 0, 20).life("ring[2]~104.q", 2, 30, 100).beats(paused, 60, 61.5);
+    facts.at(60, new Fact.Resumed(99));
+    assertThat(broken()).as("another process").containsExactly(Guarantee.ONE_LIFE_AT_A_TIME);
+
+    facts.at(60, new Fact.Resumed(103));
     assertThat(broken()).isEmpty();
-    assertThat(facts.verdict().counts().longestOverlap()).hasSeconds(8);
+    assertThat(facts.verdict().counts().longestOverlap()).hasSeconds(1);
+
+    facts.beats(paused, 61.5, 63);
+    assertThat(broken()).as("too long").containsExactly(Guarantee.ONE_LIFE_AT_A_TIME);
+  }
+
+  @Test
+  void detectsAControlPlaneThatActsAfterItsSuccessorUnlessItHasJustResumed() {
+    facts.decided(11, 1, 10).decided(12, 2, 20).at(30, new Fact.Resumed(11)).decided(11, 1, 30.1);
+    assertThat(broken()).isEmpty();
+
+    facts.decided(11, 1, 35);
+    assertThat(broken()).containsExactly(Guarantee.ONE_CONTROL_PLANE);
+  }
+
+  @Test
+  void detectsTwoControlPlanesOfOneEpoch() {
+    facts.decided(11, 2, 10).decided(12, 2, 20);
+
+    assertThat(broken()).containsExactly(Guarantee.ONE_CONTROL_PLANE);
   }
 
   @Test
@@ -198,7 +232,7 @@ class CheckerTest {
 
   @Test
   void detectsARankWithoutMessagesAfterTheFaults() {
-    facts.life(CLIENT, 0, 0, 100).reached(Milestone.SETTLED, 60);
+    facts.life(CLIENT, 0, 0, 100).life("loop[0]~400.p", 1, 0, 100).reached(Milestone.SETTLED, 60);
     for (String rank : List.of(A, B)) {
       facts.delivered(CLIENT, rank, 1, 61);
     }
@@ -212,10 +246,16 @@ class CheckerTest {
   void detectsAMeshThatDoesNotRecover() {
     facts.reached(Milestone.UNSETTLED, 90);
     assertThat(broken()).containsExactly(Guarantee.SETTLES);
+  }
 
-    facts.reached(Milestone.FOUNDED, 0).reached(Milestone.FOUNDED, 50);
+  @Test
+  void acceptsTheLossOfTheControlPlaneOnlyAfterThatOfItsMajority() {
+    facts.reached(Milestone.NO_MAJORITY, 10).reached(Milestone.CONTROL_PLANE_LOST, 20);
+    assertThat(broken()).isEmpty();
+
+    facts.reached(Milestone.CONTROL_PLANE_LOST, 5).reached(Milestone.CONTROL_PLANE_LOST, 90);
     assertThat(broken())
-        .containsExactlyInAnyOrder(Guarantee.SETTLES, Guarantee.CONTROL_PLANE_STAYS);
+        .containsExactly(Guarantee.CONTROL_PLANE_STAYS, Guarantee.CONTROL_PLANE_STAYS);
   }
 
   @Test

@@ -21,6 +21,7 @@ public record Counts(
     int takenAlong,
     int lives,
     int commands,
+    int decisions,
     Duration longestOverlap) {
   String text() {
     return "messages: "
@@ -42,6 +43,8 @@ public record Counts(
         + " of procs and clients, longest overlap "
         + longestOverlap.toMillis()
         + " ms, commands with an epoch: "
-        + commands;
+        + commands
+        + ", decisions of control planes: "
+        + decisions;
   }
 }

@@ -30,9 +30,13 @@ final class Facts {
   }
 
   Facts at(double seconds, Fact fact) {
+    return at(seconds, 1, fact);
+  }
+
+  private Facts at(double seconds, long pid, Fact fact) {
     long nanos = (long) (seconds * 1e9);
     String where = "facts.log:" + (entries.size() + 1);
-    entries.add(new Entry(nanos, nanos / 1000, 1, fact, where));
+    entries.add(new Entry(nanos, nanos / 1000, pid, fact, where));
     return this;
   }
 
@@ -45,7 +49,7 @@ final class Facts {
 
   Facts beats(String instance, double from, double to) {
     for (double at = from + BEAT; at <= to; at += BEAT) {
-      at(at, new Fact.Beat(instance));
+      at(at, Long.parseLong(instance.split("[~.]")[1]), new Fact.Beat(instance));
     }
     return this;
   }
@@ -69,6 +73,10 @@ final class Facts {
 
   Facts obeyed(String agent, long epoch, double at) {
     return at(at, new Fact.Obeyed(agent, "SpawnProc", epoch));
+  }
+
+  Facts decided(long pid, long epoch, double at) {
+    return at(at, pid, new Fact.Decided(epoch, "world ring: LIVE"));
   }
 
   Facts known(String instance, long start, boolean alive, double at) {

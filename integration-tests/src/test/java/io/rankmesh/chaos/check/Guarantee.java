@@ -2,7 +2,8 @@ package io.rankmesh.chaos.check;
 
 /** The guarantees that a run checks, by the name of their violation. */
 public enum Guarantee {
-  ONE_LIFE_AT_A_TIME("two lives of one rank act at the same time"),
+  ONE_LIFE_AT_A_TIME("an incarnation acted after a newer one had started"),
+  ONE_CONTROL_PLANE("two control planes acted"),
   NEWEST_EPOCH_ONLY("a command of an older epoch was obeyed after one of a newer"),
   DELIVERED_ONCE("delivered more than once"),
   NOT_DELIVERED_MEANS_IT("delivered though it came back as certainly not delivered"),
@@ -14,7 +15,7 @@ public enum Guarantee {
   STARTED_ONCE("one start of a rank was started more than once"),
   KNOWN_OR_ENDED("acts, and the control plane does not know it"),
   ALIVE_ACTS("alive for the control plane, and does not act"),
-  CONTROL_PLANE_STAYS("the control plane was lost"),
+  CONTROL_PLANE_STAYS("the control plane was lost although most of its nodes had no fault"),
   SETTLES("the mesh has not come to rest"),
   FLOWS_AGAIN("has got nothing since the faults are over"),
   NO_PROCESS_LEFT("a process is left over");

@@ -3,10 +3,12 @@ package io.rankmesh.chaos.check;
 import io.rankmesh.chaos.fact.Entry;
 import io.rankmesh.chaos.fact.Fact;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A rank has one incarnation at a time, and each start creates only one (SA-19, SA-21, SY-3). */
 final class IncarnationRule implements Rule {
@@ -19,7 +21,20 @@ final class IncarnationRule implements Rule {
 
   @Override
   public void judge(History history, Consumer<Violation> breach) {
-    history.lives().values().forEach(lives -> judgeOverlaps(lives, breach));
+    Pauses pauses = new Pauses(history, bounds);
+    List<Entry> processes = history.all(Fact.ProcessStarted.class);
+    for (List<Instance> lives : history.lives().values()) {
+      List<Entry> starts =
+          Stream.concat(processes.stream(), lives.stream().map(Instance::start))
+              .sorted(Comparator.comparingLong(Entry::nanos))
+              .toList();
+      for (Instance old : lives) {
+        starts.stream()
+            .filter(start -> replaces(start, old))
+            .findFirst()
+            .ifPresent(start -> judgeOverlap(old, start, pauses, breach));
+      }
+    }
     judgeStarts(history, breach);
   }
 
@@ -27,26 +42,29 @@ final class IncarnationRule implements Rule {
     return Duration.ofNanos(longestOverlap);
   }
 
-  private void judgeOverlaps(List<Instance> lives, Consumer<Violation> breach) {
-    for (int later = 1; later < lives.size(); later++) {
-      for (int earlier = 0; earlier < later; earlier++) {
-        judgeOverlap(lives.get(earlier), lives.get(later), breach);
-      }
+  private static boolean replaces(Entry start, Instance old) {
+    Fact.Started life = old.life();
+    if (start.fact() instanceof Fact.ProcessStarted process) {
+      return process.proc().equals(life.proc()) && process.start() > life.start();
     }
+    long number = ((Fact.Started) start.fact()).start();
+    return number > life.start() || (number == life.start() && start.nanos() > old.start().nanos());
   }
 
-  private void judgeOverlap(Instance earlier, Instance later, Consumer<Violation> breach) {
-    long from = later.start().nanos();
-    long to = later.lastAct().nanos();
-    long overlap = earlier.activeNanos(from, to, bounds.silence().toNanos());
+  private void judgeOverlap(Instance old, Entry next, Pauses pauses, Consumer<Violation> breach) {
+    List<Entry> late = old.actsSince(next.nanos());
+    if (late.isEmpty()) {
+      return;
+    }
+    long overlap = old.lastAct().nanos() - late.get(0).nanos();
     longestOverlap = Math.max(longestOverlap, overlap);
-    if (overlap > bounds.overlap().toNanos()) {
+    if (!late.stream().allMatch(pauses::excuse)) {
       breach.accept(
           new Violation(
               Guarantee.ONE_LIFE_AT_A_TIME,
-              earlier.life().proc(),
+              old.life().proc(),
               "for " + Duration.ofNanos(overlap).toMillis() + " ms",
-              List.of(earlier.start(), later.start(), earlier.lastAct(), later.lastAct())));
+              List.of(old.start(), next, late.get(0), old.lastAct())));
     }
   }
 

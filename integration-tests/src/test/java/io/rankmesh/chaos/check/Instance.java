@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One incarnation of an actor, or a client, from its start to its last fact. */
+/** One incarnation of an actor, program or client, from its start to its last fact. */
 final class Instance {
   private final Entry start;
   private final Fact.Started life;
@@ -37,6 +37,11 @@ final class Instance {
 
   Entry lastAct() {
     return acts.get(acts.size() - 1);
+  }
+
+  /** Returns the facts of the instance from this time on. */
+  List<Entry> actsSince(long nanos) {
+    return acts.subList(firstSince(nanos), acts.size());
   }
 
   /** Returns the normal end of the instance. A killed instance has none. */

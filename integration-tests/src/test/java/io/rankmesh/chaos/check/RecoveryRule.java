@@ -4,6 +4,8 @@ import io.rankmesh.chaos.fact.Entry;
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.Fact.Milestone;
 import io.rankmesh.chaos.fact.InstanceId;
+import io.rankmesh.chaos.workload.Worlds;
+import io.rankmesh.topology.ProcId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,8 +23,8 @@ final class RecoveryRule implements Rule {
 
   @Override
   public void judge(History history, Consumer<Violation> breach) {
-    history.reached(Milestone.FOUNDED).stream()
-        .skip(1)
+    history.reached(Milestone.CONTROL_PLANE_LOST).stream()
+        .filter(loss -> !followsLossOfMajority(history, loss))
         .forEach(entry -> breach.accept(violation(Guarantee.CONTROL_PLANE_STAYS, "mesh", entry)));
     history
         .reached(Milestone.UNSETTLED)
@@ -38,6 +40,12 @@ final class RecoveryRule implements Rule {
     }
     last(history.reached(Milestone.SETTLED)).ifPresent(at -> judgeFlow(history, at, breach));
     last(history.reached(Milestone.REPORTED)).ifPresent(at -> judgeReport(history, at, breach));
+  }
+
+  private boolean followsLossOfMajority(History history, Entry loss) {
+    return history.reached(Milestone.NO_MAJORITY).stream()
+        .mapToLong(cause -> loss.nanos() - cause.nanos())
+        .anyMatch(since -> since >= 0 && since <= bounds.outage().toNanos());
   }
 
   /** Checks that the control plane knows all running instances, and that the others have ended. */
@@ -83,11 +91,12 @@ final class RecoveryRule implements Rule {
         && life.uid() == instance.life().uid();
   }
 
-  /** Checks that each running rank receives messages by name and casts. */
+  /** Checks that each rank with an actor receives messages by name and casts. */
   private static void judgeFlow(History history, Entry settled, Consumer<Violation> breach) {
     for (List<Instance> lives : history.lives().values()) {
       Instance last = lives.get(lives.size() - 1);
-      if (!last.life().proc().isEmpty()) {
+      String proc = last.life().proc();
+      if (!proc.isEmpty() && Worlds.hasActors(ProcId.parse(proc).world())) {
         judgeFlow(history, settled, last, true, breach);
         judgeFlow(history, settled, last, false, breach);
       }

@@ -2,10 +2,10 @@ package io.rankmesh.chaos.fact;
 
 /** An event of a run. Texts contain no tabs and no line breaks. */
 public sealed interface Fact {
-  /** The JVM of a proc has started. This is the first fact of the process. */
+  /** The process of a proc has started. This is its first fact. */
   record ProcessStarted(String proc, long start) implements Fact {}
 
-  /** An actor runs in this incarnation of a proc, given by its start and the uid of its node. */
+  /** An actor or program runs in this incarnation of a proc: a start and the uid of a node. */
   record Started(String instance, String proc, long start, long uid) implements Fact {}
 
   /** The instance is running. */
@@ -26,6 +26,15 @@ public sealed interface Fact {
   /** A host or proc has obeyed a command of the control plane. */
   record Obeyed(String agent, String command, long epoch) implements Fact {}
 
+  /** The control plane of this epoch has started, or has carried out a decision. */
+  record Decided(long epoch, String text) implements Fact {}
+
+  /**
+   * A process resumes from a pause in which nothing could stop it: it is the JVM of a
+   * node, or its guard was paused, too.
+   */
+  record Resumed(long pid) implements Fact {}
+
   /** The control plane has published an event of a world. */
   record WorldTold(String world, String event, String text) implements Fact {}
 
@@ -40,10 +49,12 @@ public sealed interface Fact {
 
   /** The milestones of a run, in order. */
   enum Milestone {
-    /** The first cluster was formed, or another one after the loss of the whole control plane. */
-    FOUNDED,
     /** A fault has started or ended. */
     FAULT,
+    /** Faults affect most control plane nodes. */
+    NO_MAJORITY,
+    /** The last of several control plane nodes has exited. */
+    CONTROL_PLANE_LOST,
     /** All faults have ended, and all worlds are LIVE. */
     SETTLED,
     /** The worlds were not LIVE in time. */

@@ -1,5 +1,7 @@
 package io.rankmesh.chaos.lab;
 
+import io.rankmesh.chaos.fact.Fact;
+import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.schedule.Fault;
 import io.rankmesh.chaos.schedule.Machine;
 import io.rankmesh.chaos.workload.Worlds;
@@ -8,6 +10,8 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,12 +22,14 @@ public final class FaultInjector {
   private final Netlab netlab;
   private final Fleet fleet;
   private final RunProcesses marked;
+  private final FactLog log;
   private final Map<Fault, Long> stopped = new HashMap<>();
 
-  FaultInjector(Netlab netlab, Fleet fleet, RunProcesses marked) {
+  FaultInjector(Netlab netlab, Fleet fleet, RunProcesses marked, FactLog log) {
     this.netlab = netlab;
     this.fleet = fleet;
     this.marked = marked;
+    this.log = log;
   }
 
   /**
@@ -55,7 +61,9 @@ public final class FaultInjector {
     } else if (fault instanceof Fault.PauseMachine pause) {
       netlab.run("pause", pause.machine().toString());
     } else if (fault instanceof Fault.Split split) {
-      netlab.run("split", names(Set.copyOf(split.away())) + "|" + names(others(split)));
+      netlab.run("split", names(split.hurts()) + "|" + names(others(split)));
+    } else if (fault instanceof Fault.Firewall firewall) {
+      reject(firewall);
     } else if (fault instanceof Fault.OneWay cut) {
       netlab.run("oneway", cut.from().toString(), cut.to().toString());
     } else if (fault instanceof Fault.Loss loss) {
@@ -70,9 +78,12 @@ public final class FaultInjector {
 
   /** Ends the fault. Has no effect if the fault has already ended by itself. */
   public void end(Fault fault) {
+    if (fault instanceof Fault.PauseNode && stopped.containsKey(fault)) {
+      log.add(new Fact.Resumed(stopped.get(fault)));
+    }
     Optional.ofNullable(stopped.remove(fault)).ifPresent(pid -> signal("CONT", pid));
     if (fault instanceof Fault.PauseMachine pause) {
-      netlab.run("resume", pause.machine().toString());
+      resume(pause.machine());
     } else if (fault instanceof Fault.OneWay cut) {
       netlab.run("heal", cut.from().toString(), cut.to().toString());
     } else if (!(fault instanceof Fault.PauseNode)) {
@@ -89,6 +100,31 @@ public final class FaultInjector {
       netlab.run("resume", machine.toString());
       fleet.release(machine);
     }
+  }
+
+  private void reject(Fault.Firewall firewall) {
+    String outbound = names(firewall.hurts()) + "|" + names(others(firewall));
+    String inbound = names(others(firewall)) + "|" + names(firewall.hurts());
+    String reply = firewall.reply().name().toLowerCase(Locale.ROOT);
+    switch (firewall.rejected()) {
+      case ALL_PACKETS -> netlab.run("reject", outbound, reply, "both");
+      case INBOUND_PACKETS -> netlab.run("reject", inbound, reply, "oneway");
+      case OUTBOUND_PACKETS -> netlab.run("reject", outbound, reply, "oneway");
+      case INBOUND_CONNECTIONS -> netlab.run("reject", inbound, reply, "new");
+      case OUTBOUND_CONNECTIONS -> netlab.run("reject", outbound, reply, "new");
+    }
+  }
+
+  /** Records the processes before and after the signal, because netlab takes time to start. */
+  private void resume(Machine machine) {
+    List<Fact.Resumed> resumed =
+        marked.members().stream()
+            .filter(member -> machine.toString().equals(member.environment().get("NETLAB_HOST")))
+            .map(member -> new Fact.Resumed(member.pid()))
+            .toList();
+    resumed.forEach(log::add);
+    netlab.run("resume", machine.toString());
+    resumed.forEach(log::add);
   }
 
   private interface Deed {
@@ -125,8 +161,8 @@ public final class FaultInjector {
     }
   }
 
-  private static Set<Machine> others(Fault.Split split) {
-    return EnumSet.complementOf(EnumSet.copyOf(split.away()));
+  private static Set<Machine> others(Fault fault) {
+    return EnumSet.complementOf(EnumSet.copyOf(fault.hurts()));
   }
 
   private static String names(Set<Machine> machines) {

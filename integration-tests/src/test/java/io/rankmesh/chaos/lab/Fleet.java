@@ -20,9 +20,6 @@ import java.util.Set;
 public final class Fleet {
   private static final long REST_MS = 3_000;
 
-  /** Longer than a node takes to start and join. */
-  private static final long LOST_MS = 20_000;
-
   private final Netlab netlab;
   private final Programs programs;
   private final RunProcesses marked;
@@ -35,7 +32,7 @@ public final class Fleet {
   private final Map<Machine, Long> endedAt = new EnumMap<>(Machine.class);
   private final Map<Machine, Integer> lives = new EnumMap<>(Machine.class);
   private final Set<Machine> held = EnumSet.noneOf(Machine.class);
-  private long lastUpMs;
+  private boolean hadControlPlane;
 
   Fleet(
       Netlab netlab,
@@ -56,23 +53,12 @@ public final class Fleet {
     this.systems = systems;
   }
 
-  /** Starts the first node of the control plane, which forms the cluster. */
-  public void found() {
-    log.add(new Fact.Reached(Milestone.FOUNDED, "a new cluster, by " + Machine.S1));
-    lastUpMs = System.currentTimeMillis();
-    start(Machine.S1, true);
-  }
-
   public void start(Machine machine) {
-    start(machine, false);
-  }
-
-  private void start(Machine machine, boolean founds) {
     int life = lives.merge(machine, 1, Integer::sum);
     Map<String, String> environment = new HashMap<>(NodeProcess.environment(run, plant));
     marked.mark(environment);
     List<String> command = netlab.on(machine.toString());
-    command.addAll(programs.command(machine, founds));
+    command.addAll(programs.command(machine));
     Path output = run.resolve("nodes").resolve(machine + "-" + life + ".log");
     nodes.put(machine, NodeProcess.start(command, environment, output));
     endedAt.remove(machine);
@@ -102,11 +88,7 @@ public final class Fleet {
 
   /** Restarts ended nodes after a moment. Must be called repeatedly. */
   public void tend() {
-    if (isControlPlaneLost()) {
-      timeline.say("no node of the control plane is left: founding a new cluster");
-      nodes.get(Machine.S1).kill();
-      found();
-    }
+    watchControlPlane();
     for (Map.Entry<Machine, NodeProcess> node : nodes.entrySet()) {
       if (!node.getValue().isAlive()) {
         tendEnded(node.getKey(), node.getValue());
@@ -114,16 +96,14 @@ public final class Fleet {
     }
   }
 
-  /**
-   * Returns whether the whole control plane is lost. Its restarted nodes can only join an existing
-   * cluster, except for a single one, which has a store.
-   */
-  private boolean isControlPlaneLost() {
-    long now = System.currentTimeMillis();
-    if (systems.size() == 1 || systems.stream().anyMatch(this::isUp)) {
-      lastUpMs = now;
+  private void watchControlPlane() {
+    boolean hasControlPlane = systems.stream().anyMatch(this::isUp);
+    if (hadControlPlane && !hasControlPlane && systems.size() > 1) {
+      String text = "no control plane node is up";
+      timeline.say("  " + text);
+      log.add(new Fact.Reached(Milestone.CONTROL_PLANE_LOST, text));
     }
-    return now - lastUpMs > LOST_MS;
+    hadControlPlane = hasControlPlane;
   }
 
   private void tendEnded(Machine machine, NodeProcess node) {

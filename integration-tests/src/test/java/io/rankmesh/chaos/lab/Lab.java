@@ -20,12 +20,12 @@ public final class Lab implements AutoCloseable {
   private final Thread atExit = new Thread(this::takeDown, "lab");
   private Optional<Process> planted = Optional.empty();
 
-  private Lab(Netlab netlab, RunProcesses marked, Path run, Fleet fleet) {
+  private Lab(Netlab netlab, RunProcesses marked, Path run, Fleet fleet, FactLog log) {
     this.netlab = netlab;
     this.marked = marked;
     this.run = run;
     this.fleet = fleet;
-    this.faults = new FaultInjector(netlab, fleet, marked);
+    this.faults = new FaultInjector(netlab, fleet, marked, log);
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
@@ -51,7 +51,7 @@ public final class Lab implements AutoCloseable {
         Programs.prepare(run, systems, settings, machine -> netlab.addressOf(machine.toString()));
     RunProcesses marked = new RunProcesses();
     Fleet fleet = new Fleet(netlab, programs, marked, run, plant, log, timeline, systems);
-    return new Lab(netlab, marked, run, fleet);
+    return new Lab(netlab, marked, run, fleet, log);
   }
 
   public Fleet fleet() {

@@ -27,6 +27,8 @@ final class Programs {
           "-Xss512k",
           "-Xlog:cds*=off",
           "-Xshare:auto",
+          "-Dmesh.tls=off",
+          "-Duser.timezone=UTC",
           "-Dmesh.log=INFO",
           "-Dmesh.log.akka=INFO");
 
@@ -58,7 +60,7 @@ final class Programs {
   /**
    * Prepares the files for the programs in the directory of a run. Takes seconds.
    *
-   * @param systems the machines with a control plane node; a single one has a store
+   * @param systems the machines with a control plane node
    * @param settings a configuration file for all nodes
    */
   static Programs prepare(
@@ -84,18 +86,14 @@ final class Programs {
     return new Programs(jar, workload, archive, settings, addresses, systems, run.resolve("store"));
   }
 
-  /**
-   * Returns the command for the node of this machine.
-   *
-   * @param founds whether the node forms a new cluster; all others join one
-   */
-  List<String> command(Machine machine, boolean founds) {
+  /** Returns the command for the node of this machine. */
+  List<String> command(Machine machine) {
     List<String> command = java();
     command.add("-XX:SharedArchiveFile=" + archive);
     command.add("-Dmesh.host.jvm.shared-archive=" + archive);
     command.addAll(List.of("-cp", jar + File.pathSeparator + workload));
     String address = addresses.get(machine);
-    List<String> seeds = founds ? List.of() : seeds(machine);
+    List<String> seeds = systems.equals(List.of(machine)) ? List.of() : seeds();
     if (machine.role() == Role.CLIENT) {
       command.addAll(List.of(ClientMain.class.getName(), address, PORT));
       command.addAll(seeds);
@@ -105,18 +103,14 @@ final class Programs {
     command.addAll(List.of(MAIN, verb, "--bind", address, "--port", PORT));
     seeds.forEach(seed -> command.addAll(List.of("--seed", seed)));
     if (machine.isSystem()) {
-      command.addAll(List.of("--store", systems.size() == 1 ? store.toString() : "off"));
+      command.addAll(List.of("--store", store.resolve(machine.toString()).toString()));
     }
     settings.ifPresent(file -> command.addAll(List.of("--config", file.toString())));
     return command;
   }
 
-  /**
-   * Returns the other control-plane nodes. A node that is not its own seed never forms a cluster.
-   */
-  private List<String> seeds(Machine machine) {
+  private List<String> seeds() {
     return systems.stream()
-        .filter(system -> system != machine)
         .map(system -> "akka://mesh@" + addresses.get(system) + ":" + PORT)
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.rankmesh.chaos.schedule;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -116,6 +117,41 @@ public sealed interface Fault {
       return "partition "
           + away.stream().map(Machine::toString).collect(Collectors.joining(","))
           + " | the others";
+    }
+  }
+
+  /** Puts a rejecting firewall between these machines and all others. Resets open connections. */
+  record Firewall(List<Machine> away, Reply reply, Rejected rejected) implements Fault {
+    /** How the firewall rejects a packet. */
+    public enum Reply {
+      RESET,
+      ICMP
+    }
+
+    /** What the firewall rejects, as seen from the machines behind it. */
+    public enum Rejected {
+      ALL_PACKETS,
+      INBOUND_PACKETS,
+      OUTBOUND_PACKETS,
+      INBOUND_CONNECTIONS,
+      OUTBOUND_CONNECTIONS
+    }
+
+    public Firewall {
+      away = List.copyOf(away);
+    }
+
+    @Override
+    public Set<Machine> hurts() {
+      return Set.copyOf(away);
+    }
+
+    @Override
+    public String toString() {
+      return "firewall around %s rejects %s with %s"
+          .formatted(away, rejected, reply)
+          .replace('_', ' ')
+          .toLowerCase(Locale.ROOT);
     }
   }
 

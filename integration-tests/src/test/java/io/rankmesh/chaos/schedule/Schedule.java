@@ -25,6 +25,18 @@ public record Schedule(long seed, Set<Machine> machines, Duration length, List<S
     return machines.stream().filter(Machine::isSystem).toList();
   }
 
+  /** Returns whether faults affect most control plane nodes at this time. */
+  public boolean lacksMajority(Duration at) {
+    long affected =
+        steps.stream()
+            .filter(step -> step.at().compareTo(at) <= 0 && at.compareTo(step.end()) <= 0)
+            .flatMap(step -> step.fault().hurts().stream())
+            .filter(Machine::isSystem)
+            .distinct()
+            .count();
+    return 2 * affected > systems().size();
+  }
+
   @Override
   public String toString() {
     return "schedule of seed "

@@ -1,25 +1,46 @@
 package io.rankmesh.chaos.schedule;
 
+import io.rankmesh.chaos.schedule.Fault.Firewall.Rejected;
+import io.rankmesh.chaos.schedule.Fault.Firewall.Reply;
 import io.rankmesh.chaos.schedule.Machine.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Creates schedules from which the mesh can recover: at most one node of the control plane and two
- * hosts are affected at a time, including the recovery time after each fault. Otherwise faults may
- * overlap.
+ * Creates schedules. Faults overlap, but affect at most one control plane node and two hosts at a
+ * time, including the recovery time after each fault. The exception is a deliberate loss of the
+ * majority.
+ *
+ * <p>Faults that test quorums and leases are long, and would rarely fit between the others. So they
+ * are placed first.
  */
 public final class ScheduleGenerator {
   /** The time in which a removed node restarts, joins, and its worlds recover. */
-  private static final Duration RECOVERY = Duration.ofSeconds(25);
+  private static final Duration RECOVERY = Duration.ofSeconds(30);
 
+  /** The time in which all nodes exit, restart and form a new cluster. */
+  private static final Duration FULL_RECOVERY = Duration.ofSeconds(60);
+
+  /** Each long fault is placed at most once in this time. */
+  private static final Duration ROUND = Duration.ofSeconds(240);
+
+  /** A node that is lost for this long has been removed. */
+  private static final int REMOVED_MS = 15_000;
+
+  /** The ranks of a host that is silent for this long run elsewhere, including programs. */
+  private static final int REPLACED_MS = 34_000;
+
+  private static final int LONGEST_MS = 40_000;
   private static final Duration AWAY = Duration.ofSeconds(4);
   private static final Duration BETWEEN_RESTARTS = Duration.ofSeconds(20);
   private static final int MOST_HOSTS_HURT = 2;
@@ -33,6 +54,7 @@ public final class ScheduleGenerator {
   private final int ranks;
   private final List<Machine> machines;
   private final List<Step> steps = new ArrayList<>();
+  private final Set<Step> majorityLosses = new HashSet<>();
 
   private ScheduleGenerator(long seed, Set<Machine> machines, Duration length, int ranks) {
     this.random = new Random(seed);
@@ -51,8 +73,8 @@ public final class ScheduleGenerator {
   }
 
   /**
-   * Returns a schedule for a mesh with one control plane node, which is killed or restarted again
-   * and again, also while other faults last. Its machine remains reachable.
+   * Returns a schedule for a mesh with one control plane node, which is killed, restarted or cut
+   * off again and again, also while other faults last.
    */
   public static Schedule single(long seed, Duration length, int ranks) {
     Set<Machine> machines = EnumSet.complementOf(EnumSet.of(Machine.S2, Machine.S3));
@@ -73,23 +95,63 @@ public final class ScheduleGenerator {
   }
 
   private Schedule generate(long seed) {
-    Duration at = Duration.ofMillis(FIRST_AFTER_MS);
-    while (at.compareTo(length) < 0) {
-      next(at).ifPresent(steps::add);
-      at = at.plusMillis(between(MIN_GAP_MS, MAX_GAP_MS));
+    for (long fromMs = FIRST_AFTER_MS; fromMs < length.toMillis(); fromMs += ROUND.toMillis()) {
+      placeLongFaults((int) fromMs, (int) Math.min(fromMs + ROUND.toMillis(), length.toMillis()));
     }
+    for (long atMs = FIRST_AFTER_MS;
+        atMs < length.toMillis();
+        atMs += between(MIN_GAP_MS, MAX_GAP_MS)) {
+      Duration at = Duration.ofMillis(atMs);
+      place(() -> anyStep(at));
+    }
+    steps.sort(Comparator.comparing(Step::at));
     return new Schedule(seed, EnumSet.copyOf(machines), length, steps);
   }
 
-  private Optional<Step> next(Duration at) {
-    for (int tried = 0; tried < TRIES; tried++) {
-      Fault fault = fault();
-      Step step = new Step(at, lengthOf(fault), fault);
-      if (step.end().compareTo(length) <= 0 && isBearable(step)) {
-        return Optional.of(step);
-      }
+  private void placeLongFaults(int fromMs, int toMs) {
+    if (!isSingle() && isLikely()) {
+      placeMajorityLoss(Duration.ofMillis(toMs));
     }
-    return Optional.empty();
+    if (isLikely()) {
+      Fault pause = new Fault.PauseNode(oneOf(Machine.of(Role.HOST)));
+      place(() -> new Step(time(fromMs, toMs), time(REPLACED_MS, LONGEST_MS), pause));
+    }
+    if (isLikely()) {
+      place(() -> new Step(time(fromMs, toMs), time(REMOVED_MS, LONGEST_MS), firewall(side())));
+    }
+  }
+
+  /** Two nodes are lost at once, or the second one after the removal of the first. */
+  private void placeMajorityLoss(Duration end) {
+    List<Machine> systems = new ArrayList<>(Machine.of(Role.SYSTEM));
+    Collections.shuffle(systems, random);
+    Duration shorter = time(REMOVED_MS, LONGEST_MS - REMOVED_MS);
+    Duration longer = shorter.plusMillis(random.nextBoolean() ? 0 : REMOVED_MS);
+    List<Step> both =
+        List.of(
+            new Step(end.minus(longer), longer, lossOf(systems.get(0))),
+            new Step(end.minus(shorter), shorter, lossOf(systems.get(1))));
+    if (both.stream().allMatch(this::fits)) {
+      steps.addAll(both);
+      majorityLosses.addAll(both);
+    }
+  }
+
+  private Fault lossOf(Machine machine) {
+    return switch (random.nextInt(3)) {
+      case 0 -> new Fault.KillNode(machine);
+      case 1 -> new Fault.Crash(machine);
+      default -> firewall(List.of(machine));
+    };
+  }
+
+  private void place(Supplier<Step> candidates) {
+    Stream.generate(candidates).limit(TRIES).filter(this::fits).findFirst().ifPresent(steps::add);
+  }
+
+  private Step anyStep(Duration at) {
+    Fault fault = fault();
+    return new Step(at, lengthOf(fault), fault);
   }
 
   private Fault fault() {
@@ -99,7 +161,7 @@ public final class ScheduleGenerator {
           ? new Fault.RestartNode(Machine.S1)
           : new Fault.KillNode(Machine.S1);
     }
-    return switch (random.nextInt(15)) {
+    return switch (random.nextInt(17)) {
       case 0, 1 -> new Fault.KillProc(random.nextInt(ranks));
       case 2 -> new Fault.PauseProc(random.nextInt(ranks));
       case 3, 4 -> new Fault.KillNode(machine);
@@ -111,12 +173,26 @@ public final class ScheduleGenerator {
       case 11 -> new Fault.Loss(machine, 20);
       case 12 -> new Fault.Delay(machine, 200);
       case 13 -> new Fault.RestartNode(machine);
+      case 14, 15 -> firewall(away());
       default -> new Fault.Unplug(machine);
     };
   }
 
   private Machine machine() {
-    return machines.get(random.nextInt(machines.size()));
+    return oneOf(machines);
+  }
+
+  private Fault firewall(List<Machine> away) {
+    Rejected rejected =
+        random.nextBoolean() ? Rejected.ALL_PACKETS : oneOf(List.of(Rejected.values()));
+    return new Fault.Firewall(away, oneOf(List.of(Reply.values())), rejected);
+  }
+
+  /** Returns a control plane node and some other nodes. */
+  private List<Machine> side() {
+    Machine system = oneOf(machines.stream().filter(Machine::isSystem).toList());
+    return Stream.concat(Stream.of(system), away().stream().filter(other -> !other.isSystem()))
+        .toList();
   }
 
   private List<Machine> away() {
@@ -144,7 +220,19 @@ public final class ScheduleGenerator {
       return Duration.ZERO;
     }
     boolean isShort = random.nextInt(5) < 3;
-    return Duration.ofMillis(isShort ? between(2_000, 9_000) : between(12_000, 30_000));
+    return isShort ? time(2_000, 9_000) : time(9_000, LONGEST_MS);
+  }
+
+  private boolean isLikely() {
+    return random.nextInt(3) > 0;
+  }
+
+  private <T> T oneOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private Duration time(int fromMs, int toMs) {
+    return Duration.ofMillis(between(fromMs, toMs));
   }
 
   private int between(int from, int to) {
@@ -155,15 +243,8 @@ public final class ScheduleGenerator {
     return machines.stream().filter(Machine::isSystem).count() == 1;
   }
 
-  /** If the machine of the only control plane node is silent, the hosts end. */
-  private boolean silencesTheControlPlane(Fault fault) {
-    return isSingle()
-        && fault.hurts().contains(Machine.S1)
-        && !(fault instanceof Fault.KillNode || fault instanceof Fault.RestartNode);
-  }
-
-  private boolean isBearable(Step step) {
-    if (silencesTheControlPlane(step.fault())) {
+  private boolean fits(Step step) {
+    if (step.at().isNegative() || step.end().compareTo(length) > 0) {
       return false;
     }
     Set<Machine> hurt = new HashSet<>(step.fault().hurts());
@@ -176,12 +257,18 @@ public final class ScheduleGenerator {
         hurt.addAll(others);
       }
     }
-    return count(hurt, Role.SYSTEM) <= 1 && count(hurt, Role.HOST) <= MOST_HOSTS_HURT;
+    boolean sparesMajority =
+        count(step.fault().hurts(), Role.SYSTEM) == 0 || count(hurt, Role.SYSTEM) == 1;
+    return sparesMajority && count(hurt, Role.HOST) <= MOST_HOSTS_HURT;
   }
 
-  private static boolean overlap(Step first, Step second) {
-    return first.at().compareTo(second.end().plus(RECOVERY)) < 0
-        && second.at().compareTo(first.end().plus(RECOVERY)) < 0;
+  private boolean overlap(Step first, Step second) {
+    return first.at().compareTo(recovered(second)) < 0
+        && second.at().compareTo(recovered(first)) < 0;
+  }
+
+  private Duration recovered(Step step) {
+    return step.end().plus(majorityLosses.contains(step) ? FULL_RECOVERY : RECOVERY);
   }
 
   private static boolean isSameProc(Step first, Step second) {

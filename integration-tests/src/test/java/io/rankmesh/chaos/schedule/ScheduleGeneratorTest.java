@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -40,18 +40,17 @@ class ScheduleGeneratorTest {
   }
 
   @Test
-  void killsASingleControlPlaneWhoseMachineRemainsReachable() {
+  void killsAndCutsOffASingleControlPlane() {
     List<Step> steps = new ArrayList<>();
     LongStream.range(0, 100)
         .forEach(seed -> steps.addAll(ScheduleGenerator.single(seed, LENGTH, RANKS).steps()));
 
-    assertThat(steps)
-        .filteredOn(step -> step.fault().hurts().contains(Machine.S1))
-        .hasSizeGreaterThan(200)
-        .allMatch(
-            step ->
-                step.fault() instanceof Fault.KillNode
-                    || step.fault() instanceof Fault.RestartNode);
+    for (Class<?> kind : List.of(Fault.KillNode.class, Fault.Firewall.class)) {
+      assertThat(steps)
+          .filteredOn(step -> kind.isInstance(step.fault()))
+          .filteredOn(step -> step.fault().hurts().contains(Machine.S1))
+          .hasSizeGreaterThan(60);
+    }
     assertThat(steps)
         .noneMatch(step -> step.fault().hurts().contains(Machine.S2))
         .noneMatch(step -> step.fault().hurts().contains(Machine.S3));
@@ -68,16 +67,56 @@ class ScheduleGeneratorTest {
   }
 
   @Test
-  void neverAffectsAMajorityOfTheControlPlane() {
+  void affectsAtMostTwoHostsAtATime() {
     for (Schedule schedule : schedules()) {
-      IntStream.range(0, (int) LENGTH.toSeconds())
-          .forEach(
-              second ->
-                  assertThat(hurt(schedule, Duration.ofSeconds(second)))
-                      .as("%s at %s s", schedule, second)
-                      .filteredOn(Machine::isSystem)
-                      .hasSizeLessThanOrEqualTo(1));
+      for (Step step : schedule.steps()) {
+        assertThat(hurt(schedule, step.at()))
+            .filteredOn(machine -> machine.role() == Machine.Role.HOST)
+            .hasSizeLessThanOrEqualTo(2);
+      }
     }
+  }
+
+  @Test
+  void leavesTheControlPlaneAMinuteToRecoverItsMajority() {
+    List<Duration> gaps = new ArrayList<>();
+    for (int seed = 0; seed < 50; seed++) {
+      Schedule schedule = ScheduleGenerator.schedule(seed, Duration.ofMinutes(10), RANKS);
+      List<Step> steps =
+          schedule.steps().stream().filter(ScheduleGeneratorTest::hurtsSystem).toList();
+      for (int i = 1; i < steps.size(); i++) {
+        Duration end = steps.get(i - 1).end();
+        if (schedule.lacksMajority(end) && !steps.get(i).end().equals(end)) {
+          gaps.add(steps.get(i).at().minus(end));
+        }
+      }
+    }
+
+    assertThat(gaps).isNotEmpty().allMatch(gap -> gap.toSeconds() >= 60);
+  }
+
+  @Test
+  void mostShortRunsLoseTheMajority() {
+    assertThat(schedules().stream().filter(schedule -> schedule.lacksMajority(LENGTH)).count())
+        .isBetween(100L, 160L);
+  }
+
+  @Test
+  void mostShortRunsPauseAHostUntilItsRanksAreReplaced() {
+    assertMostSchedulesHave(
+        step ->
+            step.fault() instanceof Fault.PauseNode pause
+                && pause.machine().role() == Machine.Role.HOST
+                && step.length().toSeconds() > 30);
+  }
+
+  @Test
+  void mostShortRunsPutAControlPlaneNodeBehindAFirewallUntilItIsRemoved() {
+    assertMostSchedulesHave(
+        step ->
+            step.fault() instanceof Fault.Firewall
+                && hurtsSystem(step)
+                && step.length().toSeconds() > 12);
   }
 
   @Test
@@ -95,6 +134,15 @@ class ScheduleGeneratorTest {
     }
     assertThat(kinds).containsExactlyInAnyOrder(Fault.class.getPermittedSubclasses());
     assertThat(overlapping).isGreaterThan(200);
+  }
+
+  private static void assertMostSchedulesHave(Predicate<Step> wanted) {
+    assertThat(schedules().stream().filter(its -> its.steps().stream().anyMatch(wanted)).count())
+        .isGreaterThan(100);
+  }
+
+  private static boolean hurtsSystem(Step step) {
+    return step.fault().hurts().stream().anyMatch(Machine::isSystem);
   }
 
   private static Set<Machine> hurt(Schedule schedule, Duration at) {

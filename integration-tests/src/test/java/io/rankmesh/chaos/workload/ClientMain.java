@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The client of a run: a node that creates the worlds, creates them again after a loss, and casts
  * to them. Arguments: its address, its port, and the nodes to join. Ends with 0 after it has shut
- * down the mesh, and with 1 if the cluster has removed it.
+ * down the mesh, and with 1 if the cluster has removed it or it has found no control plane.
  */
 public final class ClientMain {
   private static final String NAME = "client";
@@ -47,7 +47,7 @@ public final class ClientMain {
     this.population = new Population(mesh, casting);
   }
 
-  public static void main(String[] arguments) throws Exception {
+  public static void main(String[] arguments) {
     List<String> seeds = List.of(arguments).subList(2, arguments.length);
     ActorSystem<Void> system =
         ActorSystem.create(
@@ -58,7 +58,12 @@ public final class ClientMain {
                 .seeds(seeds)
                 .load());
     system.getWhenTerminated().thenRun(() -> Runtime.getRuntime().halt(1));
-    new ClientMain(system).run();
+    try {
+      new ClientMain(system).run();
+    } catch (Exception e) { // the threads of the node would keep the process from being restarted
+      e.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    }
   }
 
   private void run() throws Exception {

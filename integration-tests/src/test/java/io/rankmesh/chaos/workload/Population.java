@@ -58,7 +58,11 @@ final class Population {
       }
     }
     for (WorldSnapshot world : snapshot.get().worlds()) {
-      tend(world);
+      if (Worlds.hasActors(world.world())) {
+        tend(world);
+      } else { // a program is its own recorder
+        world.procs().forEach(proc -> recorders.put(proc.proc(), proc.incarnation()));
+      }
     }
     return Worlds.ids().stream().map(world -> state(world, snapshot.get())).toList();
   }

@@ -26,6 +26,11 @@ public final class Worlds {
 
   private static final int GRID_SIZE = 8;
 
+  /** A world of programs. It leaves one host spare. */
+  private static final WorldId LOOP = new WorldId("loop");
+
+  private static final int LOOP_SIZE = 3;
+
   /** A limit that no run reaches. */
   private static final int RESTARTS = 1000;
 
@@ -46,6 +51,12 @@ public final class Worlds {
             .shape("row=2,column=4")
             .procsPerHost(GRID_SIZE)
             .local()
+            .respawn(RESTARTS, WINDOW),
+        LOOP,
+        WorldSpec.named(LOOP.name())
+            .shape("host=" + LOOP_SIZE)
+            .procsPerHost(1)
+            .program("python3", "-c", RecorderProgram.SOURCE)
             .respawn(RESTARTS, WINDOW));
   }
 
@@ -55,15 +66,20 @@ public final class Worlds {
   }
 
   static List<WorldId> ids() {
-    return List.of(RING, GRID);
+    return List.of(RING, GRID, LOOP);
+  }
+
+  /** Returns whether the ranks of this world run actors, and so exchange messages. */
+  public static boolean hasActors(WorldId world) {
+    return !world.equals(LOOP);
   }
 
   /** Returns the number of ranks of this world. */
   public static int sizeOf(WorldId world) {
-    return world.equals(RING) ? RING_SIZE : GRID_SIZE;
+    return Map.of(RING, RING_SIZE, GRID, GRID_SIZE, LOOP, LOOP_SIZE).get(world);
   }
 
-  /** Returns each rank of each world. */
+  /** Returns each rank that runs an actor. */
   static List<ProcId> procs() {
     return Stream.of(RING, GRID)
         .flatMap(world -> IntStream.range(0, sizeOf(world)).mapToObj(world::proc))
