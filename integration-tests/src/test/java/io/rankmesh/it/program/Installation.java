@@ -47,6 +47,12 @@ public record Installation(Path directory, List<String> options) {
     return start(Distribution.meshWithTestClasses(directory), arguments);
   }
 
+  /** Like {@link #start}, with a prefix that runs the command on a machine of a lab. */
+  public Program startOn(List<String> machine, String... arguments) {
+    return start(
+        Stream.concat(machine.stream(), Distribution.mesh(directory).stream()).toList(), arguments);
+  }
+
   private Program start(List<String> mesh, String[] arguments) {
     List<String> command = new ArrayList<>(mesh);
     command.addAll(command.indexOf("-cp"), options);
