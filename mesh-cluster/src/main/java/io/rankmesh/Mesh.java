@@ -35,6 +35,7 @@ import io.rankmesh.internal.client.WorldCreation;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.client.WorldResize;
 import io.rankmesh.internal.discovery.AddressSource;
+import io.rankmesh.internal.node.ManualDowning;
 import io.rankmesh.internal.node.MeshNode;
 import io.rankmesh.internal.node.ProcHost;
 import io.rankmesh.protocol.system.StopScope;
@@ -150,6 +151,27 @@ public final class Mesh implements Extension, AutoCloseable {
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
     return Attachment.start(system, List.copyOf(contacts), timeout)
         .thenApply(client -> new Mesh(client, client.pending(), () -> {}));
+  }
+
+  /**
+   * Declares that unreachable nodes have stopped, so that the cluster removes them. Needs no
+   * control plane. The caller must be sure that the nodes and their ranks have stopped; otherwise a
+   * control plane or a rank may run twice.
+   *
+   * @param contacts surviving members, as for {@link #attach}; the first to respond downs the nodes
+   * @param nodes addresses such as {@code 10.0.0.1:25520} or {@code akka://mesh@10.0.0.1:25520}
+   * @return the other unreachable members; fails with {@link MeshException} if no contact responds,
+   *     or, without downing any, if a node is unknown or reachable
+   */
+  public static CompletableFuture<List<String>> down(
+      ActorSystem<?> system, List<String> contacts, List<String> nodes) {
+    try {
+      Attachment.check(system, contacts);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
+    return ManualDowning.request(system, List.copyOf(contacts), List.copyOf(nodes), timeout);
   }
 
   /**

@@ -97,6 +97,11 @@ final class Connection implements AutoCloseable {
     return Await.value(Mesh.attach(system, seeds));
   }
 
+  /** Downs nodes through a seed, and returns the other unreachable members. */
+  List<String> down(List<String> nodes) {
+    return Await.value(Mesh.down(system, seeds, nodes));
+  }
+
   /** Returns the settings of the client, {@code mesh.client}. */
   Config settings() {
     return config.getConfig("mesh.client");

@@ -30,6 +30,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       SystemCommand.class,
       HostCommand.class,
       TlsCommand.class,
+      DownCommand.class,
       WorldCommand.class,
       RankCommand.class,
       SnapshotCommand.class,
@@ -58,7 +59,7 @@ public final class Main {
   private static final List<Group> GROUPS =
       List.of(
           new Group("Write and run a program", "new", "run", "demo"),
-          new Group("Start a mesh", "system", "host", "tls"),
+          new Group("Manage nodes", "system", "host", "tls", "down"),
           new Group("Manage worlds, ranks and actors", "world", "rank", "actor", "shutdown"),
           new Group(
               "Inspect a mesh",

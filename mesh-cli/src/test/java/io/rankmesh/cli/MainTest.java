@@ -77,7 +77,7 @@ class MainTest {
         .extracting(line -> line.strip().split(" ")[0])
         .containsExactlyInAnyOrder(
             ("new run system host tls demo world rank actor shutdown top ps tree stacks snapshot watch replay"
-                    + " logs links completion version help")
+                    + " down logs links completion version help")
                 .split(" "));
   }
 

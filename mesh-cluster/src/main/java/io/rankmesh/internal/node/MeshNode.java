@@ -92,6 +92,7 @@ public final class MeshNode implements Extension {
           .execute(() -> warnIfExposed(system));
     }
     MeshVersion.publish(system);
+    ManualDowning.start(system);
     system.systemActorOf(Receptionist.create(controlPlane), RECEPTIONIST, ProcAgent.DISPATCHER);
     system.systemActorOf(linkEnds(), "mesh-link-ends", ProcAgent.DISPATCHER);
     if (self.hasRole(MeshRoles.HOST)) {
