@@ -42,6 +42,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Most applications have it, and it checks the settings of joining nodes. -->
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-cluster-sharding_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.FounderElection;
+import io.rankmesh.internal.downing.MeshDowning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,8 @@ public final class NodeConfig {
   static final String DISCOVERY = "mesh.discovery.source";
   static final String OFF = "off";
 
+  private static final String SEEDS = "akka.cluster.seed-nodes";
+  private static final String DOWNING = "akka.cluster.downing-provider-class";
   private static final String DETECTION = "mesh.detection";
   private static final List<String> DETECTIONS = List.of("normal", "fast", "patient");
 
@@ -92,10 +95,11 @@ public final class NodeConfig {
 
   /**
    * Sets the addresses of nodes to join, {@code akka://mesh@127.0.0.1:25520}, instead of a source
-   * ({@link #discover}).
+   * ({@link #discover}). Seeds with another system name belong to an application. The node then
+   * uses Akka's split brain resolver and cluster settings ({@code mesh-embedded.conf}).
    */
   public NodeConfig seeds(List<String> seeds) {
-    values.put("akka.cluster.seed-nodes", seeds);
+    values.put(SEEDS, seeds);
     values.put(DISCOVERY, OFF);
     return this;
   }
@@ -153,7 +157,7 @@ public final class NodeConfig {
     }
     Config all =
         chosen
-            .withFallback(ConfigFactory.parseResources("mesh-program.conf"))
+            .withFallback(program(known))
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
     return all.withFallback(admission(all));
@@ -172,6 +176,24 @@ public final class NodeConfig {
                 FounderElection.majority(all.getInt("mesh.discovery.nodes"))));
   }
 
+  private static Config program(Config known) {
+    Config program = ConfigFactory.parseResources("mesh-program.conf");
+    return joinsApplication(known)
+        ? ConfigFactory.parseResources("mesh-embedded.conf")
+            .withFallback(program.withoutPath("akka.cluster"))
+        : program;
+  }
+
+  /** The cluster of an application has another downing provider, or another name. */
+  private static boolean joinsApplication(Config known) {
+    if (known.hasPath(DOWNING) && !known.getString(DOWNING).isEmpty()) {
+      return !known.getString(DOWNING).equals(MeshDowning.class.getName());
+    }
+    return known.hasPath(SEEDS)
+        && known.getStringList(SEEDS).stream()
+            .anyMatch(seed -> !seed.startsWith("akka://" + SYSTEM_NAME + "@"));
+  }
+
   private static Config detection(Config known) {
     String detection = known.hasPath(DETECTION) ? known.getString(DETECTION) : "normal";
     if (!DETECTIONS.contains(detection)) {
@@ -184,7 +206,7 @@ public final class NodeConfig {
   }
 
   private static boolean isFirstSeed(Config known) {
-    if (!known.hasPath("akka.cluster.seed-nodes")
+    if (!known.hasPath(SEEDS)
         || !known.hasPath("akka.remote.artery.canonical.hostname")
         || !known.hasPath("akka.remote.artery.canonical.port")) {
       return false;
@@ -194,7 +216,7 @@ public final class NodeConfig {
             .formatted(
                 known.getString("akka.remote.artery.canonical.hostname"),
                 known.getInt("akka.remote.artery.canonical.port"));
-    return known.getStringList("akka.cluster.seed-nodes").stream().findFirst().stream()
+    return known.getStringList(SEEDS).stream().findFirst().stream()
         .anyMatch(seed -> seed.endsWith(self));
   }
 

@@ -3,13 +3,21 @@ package io.rankmesh;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.testkit.Blackhole$;
+import akka.remote.testkit.Direction;
+import akka.remote.testkit.SetThrottle;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.testing.ReservedPorts;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.testing.Waiting;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,25 +26,30 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import scala.jdk.javaapi.FutureConverters;
 
-/** An application with its own cluster, {@code shop}, which some nodes of a mesh have joined. */
+/** A mesh in the cluster of an application, with Akka's resolver and failure detector. */
 @Tag("faults")
 class EmbeddedMeshTest {
   private static final Config SETTINGS =
       ConfigFactory.parseString(
               """
-                  akka.actor.provider = cluster
-                  mesh.host.control-plane-grace = 1s
-                  akka.remote.artery.canonical.hostname = "127.0.0.1"
-                  akka.cluster {
-                    downing-provider-class = "io.rankmesh.internal.downing.MeshDowning"
-                    split-brain-resolver.stable-after = 1s
-                    failure-detector.implementation-class = "io.rankmesh.internal.downing.ProbingFailureDetector"
-                  }
-                  """)
+              akka.actor.provider = cluster
+              akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+              akka.remote.artery.advanced.test-mode = on
+              akka.cluster {
+                downing-provider-class = "akka.cluster.sbr.SplitBrainResolverProvider"
+                failure-detector.acceptable-heartbeat-pause = 11s
+                split-brain-resolver {
+                  stable-after = 3s
+                  keep-majority.role = shop
+                  down-all-when-unstable = off
+                }
+                jmx.enabled = off
+              }
+              """)
           .withFallback(ConfigFactory.load());
 
-  private final int port = ReservedPorts.next();
   private final List<ActorSystem<Void>> nodes = new ArrayList<>();
 
   @AfterEach
@@ -47,46 +60,53 @@ class EmbeddedMeshTest {
 
   @Test
   @DisplayName(
-      "SY-3: nodes without a role of the mesh survive the end of all mesh nodes, and use the next "
-          + "mesh")
-  void theApplicationSurvivesTheMesh() {
-    ActorSystem<Void> shop = node();
-    ActorSystem<Void> other = node();
-    ActorSystem<Void> control = node(port, MeshRoles.SYSTEM);
-    ActorSystem<Void> host = node(MeshRoles.HOST);
-    Nodes.join(shop, other, control, host);
-    createWorld(shop, "before");
+      "SY-30: after a partition, the control plane and the ranks move to the side that the"
+          + " application's resolver keeps, even if it is the smaller one")
+  void followsTheResolverOfTheApplication() {
+    ActorSystem<Void> control = node(MeshRoles.SYSTEM);
+    List<ActorSystem<Void>> lost = List.of(control, node(MeshRoles.HOST), node(MeshRoles.HOST));
+    ActorSystem<Void> shop = node("shop", MeshRoles.SYSTEM);
+    Mesh mesh = Mesh.get(shop);
+    get(mesh.createWorld(WorldSpec.named("prices").shape("slot=1").respawn()));
+    ActorSystem<Void> spare = node(MeshRoles.SYSTEM, MeshRoles.HOST);
 
-    control.terminate();
+    for (ActorSystem<Void> node : lost) {
+      disconnect(shop, node);
+      disconnect(spare, node);
+    }
 
-    get("the end of a host without control plane", host.getWhenTerminated());
+    lost.forEach(node -> get("the exit of " + node.address(), node.getWhenTerminated()));
     Waiting.untilAsserted(
         () ->
-            assertThat(Cluster.get(shop).state().getMembers())
-                .extracting(Member::address)
-                .containsExactlyInAnyOrder(
-                    Cluster.get(shop).selfMember().address(),
-                    Cluster.get(other).selfMember().address()));
-    Nodes.joinTo(Nodes.address(shop), node(MeshRoles.SYSTEM), node(MeshRoles.HOST));
-    createWorld(other, "after");
+            assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds())
+                .filteredOn(world -> world.status() instanceof WorldStatus.Live)
+                .flatExtracting(WorldSnapshot::procs)
+                .extracting(ProcInfo::node)
+                .containsExactly(Nodes.address(spare)));
   }
 
-  private static void createWorld(ActorSystem<Void> node, String name) {
-    World world = get(Mesh.get(node).createWorld(WorldSpec.named(name).shape("slot=2")));
-    assertThat(world.procs()).hasSize(2);
+  /** Drops all messages between two nodes, as Akka's multi-node test kit does. */
+  private static void disconnect(ActorSystem<?> one, ActorSystem<?> other) {
+    var provider = (RemoteActorRefProvider) ((ExtendedActorSystem) one.classicSystem()).provider();
+    var drop = new SetThrottle(other.address(), Direction.Both$.MODULE$, Blackhole$.MODULE$);
+    get(FutureConverters.asJava(provider.transport().managementCommand(drop)));
   }
 
+  /** Starts a node, and waits until all nodes see it up. */
   private ActorSystem<Void> node(String... roles) {
-    return node(0, roles);
-  }
-
-  private ActorSystem<Void> node(int port, String... roles) {
-    Map<String, Object> own =
-        Map.of("akka.cluster.roles", List.of(roles), "akka.remote.artery.canonical.port", port);
-    Config config = ConfigFactory.parseMap(own).withFallback(SETTINGS);
+    Config config =
+        ConfigFactory.parseMap(Map.of("akka.cluster.roles", List.of(roles))).withFallback(SETTINGS);
     ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "shop", config);
     nodes.add(node);
     Mesh.get(node);
+    Nodes.joinTo(Nodes.address(nodes.get(0)), node);
+    for (ActorSystem<Void> observer : nodes) {
+      Waiting.untilAsserted(
+          () ->
+              assertThat(Cluster.get(observer).state().getMembers())
+                  .filteredOn(member -> member.status() == MemberStatus.up())
+                  .hasSameSizeAs(nodes));
+    }
     return node;
   }
 }

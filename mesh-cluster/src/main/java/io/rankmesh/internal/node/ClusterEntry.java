@@ -293,9 +293,11 @@ public final class ClusterEntry {
     return Behaviors.same();
   }
 
+  /** Leaves out the nodes of an application, which may be unable to read the mesh's messages. */
   private static List<String> others(Cluster cluster) {
     return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
         .filter(member -> member.status() != MemberStatus.down())
+        .filter(member -> member.getRoles().stream().anyMatch(role -> role.startsWith("mesh-")))
         .map(Member::address)
         .filter(address -> !address.equals(cluster.selfMember().address()))
         .map(Address::toString)

@@ -2,46 +2,37 @@ package io.rankmesh.internal.node;
 
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
-import io.rankmesh.internal.downing.MeshDowning;
-import java.util.Optional;
+import io.rankmesh.MeshRoles;
+import java.util.ArrayList;
+import java.util.List;
 
-/**
- * Logs a warning if the downing provider of a node does not follow the majority of the control
- * plane's nodes (SY-3). An application that embeds a mesh has its own configuration and may use
- * another provider.
- */
+/** Warns about settings with which lost nodes are never removed, or removed nodes keep running. */
 final class DowningCheck {
   private static final String PROVIDER = "akka.cluster.downing-provider-class";
+  private static final String SHUTDOWN = "akka.cluster.run-coordinated-shutdown-when-down";
 
   private DowningCheck() {}
 
   static void warn(ActorSystem<?> system) {
-    complaint(system.settings().config())
-        .ifPresent(
-            complaint ->
-                system
-                    .log()
-                    .warn(
-                        "{}. Set {} = \"{}\" on every node of the cluster",
-                        complaint,
-                        PROVIDER,
-                        MeshDowning.class.getName()));
+    complaints(system.settings().config()).forEach(system.log()::warn);
   }
 
-  /** Returns the problem; empty if there is none. */
-  static Optional<String> complaint(Config config) {
-    String provider = config.getString(PROVIDER);
-    if (provider.equals(MeshDowning.class.getName())) {
-      return Optional.empty();
+  /** Returns the problems, each with its remedy. */
+  static List<String> complaints(Config config) {
+    List<String> complaints = new ArrayList<>();
+    if (config.getString(PROVIDER).isEmpty()) {
+      complaints.add(
+          PROVIDER
+              + " is empty: the ranks and the control plane of a lost node are not replaced until"
+              + " you run `mesh down`. Enable Akka's split brain resolver on every node");
     }
-    String effect =
-        provider.isEmpty()
-            ? " is empty: lost nodes are never removed, so their worlds never recover and a lost"
-                + " control plane is never replaced"
-            : " is "
-                + provider
-                + ": it ignores the majority of the control plane's nodes;"
-                + " after a partition, a side without a control plane may keep running";
-    return Optional.of(PROVIDER + effect);
+    if (!config.getBoolean(SHUTDOWN)
+        && config.getStringList("akka.cluster.roles").contains(MeshRoles.HOST)) {
+      complaints.add(
+          SHUTDOWN
+              + " is off: ranks may keep running after this host was downed. Turn it on, or"
+              + " terminate the ActorSystem when its node is removed");
+    }
+    return complaints;
   }
 }

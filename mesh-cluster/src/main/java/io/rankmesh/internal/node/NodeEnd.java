@@ -38,7 +38,8 @@ public final class NodeEnd {
           CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
           "its node could not join the cluster in time",
           CoordinatedShutdown.incompatibleConfigurationDetectedReason(),
-          "the cluster refused its node because their akka.cluster settings differ");
+          "the cluster refused its node because their akka.cluster settings differ; see its log or"
+              + " that of its seed, and pass the cluster's settings with --config");
 
   /** The node may not take part in the mesh. */
   record Refused(String text) implements CoordinatedShutdown.Reason {}

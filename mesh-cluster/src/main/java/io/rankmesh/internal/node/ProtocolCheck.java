@@ -5,7 +5,6 @@ import akka.cluster.Invalid;
 import akka.cluster.JoinConfigCompatChecker;
 import akka.cluster.Valid$;
 import com.typesafe.config.Config;
-import io.rankmesh.internal.downing.MeshDowning;
 import java.util.List;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
@@ -15,24 +14,22 @@ import scala.jdk.javaapi.CollectionConverters;
  * on the node and in the cluster. Nodes of an application that do not have the mesh may join.
  */
 public final class ProtocolCheck extends JoinConfigCompatChecker {
-  private static final String DOWNING = "akka.cluster.downing-provider-class";
-
-  /** Programs without the number are older than this check. */
-  private static final MeshVersion FIRST = new MeshVersion("without a version", 1);
+  /**
+   * A joining node sends only the settings that its checks require, and a node with Cluster
+   * Sharding refuses it if this one is missing.
+   */
+  private static final String SHARDING = "akka.cluster.sharding.state-store-mode";
 
   @Override
   public Seq<String> requiredKeys() {
-    return CollectionConverters.asScala(List.of(MeshVersion.PROTOCOL, MeshVersion.RELEASE, DOWNING))
+    return CollectionConverters.asScala(List.of(MeshVersion.PROTOCOL, MeshVersion.RELEASE, SHARDING))
         .toSeq();
   }
 
   @Override
   public ConfigValidation check(Config other, Config own) {
     MeshVersion mine = MeshVersion.of(own);
-    boolean isProgram =
-        other.hasPath(DOWNING) && other.getString(DOWNING).equals(MeshDowning.class.getName());
-    MeshVersion theirs =
-        other.hasPath(MeshVersion.PROTOCOL) ? MeshVersion.of(other) : isProgram ? FIRST : mine;
+    MeshVersion theirs = other.hasPath(MeshVersion.PROTOCOL) ? MeshVersion.of(other) : mine;
     return theirs.protocol() == mine.protocol()
         ? Valid$.MODULE$
         : new Invalid(

@@ -19,20 +19,31 @@ class DowningCheckTest {
   @Test
   @DisplayName("SY-3: the default settings of the mesh's programs pass the check")
   void theProgramsOwnSettingsAreFine() {
-    assertThat(DowningCheck.complaint(NodeConfig.withRoles().load())).isEmpty();
-    assertThat(DowningCheck.complaint(NodeConfig.withRoles().fast().load())).isEmpty();
+    assertThat(DowningCheck.complaints(NodeConfig.withRoles().load())).isEmpty();
+    assertThat(DowningCheck.complaints(NodeConfig.withRoles().fast().load())).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SY-30: Akka's split brain resolver passes the check")
+  void akkasResolverIsFine() {
+    Config config =
+        ConfigFactory.parseString(
+                "akka.cluster.downing-provider-class = akka.cluster.sbr.SplitBrainResolverProvider")
+            .withFallback(ConfigFactory.defaultReference());
+
+    assertThat(DowningCheck.complaints(config)).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({
     "akka.cluster.downing-provider-class = \"\", is empty",
-    "akka.cluster.downing-provider-class = com.example.Own, com.example.Own"
+    "akka.cluster.run-coordinated-shutdown-when-down = off, ranks may keep running"
   })
-  @DisplayName("SY-3: a missing or different downing provider fails the check, with the reason")
+  @DisplayName("SY-30: settings that remove no node, or do not stop a removed host, are reported")
   void otherSettingsFailTheCheck(String setting, String complaint) {
-    Config config = NodeConfig.withRoles().over(ConfigFactory.parseString(setting));
+    Config config = NodeConfig.withRoles(MeshRoles.HOST).over(ConfigFactory.parseString(setting));
 
-    assertThat(DowningCheck.complaint(config)).get().asString().contains(complaint);
+    assertThat(DowningCheck.complaints(config)).singleElement().asString().contains(complaint);
   }
 
   @Test

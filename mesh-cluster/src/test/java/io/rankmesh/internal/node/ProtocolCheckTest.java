@@ -38,14 +38,6 @@ class ProtocolCheckTest {
   }
 
   @Test
-  @DisplayName("SY-7: programs that are older than the check have the first protocol")
-  void knowsProgramsWithoutANumber() {
-    Config program = NODE.withoutPath(MeshVersion.PROTOCOL).withoutPath(MeshVersion.RELEASE);
-
-    assertThat(check(program)).contains("(protocol 1) can't work with mesh 0.3.0 (protocol 2)");
-  }
-
-  @Test
   @DisplayName("SY-7: a node of an application without the mesh may join")
   void acceptsNodesWithoutTheMesh() {
     assertThat(check(ConfigFactory.parseString("akka.version = 2.8.5"))).isEqualTo("Valid");
