@@ -7,6 +7,7 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * Translates cluster events for the control plane, until it stops. A removed host may still run its
@@ -57,7 +59,9 @@ final class MembershipFeed {
     this.timers = timers;
     this.subscriber = subscriber;
     this.leases = Leases.get(context.getSystem());
-    this.expiry = LeaseSettings.from(context.getSystem().settings().config()).expiry();
+    // Akka's resolver lets the losing side run, and so renew leases, for its removal margin.
+    Duration margin = DurationConverters.toJava(Cluster.get(context.getSystem()).downingProvider().downRemovalMargin());
+    this.expiry = LeaseSettings.from(context.getSystem().settings().config()).expiry().plus(margin);
   }
 
   /**
