@@ -280,6 +280,12 @@
                   <version>[3.8.6,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
+                <bannedDependencies>
+                  <message>org.lz4 is vulnerable and unmaintained; exclude it and use at.yawk.lz4:lz4-java</message>
+                  <excludes>
+                    <exclude>org.lz4:*</exclude>
+                  </excludes>
+                </bannedDependencies>
                 <requirePluginVersions>
                   <unCheckedPluginList>org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList>
                 </requirePluginVersions>

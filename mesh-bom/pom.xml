@@ -36,6 +36,7 @@
     <akka-management.version>1.4.0</akka-management.version>
     <scala.version>2.13.18</scala.version>
     <jackson.version>2.22.4</jackson.version>
+    <lz4.version>1.14.1</lz4.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
@@ -124,6 +125,17 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <!-- A relocation to at.yawk.lz4, for applications that declare Akka's Jackson serializer themselves. -->
+        <groupId>org.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>1.8.1</version>
       </dependency>
       <dependency>
         <groupId>org.scala-lang</groupId>

@@ -21,6 +21,18 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-serialization-jackson_${scala.binary.version}</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.lz4</groupId>
+          <artifactId>lz4-java</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- The maintained fork of Akka's lz4-java: SECURITY.md. -->
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

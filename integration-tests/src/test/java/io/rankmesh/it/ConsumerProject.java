@@ -137,7 +137,7 @@ final class ConsumerProject {
   }
 
   /** Returns the class path that Maven resolves for tests of the project. */
-  private String classPath() throws IOException {
+  String classPath() throws IOException {
     Path result = directory.resolve("class-path");
     maven(
         "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",

@@ -74,6 +74,24 @@ class DependencyIT {
     runs("", documented.substring(0, end) + withoutVersion + documented.substring(end));
   }
 
+  @Test
+  void aProjectGetsTheMaintainedLz4() throws Exception {
+    hasOnlyTheMaintainedLz4(dependencies(MESH));
+  }
+
+  @Test
+  void meshBomReplacesTheLz4OfAkkasSerializer() throws Exception {
+    String serializer = dependency("com.typesafe.akka", "akka-serialization-jackson_2.13", "2.8.5");
+    hasOnlyTheMaintainedLz4(
+        bom("io.rankmesh", "mesh-bom", "@VERSION@") + dependencies(serializer + MESH));
+  }
+
+  private void hasOnlyTheMaintainedLz4(String pom) throws Exception {
+    assertThat(new ConsumerProject(directory, "", pom).classPath())
+        .contains("/at/yawk/lz4/")
+        .doesNotContain("lz4-java-1.8");
+  }
+
   private void runs(String parent, String rest) throws Exception {
     ConsumerProject project = new ConsumerProject(directory, parent, rest);
     try (Program program = project.run(GreetingProgram.class)) {
