@@ -1,17 +1,17 @@
 package io.rankmesh.internal.host;
 
+import akka.actor.ActorSystem;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
-import com.typesafe.config.Config;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.code.CodeAgent;
-import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.code.CodePolicy;
 import io.rankmesh.internal.code.ProgramFiles;
 import io.rankmesh.internal.host.HostAgent.ChildEnded;
 import io.rankmesh.internal.host.HostAgent.ChildLaunched;
@@ -177,7 +177,8 @@ final class ChildLauncher {
     ProcStart proc = launch.proc();
     AtomicReference<ChildProcess> spare = new AtomicReference<>();
     CompletableFuture<List<Path>> code =
-        code(launch)
+        authorize(launch)
+            .thenCompose(authorized -> code(launch))
             .thenCompose(
                 jars -> {
                   spare.set(takeSpare(launch, jars));
@@ -261,6 +262,19 @@ final class ChildLauncher {
     replenishSpares();
   }
 
+  /** Fails unless the host may run the proc. */
+  private CompletableFuture<Void> authorize(Launch launch) {
+    ActorSystem.Settings host = context.getSystem().classicSystem().settings();
+    return CompletableFuture.runAsync(
+        () -> {
+          Optional<String> refusal = CodePolicy.refusal(host, launch.environment());
+          if (refusal.isPresent()) {
+            throw new CompletionException(new IOException(refusal.get()));
+          }
+        },
+        launch.environment().code().isEmpty() ? Runnable::run : blocking);
+  }
+
   /** Loads the jars or files of the proc's world, which are in use until the proc has ended. */
   private CompletableFuture<List<Path>> code(Launch launch) {
     List<CodeJar> wanted = launch.environment().code();
@@ -270,14 +284,8 @@ final class ChildLauncher {
     ProcStart proc = launch.proc();
     Consumer<String> progress =
         text -> controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), setup.node(), text));
-    Config settings = context.getSystem().settings().config();
     CompletableFuture<List<Path>> jars = new CompletableFuture<>();
-    blocking.execute(
-        () ->
-            CodeSettings.refusal(settings, wanted)
-                .ifPresentOrElse(
-                    refusal -> jars.completeExceptionally(new IOException(refusal)),
-                    () -> setup.code().tell(new CodeAgent.Load(proc, wanted, progress, jars))));
+    setup.code().tell(new CodeAgent.Load(proc, wanted, progress, jars));
     return jars;
   }
 

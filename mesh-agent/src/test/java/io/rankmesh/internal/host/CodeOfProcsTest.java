@@ -6,7 +6,6 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
@@ -38,10 +37,7 @@ class CodeOfProcsTest {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(45);
 
   private final ActorTestKit kit =
-      TestKits.create(
-          ConfigFactory.parseString("mesh.host.accept-code = on")
-              .withFallback(TestHost.config())
-              .withFallback(ManualScheduler.config()));
+      TestKits.create(TestHost.config().withFallback(ManualScheduler.config()));
   private final TestProbe<CodeMessage> keeper = kit.createTestProbe(CodeMessage.class);
 
   @TempDir Path directory;

@@ -120,8 +120,8 @@ class FilesOfProgramsTest {
         TestHost.exited(
             PROC,
             new NotStarted(
-                "the host accepts no code from other nodes, because mesh.host.accept-code is off;"
-                    + " set mesh.host.accept-code = on if everyone who can connect to the host may"
-                    + " run code on it, or install the code on the host")));
+                "the host refuses programs, because mesh.host.accept-code is off; set"
+                    + " mesh.host.accept-code = on if everyone who can connect to the host may run"
+                    + " commands on it")));
   }
 }

@@ -1,0 +1,97 @@
+package io.rankmesh.internal.code;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.ActorSystem;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.setup.Setup;
+import akka.remote.artery.tcp.ConfigSSLEngineProvider;
+import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.admin.CodeJar;
+import io.rankmesh.admin.Environment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CodePolicyTest {
+  private static final String TLS = "akka.remote.artery.transport = tls-tcp\n";
+  private static final String SSL = TLS + "akka.remote.artery.ssl.";
+  private static final Environment PROGRAM = new Environment.Exec("sh", List.of());
+  private static final List<Environment> COMMANDS =
+      List.of(
+          PROGRAM,
+          new Environment.Jvm(List.of("-XX:OnError=sh")),
+          new Environment.Jvm(List.of(), List.of(new CodeJar("a.jar", "a".repeat(64), 1))));
+
+  private static ActorSystem.Settings host(String settings, Setup... setups) {
+    Config config = ConfigFactory.parseString("akka.actor.provider = remote\n" + settings);
+    return new ActorSystem.Settings(
+        CodePolicyTest.class.getClassLoader(),
+        ConfigFactory.load(config),
+        "host",
+        ActorSystemSetup.create(setups));
+  }
+
+  @ParameterizedTest
+  @DisplayName("HA-15: a host runs any code with mutual TLS, without remoting, or if allowed")
+  @ValueSource(
+      strings = {
+        TLS,
+        SSL + "ssl-engine-provider = akka.remote.artery.tcp.ssl.RotatingKeysSSLEngineProvider",
+        "akka.actor.provider = local",
+        "mesh.host.accept-code = on",
+      })
+  void acceptsCodeOfTrustedCallers(String settings) {
+    ActorSystem.Settings host = host(settings);
+    assertThat(COMMANDS).allSatisfy(code -> assertThat(CodePolicy.refusal(host, code)).isEmpty());
+  }
+
+  @ParameterizedTest
+  @DisplayName("HA-15: other hosts refuse programs, JVM options and shipped code")
+  @ValueSource(
+      strings = {
+        "akka.remote.artery.canonical.hostname = 10.0.0.9",
+        "akka.remote.artery.canonical.hostname = 127.0.0.1",
+        SSL + "config-ssl-engine.require-mutual-authentication = off",
+        SSL + "ssl-engine-provider = com.example.Provider",
+        TLS + "mesh.host.accept-code = off",
+        TLS + "mesh.host.accept-code = of",
+      })
+  void refusesCodeOtherwiseAndNamesTheSetting(String settings) {
+    ActorSystem.Settings host = host(settings);
+    assertThat(COMMANDS)
+        .map(code -> CodePolicy.refusal(host, code).orElse("accepted"))
+        .allSatisfy(refusal -> assertThat(refusal).contains("mesh.host.accept-code"));
+  }
+
+  @Test
+  void theApplicationsOwnSslEngineDoesNotCountAsMutualTls() {
+    Setup engine = SSLEngineProviderSetup.create(ConfigSSLEngineProvider::new);
+    assertThat(CodePolicy.refusal(host(TLS, engine), PROGRAM)).isPresent();
+  }
+
+  @Test
+  @DisplayName("HA-15: every host runs the code on its own class path")
+  void acceptsTheCodeOfTheHost(@TempDir Path other) throws IOException {
+    ActorSystem.Settings host = host("mesh.host.accept-code = off");
+    Path own = Path.of(getClass().getProtectionDomain().getCodeSource().getLocation().getPath());
+
+    assertThat(CodePolicy.refusal(host, new Environment.Local())).isEmpty();
+    assertThat(CodePolicy.refusal(host, new Environment.Jvm(List.of()))).isEmpty();
+    try (ClassPathJars code = ClassPathJars.of(List.of(own))) {
+      assertThat(CodePolicy.refusal(host, new Environment.Jvm(List.of(), code.jars()))).isEmpty();
+      assertThat(CodePolicy.refusal(host, new Environment.Exec("sh", List.of()).files(code.jars())))
+          .isPresent();
+    }
+    try (ClassPathJars code = ClassPathJars.of(List.of(own, other))) {
+      assertThat(CodePolicy.refusal(host, new Environment.Jvm(List.of(), code.jars()))).isPresent();
+    }
+  }
+}
