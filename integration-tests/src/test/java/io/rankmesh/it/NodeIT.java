@@ -64,12 +64,19 @@ class NodeIT {
   }
 
   @Test
-  @DisplayName("HT-1: a control plane node serves HTTP until it ends")
-  void servesHttp() {
+  @DisplayName("HT-1, HT-14: a control plane node serves HTTP until it ends, and logs no token")
+  void servesHttp() throws IOException {
     try (Program system = Program.mesh("system", "--port", "0", "--http", "0")) {
       String line = system.stdout().awaitLine("system serves HTTP at ");
-      URI ready = URI.create(line.replaceFirst(".* ", "") + "/ready");
-      HttpRequest request = HttpRequest.newBuilder(ready).timeout(Waiting.LIMIT).build();
+      URI worlds = URI.create(line.replaceFirst(".* ", "") + "/api/v1/worlds");
+      String login = system.stdout().awaitLine("to log in");
+      Path file = Path.of(login.replaceFirst(".*/#token=\\$\\(cat (.*)\\)", "$1"));
+      String token = Files.readString(file).strip();
+      HttpRequest request =
+          HttpRequest.newBuilder(worlds)
+              .header("Authorization", "Bearer " + token)
+              .timeout(Waiting.LIMIT)
+              .build();
       HttpClient client = HttpClient.newHttpClient();
       Waiting.until(
           "a control plane",
@@ -80,6 +87,8 @@ class NodeIT {
       system.send(Signal.TERM);
 
       assertThat(system.awaitExit()).isEqualTo(Signal.TERM.exitCode());
+      assertThat(system.stdout().text() + system.stderr().text()).doesNotContain(token);
+      assertThat(file).doesNotExist();
     }
   }
 

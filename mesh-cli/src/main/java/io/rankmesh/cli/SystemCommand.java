@@ -8,6 +8,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.http.MeshHttp;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -73,14 +74,17 @@ final class SystemCommand extends NodeCommand {
       paramLabel = "[HOST:]PORT",
       description = {
         "Serve the API, metrics and health checks over HTTP, on loopback unless HOST is given. Port 0"
-            + " selects a free port. Other hosts than loopback need --http-token."
+            + " selects a free port. Prints a URL that logs in."
       })
   private Optional<String> http = Optional.empty();
 
   @Option(
       names = "--http-token",
       paramLabel = "FILE",
-      description = "File with the token for HTTP requests that change the mesh.")
+      description = {
+        "File with the token for HTTP requests; created if it does not exist. Default: a new token"
+            + " for each start, in a temporary file."
+      })
   private Optional<String> httpToken = Optional.empty();
 
   @Override
@@ -104,7 +108,27 @@ final class SystemCommand extends NodeCommand {
   @Override
   void onStarted(ActorSystem<?> system) {
     if (!system.settings().config().getString(HTTP).equals(OFF)) {
-      System.out.println("system serves HTTP at " + MeshHttp.start(system).address());
+      MeshHttp server = MeshHttp.start(system);
+      System.out.println("system serves HTTP at " + server.address());
+      System.out.println("the HTTP token is in " + server.tokenFile());
+      System.out.println("to log in, paste this URL into a browser: " + loginUrl(server));
+    }
+  }
+
+  /** Reveals the token only to a terminal, because other users may read logs and job output. */
+  private static String loginUrl(MeshHttp server) {
+    return isOutputATerminal()
+        ? server.loginUrl().toString()
+        : server.loginUrl().resolve("/") + "#token=$(cat " + server.tokenFile() + ")";
+  }
+
+  /** {@link System#console} can't tell: on some JDKs, it also exists for redirected output. */
+  private static boolean isOutputATerminal() {
+    try {
+      Process test = new ProcessBuilder("test", "-t", "1").redirectOutput(Redirect.INHERIT).start();
+      return test.onExit().join().exitValue() == 0;
+    } catch (IOException e) {
+      return false;
     }
   }
 

@@ -134,7 +134,7 @@ final class Api {
                 this::events)
             .query("world", "string", "Only this world.")
             .as("text/event-stream"),
-        Route.get("/api/v1/openapi.json", "Describes this API.", "OpenApi", this::openApi).open(),
+        Route.get("/api/v1/openapi.json", "Describes this API.", "OpenApi", this::openApi),
         Route.get("/metrics", "Returns metrics for Prometheus.", "Text", this::metrics)
             .as(MetricsText.TYPE),
         Route.get("/ready", "Checks whether the control plane answers.", "Check", this::ready)

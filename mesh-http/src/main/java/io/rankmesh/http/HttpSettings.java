@@ -2,9 +2,7 @@ package io.rankmesh.http;
 
 import com.typesafe.config.Config;
 import io.rankmesh.protocol.settings.Settings;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -19,11 +17,12 @@ import java.util.stream.Stream;
  * The settings under {@code mesh.http}.
  *
  * @param address resolved address to listen on
+ * @param tokenFile empty for a new token in a temporary file
  * @param hosts accepted host names in lower case
  */
 record HttpSettings(
     InetSocketAddress address,
-    Optional<String> token,
+    Optional<Path> tokenFile,
     Set<String> hosts,
     Duration requestTimeout,
     Duration responseTimeout,
@@ -35,7 +34,6 @@ record HttpSettings(
     Duration readyTimeout,
     Duration metricsTimeout) {
   private static final String PATH = "mesh.http";
-  private static final int SHORTEST_TOKEN = 16;
   private static final int MAX_CONNECTIONS = 10_000;
   private static final long LARGEST = 1 << 30;
   private static final Pattern ADDRESS = Pattern.compile("(?:(.+):)?(\\d{1,5})");
@@ -43,8 +41,7 @@ record HttpSettings(
   /**
    * Reads the settings.
    *
-   * @throws IllegalArgumentException if a setting is invalid, the token can't be read, or a token
-   *     is missing; the message names the setting
+   * @throws IllegalArgumentException if a setting is invalid; the message names the setting
    */
   static HttpSettings from(Config config) {
     Settings settings = Settings.at(config, PATH);
@@ -58,18 +55,10 @@ record HttpSettings(
     if (address.isUnresolved()) {
       throw invalid("address", "this machine can't resolve the host name " + host);
     }
-    Optional<String> token = token(settings.text("token-file"));
-    if (token.isEmpty() && !address.getAddress().isLoopbackAddress()) {
-      throw invalid(
-          "token-file",
-          "is required, because others can connect to "
-              + where
-              + "; create a token with `openssl rand -hex 32`, or listen on loopback");
-    }
     int maxConnections = settings.integer("max-connections", 2, MAX_CONNECTIONS);
     return new HttpSettings(
         address,
-        token,
+        Optional.of(settings.text("token-file")).filter(file -> !file.isEmpty()).map(Path::of),
         Stream.concat(settings.texts("hosts").stream(), Stream.of(host))
             .map(name -> name.toLowerCase(Locale.ROOT))
             .collect(Collectors.toUnmodifiableSet()),
@@ -84,27 +73,7 @@ record HttpSettings(
         settings.positiveDuration("metrics-timeout"));
   }
 
-  private static Optional<String> token(String file) {
-    if (file.isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      String token = Files.readString(Path.of(file)).strip();
-      if (token.length() < SHORTEST_TOKEN || !token.matches("[\\x21-\\x7e]+")) {
-        throw invalid(
-            "token-file",
-            file
-                + " must contain one word with at least "
-                + SHORTEST_TOKEN
-                + " characters; create it with `openssl rand -hex 32`");
-      }
-      return Optional.of(token);
-    } catch (IOException e) {
-      throw invalid("token-file", "can't read " + file + ": " + e);
-    }
-  }
-
-  private static IllegalArgumentException invalid(String key, String why) {
+  static IllegalArgumentException invalid(String key, String why) {
     return new IllegalArgumentException(PATH + "." + key + ": " + why);
   }
 }

@@ -10,8 +10,11 @@ import io.rankmesh.MeshException;
 import io.rankmesh.http.RequestGuard.Access;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,13 +34,14 @@ import org.slf4j.LoggerFactory;
  * The HTTP server of a node: API, events, metrics, health checks and a page. {@code mesh system
  * --http PORT} starts it. An application that embeds a node starts it with {@link #start}.
  *
- * <p>The server listens on the loopback address and only reads, unless {@code mesh.http} configures
- * a token. It ends with the ActorSystem.
+ * <p>All data and changes require a token, which is random unless {@code mesh.http.token-file}
+ * provides one. The server stops with the ActorSystem.
  */
 public final class MeshHttp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MeshHttp.class);
 
   private final HttpSettings settings;
+  private final TokenFile tokenFile;
   private final RequestGuard guard;
   private final TimeLimits limits = new TimeLimits();
   private final ThreadPoolExecutor threads;
@@ -46,13 +50,10 @@ public final class MeshHttp implements AutoCloseable {
   private final Api api;
   private final HttpServer server;
 
-  private MeshHttp(Mesh mesh, HttpSettings settings) throws IOException {
+  private MeshHttp(Mesh mesh, HttpSettings settings, TokenFile tokenFile) throws IOException {
     this.settings = settings;
-    this.guard =
-        new RequestGuard(
-            settings.address().getAddress().isLoopbackAddress(),
-            settings.token(),
-            settings.hosts());
+    this.tokenFile = tokenFile;
+    this.guard = new RequestGuard(tokenFile.token(), settings.hosts());
     limitConnections(settings.maxConnections());
     this.server = HttpServer.create(settings.address(), settings.maxConnections());
     this.threads =
@@ -74,7 +75,7 @@ public final class MeshHttp implements AutoCloseable {
   }
 
   /**
-   * Starts the server at {@code mesh.http.address}.
+   * Starts the server at {@code mesh.http.address}, and logs how to log in.
    *
    * @return the server, which is closed when the ActorSystem terminates
    * @throws IllegalArgumentException if a setting is invalid or {@code mesh.http.address} is off
@@ -82,8 +83,10 @@ public final class MeshHttp implements AutoCloseable {
    */
   public static MeshHttp start(ActorSystem<?> system) {
     HttpSettings settings = HttpSettings.from(system.settings().config());
+    Mesh mesh = Mesh.get(system);
+    TokenFile tokenFile = TokenFile.open(settings.tokenFile());
     try {
-      MeshHttp http = new MeshHttp(Mesh.get(system), settings);
+      MeshHttp http = new MeshHttp(mesh, settings, tokenFile);
       CoordinatedShutdown.get(system)
           .addTask(
               CoordinatedShutdown.PhaseServiceUnbind(),
@@ -93,8 +96,10 @@ public final class MeshHttp implements AutoCloseable {
                 return CompletableFuture.completedFuture(Done.getInstance());
               });
       system.getWhenTerminated().thenRun(http::close);
+      LOG.info("HTTP server: log in at {}#token=$(cat {})", http.page(), tokenFile.path());
       return http;
     } catch (IOException e) {
+      tokenFile.close();
       throw new MeshException(
           "HTTP server: can't listen at "
               + settings.address()
@@ -128,10 +133,36 @@ public final class MeshHttp implements AutoCloseable {
 
   /** Returns the address at which the server listens, such as {@code http://127.0.0.1:8080}. */
   public URI address() {
-    InetSocketAddress address = server.getAddress();
-    String host = address.getAddress().getHostAddress();
-    return URI.create(
-        "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort());
+    return url(server.getAddress().getAddress());
+  }
+
+  /** Returns the token, which clients send as {@code Authorization: Bearer TOKEN}. */
+  public String token() {
+    return tokenFile.token();
+  }
+
+  /** Returns the file that contains the token. */
+  public Path tokenFile() {
+    return tokenFile.path();
+  }
+
+  /**
+   * Returns the URL that opens the page and logs in. Do not log it: its fragment, which browsers
+   * send to no server, contains the token.
+   */
+  public URI loginUrl() {
+    return URI.create(page() + "#token=" + URLEncoder.encode(token(), StandardCharsets.UTF_8));
+  }
+
+  private URI page() {
+    InetAddress bound = server.getAddress().getAddress();
+    return url(bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound).resolve("/");
+  }
+
+  private URI url(InetAddress address) {
+    String host = address.getHostAddress();
+    int port = server.getAddress().getPort();
+    return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
   }
 
   /** Serves one request from its first byte, so that slow clients also exceed the time limit. */
@@ -266,5 +297,6 @@ public final class MeshHttp implements AutoCloseable {
     server.stop(0);
     threads.shutdownNow();
     limits.close();
+    tokenFile.close();
   }
 }

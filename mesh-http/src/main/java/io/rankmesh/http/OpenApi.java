@@ -57,8 +57,10 @@ final class OpenApi {
       parameter(parameters, "path", new Parameter(variable, type, "The " + variable + "."));
     }
     route.query().forEach(parameter -> parameter(parameters, "query", parameter));
-    if (route.access() == Access.CHANGE) {
+    if (route.access() != Access.OPEN) {
       operation.putArray("security").addObject().putArray("token");
+    }
+    if (route.access() == Access.CHANGE) {
       ObjectNode body =
           operation
               .putObject("requestBody")

@@ -19,15 +19,15 @@ import java.util.Set;
  * address (DNS rebinding), and {@code Origin} a page of another server. Requests that change
  * something need a type and a header that such a page can't send unasked.
  *
- * @param isLoopback whether only this machine can connect
+ * @param token required on loopback too, because all users of the machine can connect to it
  * @param hosts accepted names in lower case, besides those of the loopback address
  */
-record RequestGuard(boolean isLoopback, Optional<String> token, Set<String> hosts) {
+record RequestGuard(String token, Set<String> hosts) {
   private static final String BEARER = "Bearer ";
 
   /** What a request does. */
   enum Access {
-    /** Returns no data of the mesh, such as a health check. */
+    /** A health check, or a static file of the page, which a browser needs to log in. */
     OPEN,
     /** Reads data of the mesh. */
     READ,
@@ -56,11 +56,11 @@ record RequestGuard(boolean isLoopback, Optional<String> token, Set<String> host
               + ": pages of other servers have no access; send the request from a program, or from"
               + " a page of this server");
     }
+    if (access != Access.OPEN) {
+      checkToken(request);
+    }
     if (access == Access.CHANGE) {
       checkType(request);
-    }
-    if (access == Access.CHANGE || access == Access.READ && !isLoopback) {
-      checkToken(request);
     }
   }
 
@@ -103,17 +103,12 @@ record RequestGuard(boolean isLoopback, Optional<String> token, Set<String> host
   }
 
   private void checkToken(Headers request) {
-    if (token.isEmpty()) {
-      throw new HttpProblem(
-          HttpProblem.FORBIDDEN,
-          "server: only reads, because it has no token; start `mesh system` with --http-token FILE");
-    }
     String given = Optional.ofNullable(request.getFirst("Authorization")).orElse("");
     boolean isValid =
         given.regionMatches(true, 0, BEARER, 0, BEARER.length())
             && MessageDigest.isEqual( // takes the same time for every wrong token
                 given.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8),
-                token.get().getBytes(StandardCharsets.UTF_8));
+                token.getBytes(StandardCharsets.UTF_8));
     if (!isValid) {
       throw new HttpProblem(
           HttpProblem.UNAUTHORIZED,

@@ -53,7 +53,7 @@ record Route(
         handler);
   }
 
-  /** Creates a route that changes the mesh. It needs the token. */
+  /** Creates a route that changes the mesh. */
   static Route post(
       String path,
       String summary,
@@ -92,7 +92,7 @@ record Route(
     return new Route(method, access, path, summary, mediaType, schema, query, fields, handler);
   }
 
-  /** Returns the same route, which needs no token on any address because it returns no data. */
+  /** Returns the same route, which needs no token because it returns no data. */
   Route open() {
     return new Route(method, Access.OPEN, path, summary, type, schema, query, fields, handler);
   }

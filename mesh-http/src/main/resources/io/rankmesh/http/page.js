@@ -19,6 +19,16 @@ let overview = null;
 /** Starts the next refresh. */
 let wake = () => {};
 
+/** Takes the token from a login URL, and removes it from the address bar. */
+function logIn() {
+  const [, token] = location.hash.match(/^#token=(.+)/) ?? [];
+  if (token) {
+    history.replaceState(null, '', location.pathname);
+    setToken(decodeURIComponent(token));
+    wake();
+  }
+}
+
 async function refreshForever() {
   for (;;) {
     await visible();
@@ -144,8 +154,10 @@ element('access').addEventListener('submit', (event) => {
   event.target.reset();
   wake();
 });
+addEventListener('hashchange', logIn);
 addEventListener('hashchange', showRank);
 document.addEventListener('visibilitychange', () => wake());
 
+logIn();
 refreshForever();
 listenForever();

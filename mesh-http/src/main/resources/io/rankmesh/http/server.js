@@ -3,7 +3,7 @@ const TIMEOUT_MS = 15_000;
 
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Keeps the token until the tab is closed. */
+/** Keeps the token until the tab is closed. A cookie would also be sent to other ports. */
 export function setToken(token) {
   sessionStorage.setItem('token', token.trim());
 }

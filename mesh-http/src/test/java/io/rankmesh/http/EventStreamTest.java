@@ -36,7 +36,7 @@ class EventStreamTest extends HttpTest {
     private String id = "";
 
     Reader(String path, String... headers) throws IOException {
-      String lines = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n";
+      String lines = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n" + authorization() + "\r\n";
       for (String header : headers) {
         lines += header + "\r\n";
       }
@@ -158,9 +158,8 @@ class EventStreamTest extends HttpTest {
     private boolean isStream(List<Socket> streams) {
       try {
         Socket socket = connect();
-        socket
-            .getOutputStream()
-            .write("GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
+        String request = "GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n" + authorization();
+        socket.getOutputStream().write((request + "\r\n\r\n").getBytes(US_ASCII));
         String status = new String(socket.getInputStream().readNBytes(12), US_ASCII);
         if (status.equals("HTTP/1.1 200")) {
           streams.add(socket);

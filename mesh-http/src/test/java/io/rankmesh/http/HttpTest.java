@@ -17,16 +17,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Base class of tests with a mesh and its HTTP server. */
-@MeshTest(
-    hosts = 2,
-    settings = {"mesh.http.address = 0", "mesh.http.token-file = src/test/resources/http-token"})
+@MeshTest(hosts = 2, settings = "mesh.http.address = 0")
 abstract class HttpTest {
-  static final String TOKEN = "Bearer 0123456789abcdef-for-tests";
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   final TestMesh mesh;
   final HttpClient client = HttpClient.newHttpClient();
-  private MeshHttp http;
+  MeshHttp http;
 
   HttpTest(TestMesh mesh) {
     this.mesh = mesh;
@@ -42,8 +39,15 @@ abstract class HttpTest {
     http.close();
   }
 
+  /** Returns the header line with the token. */
+  String authorization() {
+    return "Authorization: Bearer " + http.token();
+  }
+
   HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(http.address().resolve(path)).timeout(Waiting.LIMIT);
+    return HttpRequest.newBuilder(http.address().resolve(path))
+        .header("Authorization", "Bearer " + http.token())
+        .timeout(Waiting.LIMIT);
   }
 
   HttpResponse<String> get(String path) {
@@ -60,7 +64,6 @@ abstract class HttpTest {
         request(path)
             .POST(BodyPublishers.ofString(body))
             .header("Content-Type", "application/json")
-            .header("Authorization", TOKEN)
             .build());
   }
 

@@ -71,7 +71,7 @@ class PageTest extends HttpTest {
   }
 
   private void load() {
-    browser.get(request("/").build().uri().toString());
+    browser.get(http.loginUrl().toString());
   }
 
   /** Waits until an element contains a text. */
@@ -85,6 +85,21 @@ class PageTest extends HttpTest {
 
   private void press(CharSequence... keys) {
     browser.switchTo().activeElement().sendKeys(keys);
+  }
+
+  @Test
+  @DisplayName("HT-14: the login URL logs in, and leaves the token in no address and no cookie")
+  void logsIn() {
+    browser.get(http.address().toString());
+    see("#connection", "token: is missing");
+
+    load();
+
+    see("#summary", "There are no worlds");
+    assertThat(browser.getCurrentUrl()).isEqualTo(http.address() + "/");
+    assertThat(browser.manage().getCookies()).isEmpty();
+    browser.navigate().refresh();
+    see("#summary", "There are no worlds");
   }
 
   @Test

@@ -18,12 +18,18 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,7 +64,8 @@ class SecurityTest extends HttpTest {
     "'', 421"
   })
   void acceptsOnlyItsOwnNames(String host, String status) throws IOException {
-    assertThat(status("GET /api/v1/worlds HTTP/1.1", "Host: " + host)).isEqualTo(status);
+    assertThat(status("GET /api/v1/worlds HTTP/1.1", "Host: " + host, authorization()))
+        .isEqualTo(status);
     assertThat(status("GET / HTTP/1.1", "Host: " + host)).isEqualTo(status);
   }
 
@@ -76,7 +83,7 @@ class SecurityTest extends HttpTest {
     String post = "POST /api/v1/worlds/" + world.id() + "/stop HTTP/1.1";
     String host = "Host: localhost:1";
     String type = "Content-Type: application/json";
-    String token = "Authorization: " + TOKEN;
+    String token = authorization();
 
     assertThat(status(post, host, type)).isEqualTo("401");
     assertThat(status(post, host, type, "Authorization: Bearer wrong")).isEqualTo("401");
@@ -117,9 +124,10 @@ class SecurityTest extends HttpTest {
   @Test
   @DisplayName("HT-6: names in a path are checked")
   void checksNames() throws IOException {
-    assertThat(status("GET /api/v1/worlds/..%2fhosts HTTP/1.1", "Host: localhost"))
+    assertThat(status("GET /api/v1/worlds/..%2fhosts HTTP/1.1", "Host: localhost", authorization()))
         .isEqualTo("400");
-    assertThat(status("GET /api/v1/worlds/%2e%2e HTTP/1.1", "Host: localhost")).isEqualTo("400");
+    assertThat(status("GET /api/v1/worlds/%2e%2e HTTP/1.1", "Host: localhost", authorization()))
+        .isEqualTo("400");
   }
 
   @Test
@@ -181,19 +189,95 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-7: a server without a token only reads, and listens only on loopback")
-  void needsATokenOnOtherAddresses() {
+  @DisplayName("HT-7: every route but the health checks needs the token, on loopback too")
+  void needsTheToken() throws IOException {
+    String host = "Host: localhost";
+    List<String> open = new ArrayList<>();
+    for (var route : json(get("/api/v1/openapi.json")).get("paths").properties()) {
+      String method = route.getValue().has("post") ? "POST " : "GET ";
+      String request = method + route.getKey().replaceAll("\\{\\w+}", "0") + " HTTP/1.1";
+      if (route.getValue().findValue("security") == null) {
+        open.add(route.getKey());
+        assertThat(raw(request, host, "Connection: close"))
+            .endsWith("{\"status\":\"" + route.getKey().substring(1) + "\"}\n");
+      } else {
+        assertThat(status(request, host)).as(request).isEqualTo("401");
+        assertThat(status(request, host, authorization() + "x")).as(request).isEqualTo("401");
+      }
+    }
+    assertThat(open).containsExactlyInAnyOrder("/ready", "/alive");
+    assertThat(status("HEAD /metrics HTTP/1.1", host)).isEqualTo("401");
+  }
+
+  @Test
+  @DisplayName("HT-14: each server has a token of its own in a private file, until it stops")
+  void createsAToken() throws IOException {
+    Path file;
+    try (MeshHttp other = MeshHttp.start(mesh.system())) {
+      file = other.tokenFile();
+      assertThat(other.token()).isNotEqualTo(http.token());
+      assertThat(file).hasContent(other.token());
+      assertThat(Files.getPosixFilePermissions(file)).isEqualTo(permissions("rw-------"));
+    }
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
+  @DisplayName("HT-14: a configured token file is created once and kept")
+  void keepsAConfiguredToken(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("token");
+    String first = token(file);
+
+    assertThat(token(file)).isEqualTo(first);
+    assertThat(Files.getPosixFilePermissions(file)).isEqualTo(permissions("rw-------"));
+    assertThat(directory.toFile().list()).containsExactly("token");
+  }
+
+  @Test
+  @DisplayName("HT-14: a token that is short, or that all users can read, is refused")
+  void refusesWeakTokens(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("token"), "short");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> settings("address = \"0.0.0.0:8080\""))
-        .withMessageStartingWith("mesh.http.token-file: is required, because others can connect");
+        .isThrownBy(() -> token(file))
+        .withMessageContaining("must contain one word with at least 16 characters");
+
+    Files.writeString(file, "0123456789abcdef\n");
+    Files.setPosixFilePermissions(file, permissions("rw-r--r--"));
+    assertThat(token(file)).as("in a private directory").isEqualTo("0123456789abcdef");
+
+    Path shared = Files.createTempFile(Path.of("/tmp"), "token", null); // all users can enter /tmp
+    try {
+      Files.writeString(shared, "0123456789abcdef");
+      Files.setPosixFilePermissions(shared, permissions("rw-r-----"));
+      assertThat(token(shared)).isEqualTo("0123456789abcdef");
+      Files.setPosixFilePermissions(shared, permissions("rw-r--r--"));
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> token(shared))
+          .withMessageContaining("chmod o-rw " + shared);
+    } finally {
+      Files.delete(shared);
+    }
+  }
+
+  private static String token(Path file) {
+    HttpSettings settings = settings("address = 0, token-file = \"" + file + "\"");
+    try (TokenFile opened = TokenFile.open(settings.tokenFile())) {
+      return opened.token();
+    }
+  }
+
+  private static Set<PosixFilePermission> permissions(String text) {
+    return PosixFilePermissions.fromString(text);
+  }
+
+  @Test
+  @DisplayName("HT-7: the server listens on loopback unless a host is given")
+  void listensOnLoopback() {
     assertThat(settings("address = 8080").address().getAddress().isLoopbackAddress()).isTrue();
     assertThat(settings("address = \"[::1]:8080\"").address().getPort()).isEqualTo(8080);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> settings("address = off"))
         .withMessage("mesh.http.address: must be a port, such as 8080, or HOST:PORT, was off");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> settings("address = 1, token-file = pom.xml"))
-        .withMessageContaining("pom.xml must contain one word with at least 16 characters");
   }
 
   private static HttpSettings settings(String settings) {
@@ -236,23 +320,6 @@ class SecurityTest extends HttpTest {
       } catch (SocketException e) { // the timeout expired before the server read anything
         assertThat(e).hasMessageContaining("reset");
       }
-    }
-  }
-
-  @Nested
-  @MeshTest(settings = "mesh.http.address = 0")
-  class WithoutToken extends HttpTest {
-    WithoutToken(TestMesh mesh) {
-      super(mesh);
-    }
-
-    @Test
-    @DisplayName("HT-7: a server without a token only reads")
-    void onlyReads() {
-      World world = mesh.world("slot=1");
-      assertThat(post("/api/v1/worlds/" + world.id() + "/stop", "").body())
-          .contains("server: only reads, because it has no token; start `mesh system` with");
-      assertThat(get("/api/v1/worlds/" + world.id()).statusCode()).isEqualTo(200);
     }
   }
 }

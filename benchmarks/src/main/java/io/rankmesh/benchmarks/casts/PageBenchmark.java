@@ -83,7 +83,7 @@ public final class PageBenchmark {
       return castsPerCpuSecond();
     }
     try (MeshHttp server = MeshHttp.start(jvms.system());
-        PageReader reader = new PageReader(server.address())) {
+        PageReader reader = new PageReader(server)) {
       reader.awaitRefresh();
       double result = castsPerCpuSecond();
       reader.awaitRefresh();

@@ -1,5 +1,6 @@
 package io.rankmesh.benchmarks.casts;
 
+import io.rankmesh.http.MeshHttp;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -16,13 +17,15 @@ final class PageReader implements AutoCloseable {
 
   private final HttpClient client = HttpClient.newHttpClient();
   private final URI api;
+  private final String authorization;
   private final Semaphore changes = new Semaphore(0);
   private final Semaphore refreshed = new Semaphore(0);
   private final Thread refreshes = new Thread(this::refresh, "page-refreshes");
   private final Thread events = new Thread(this::follow, "page-events");
 
-  PageReader(URI server) {
-    api = server.resolve("/api/v1/");
+  PageReader(MeshHttp server) {
+    authorization = "Bearer " + server.token();
+    api = server.address().resolve("/api/v1/");
     refreshes.start();
     events.start();
   }
@@ -59,7 +62,8 @@ final class PageReader implements AutoCloseable {
   }
 
   private InputStream read(String path) throws IOException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(api.resolve(path)).build();
+    HttpRequest request =
+        HttpRequest.newBuilder(api.resolve(path)).header("Authorization", authorization).build();
     return client.send(request, BodyHandlers.ofInputStream()).body();
   }
 

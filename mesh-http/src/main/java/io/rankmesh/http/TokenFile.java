@@ -1,0 +1,115 @@
+package io.rankmesh.http;
+
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_EXECUTE;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_WRITE;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The token of a server, in a file that other users can't read.
+ *
+ * <p>By default, a token is valid for one run of one server. An open page keeps sending it after
+ * the server has stopped, when another user may listen on the port.
+ */
+final class TokenFile implements AutoCloseable {
+  private static final int SHORTEST_TOKEN = 16;
+  private static final int RANDOM_BYTES = 32;
+
+  private final Path path;
+  private final boolean isTemporary;
+  private final String token;
+
+  private TokenFile(Path path, boolean isTemporary) throws IOException {
+    this.path = path;
+    this.isTemporary = isTemporary;
+    this.token = Files.readString(path).strip();
+    if (token.length() < SHORTEST_TOKEN || !token.matches("[\\x21-\\x7e]+")) {
+      throw invalid(
+          "%s must contain one word with at least %s characters; delete it to get a random token"
+              .formatted(path, SHORTEST_TOKEN));
+    }
+    if (isOpenToOthers(path.toRealPath())) {
+      throw invalid("all users have access to " + path + "; run `chmod o-rw " + path + "`");
+    }
+  }
+
+  /**
+   * Reads the token. Creates a random one if the file does not exist.
+   *
+   * @param configured empty for a temporary file
+   * @throws IllegalArgumentException if the file can't be used; the message names the setting
+   */
+  static TokenFile open(Optional<Path> configured) {
+    try {
+      return configured.isPresent()
+          ? new TokenFile(createIfAbsent(configured.get().toAbsolutePath()), false)
+          : new TokenFile(createIn(Path.of(System.getProperty("java.io.tmpdir"))), true);
+    } catch (IOException e) {
+      String file = configured.map(Path::toString).orElse("a temporary file");
+      throw invalid("can't read or create " + file + ": " + e + "; choose another file");
+    }
+  }
+
+  private static Path createIfAbsent(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      Path complete = createIn(file.getParent());
+      try {
+        Files.createLink(file, complete); // atomic, and unlike a move, it never replaces a file
+      } catch (FileAlreadyExistsException e) {
+        // Another node has just created the file. Both use its token.
+      } finally {
+        Files.delete(complete);
+      }
+    }
+    return file;
+  }
+
+  private static Path createIn(Path directory) throws IOException {
+    byte[] random = new byte[RANDOM_BYTES];
+    new SecureRandom().nextBytes(random);
+    Path file = Files.createTempFile(directory, "rankmesh-", ".token"); // only the user has access
+    return Files.writeString(file, HexFormat.of().formatHex(random) + "\n");
+  }
+
+  private static boolean isOpenToOthers(Path file) throws IOException {
+    if (!file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      return false;
+    }
+    for (Path parent = file.getParent(); parent != null; parent = parent.getParent()) {
+      if (!Files.getPosixFilePermissions(parent).contains(OTHERS_EXECUTE)) {
+        return false;
+      }
+    }
+    return !Collections.disjoint(
+        Files.getPosixFilePermissions(file), Set.of(OTHERS_READ, OTHERS_WRITE));
+  }
+
+  private static IllegalArgumentException invalid(String why) {
+    return HttpSettings.invalid("token-file", why);
+  }
+
+  Path path() {
+    return path;
+  }
+
+  String token() {
+    return token;
+  }
+
+  /** Deletes a temporary file. One that remains is harmless, because no server uses its token. */
+  @Override
+  public void close() {
+    if (isTemporary) {
+      path.toFile().delete();
+    }
+  }
+}
