@@ -59,7 +59,7 @@
     <spotless.check.skip>true</spotless.check.skip>
 
     <scala.binary.version>2.13</scala.binary.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
     <junit.version>5.14.4</junit.version>
