@@ -59,7 +59,7 @@
     <spotless.check.skip>true</spotless.check.skip>
 
     <scala.binary.version>2.13</scala.binary.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
     <junit.version>5.14.4</junit.version>
@@ -280,6 +280,12 @@
                   <version>[3.8.6,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
+                <bannedDependencies>
+                  <message>org.lz4 is vulnerable and unmaintained; exclude it and use at.yawk.lz4:lz4-java</message>
+                  <excludes>
+                    <exclude>org.lz4:*</exclude>
+                  </excludes>
+                </bannedDependencies>
                 <requirePluginVersions>
                   <unCheckedPluginList>org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList>
                 </requirePluginVersions>
