@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -398,11 +399,12 @@ class ScriptIT {
     Path cache = directory.resolve("cache");
     Files.createDirectories(cache.resolve("rankmesh"));
     permit("rwxr-xr-x", directory);
-    permit("rwxrwxrwx", cache.resolve("rankmesh"));
+    permit("rwx------", cache.resolve("rankmesh"));
     permit("r-xr-xr-x", cache);
     List<String> command = new ArrayList<>(List.of("./mesh", "version"));
     if (System.getProperty("user.name").equals("root")) { // root can write to every directory
       command.addAll(0, List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+      Files.setAttribute(cache.resolve("rankmesh"), "unix:uid", 65534);
     }
     Map<String, String> environment =
         Map.of(
@@ -418,6 +420,46 @@ class ScriptIT {
       assertThat(program.stdout().text()).isEqualTo("cache " + cache);
     }
     permit("rwxr-xr-x", cache); // so that it can be deleted
+  }
+
+  @Test
+  @DisplayName("SY-21: the script refuses a cache that another user can have filled")
+  void refusesACacheThatOthersControl() throws Exception {
+    Sandbox sandbox = Sandbox.in(directory);
+    sandbox.built(0);
+    Path cache = Files.createDirectory(directory.resolve("rankmesh"));
+    permit("rwxrwxrwx", cache);
+    assertRefuses(sandbox, directory.toString(), cache);
+
+    Path temporary = directory.resolve("rankmesh-" + Files.getAttribute(directory, "unix:uid"));
+    Files.move(cache, temporary);
+    assertRefuses(sandbox, "/dev/null", temporary);
+
+    Files.delete(temporary);
+    Files.createSymbolicLink(temporary, directory);
+    assertRefuses(sandbox, "/dev/null", temporary);
+  }
+
+  private void assertRefuses(Sandbox sandbox, String cacheHome, Path refused) {
+    Map<String, String> variables =
+        Map.of("XDG_CACHE_HOME", cacheHome, "TMPDIR", directory.toString());
+    try (Program program = sandbox.runWith(variables, "version")) {
+      assertThat(program.awaitExit()).isEqualTo(1);
+      assertThat(program.stderr().text()).startsWith("mesh: " + refused).contains("other users");
+    }
+  }
+
+  @Test
+  @DisplayName("SY-21: a checkout does not run a mesh.jar of its parent directory")
+  void ignoresAJarBesideTheCheckout() throws Exception {
+    Sandbox sandbox = Sandbox.in(Files.createDirectory(directory.resolve("checkout")));
+    sandbox.built(0);
+    Files.createFile(directory.resolve("mesh.jar"));
+
+    try (Program program = sandbox.run("version")) {
+      assertThat(program.awaitExit()).isZero();
+      assertThat(program.stdout().text()).contains("/mesh-cli/target/dist/mesh.jar");
+    }
   }
 
   private static void permit(String permissions, Path file) throws IOException {

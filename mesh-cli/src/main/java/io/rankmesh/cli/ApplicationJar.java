@@ -38,8 +38,8 @@ final class ApplicationJar implements AutoCloseable {
   private static final String BOOT_LIBRARIES = "BOOT-INF/lib/";
   private static final Attributes.Name BOOT_MAIN_CLASS = new Attributes.Name("Start-Class");
 
-  private static final FileAttribute<?> WRITABLE_BY_OWNER =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x"));
+  private static final FileAttribute<?> PRIVATE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
   /** How long unpacked files are kept after their last use. */
   private static final Duration KEPT = Duration.ofDays(30);
@@ -146,18 +146,21 @@ final class ApplicationJar implements AutoCloseable {
     void writeTo(OutputStream target) throws IOException;
   }
 
-  /** Returns a file in the user's cache, which is written unless it exists. */
+  /**
+   * Returns a file in the user's cache, which is written unless it exists. The script {@code mesh}
+   * has checked that the cache is private.
+   */
   private static Path unpack(String version, String name, Content content) throws IOException {
     String cache = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
-    Path home =
-        cache.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(cache);
+    String user = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+    Path home = cache.isEmpty() ? Path.of(user, ".cache") : Path.of(cache);
     Path unpacked = home.resolve(Path.of("rankmesh", "unpacked"));
     use(unpacked);
     Path target = unpacked.resolve(Path.of(version, name));
     if (Files.exists(target)) {
       Files.setLastModifiedTime(target, FileTime.from(Instant.now()));
     } else {
-      Files.createDirectories(target.getParent(), WRITABLE_BY_OWNER);
+      Files.createDirectories(target.getParent(), PRIVATE);
       Path part = Files.createTempFile(target.getParent(), name, ".part");
       try (OutputStream out = Files.newOutputStream(part)) {
         content.writeTo(out);
@@ -173,7 +176,7 @@ final class ApplicationJar implements AutoCloseable {
    */
   private static synchronized void use(Path unpacked) throws IOException {
     if (inUse.isEmpty()) {
-      Files.createDirectories(unpacked, WRITABLE_BY_OWNER);
+      Files.createDirectories(unpacked, PRIVATE);
       FileChannel lock =
           FileChannel.open(
               unpacked.resolve("lock"),

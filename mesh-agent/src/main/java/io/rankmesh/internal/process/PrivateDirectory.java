@@ -4,10 +4,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -17,8 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.StreamSupport;
 
 /**
- * Directories for files that determine the code of the user's JVMs. Only the user of this process
- * may have write access.
+ * Directories for keys, state and code. Only the user of this process has access to them.
  */
 public final class PrivateDirectory {
   /**
@@ -26,6 +27,10 @@ public final class PrivateDirectory {
    * second channel to a file would release its lock.
    */
   private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
+
+  private static final String ROOT = "root";
+  private static final boolean POSIX =
+      FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
 
   private PrivateDirectory() {}
 
@@ -38,19 +43,60 @@ public final class PrivateDirectory {
   }
 
   /**
-   * Creates the directory if it does not exist.
+   * Creates the directory if it does not exist, and closes it to other users.
    *
-   * @throws IOException if it cannot be created or others can write to it; the message states the
-   *     reason
+   * @throws IOException if it cannot be created, or others may have written to it; the message
+   *     states the reason
    */
   public static void create(Path directory) throws IOException {
-    boolean posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
-    if (posix && !Files.exists(directory)) {
-      createPrivate(directory);
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory, permissions("rwx------"));
     }
-    Files.createDirectories(directory);
-    if (posix && !isPrivate(directory)) {
+    if (POSIX && !(isOwn(directory.toRealPath()) && allowsAtMost(directory, "rwxr-xr-x"))) {
       throw new IOException(directory + " belongs to, or can be written by, others");
+    }
+    restrict(directory);
+  }
+
+  /** Removes all permissions of other users from a file or directory. */
+  public static void restrict(Path path) throws IOException {
+    if (POSIX) {
+      Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
+      if (permissions.retainAll(PosixFilePermissions.fromString("rwx------"))) {
+        Files.setPosixFilePermissions(path, permissions);
+      }
+    }
+  }
+
+  /** Opens a file for reading and writing. If it is new, only the user has access to it. */
+  public static FileChannel open(Path file) throws IOException {
+    return FileChannel.open(
+        file,
+        Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+        permissions("rw-------"));
+  }
+
+  /** Returns whether this is a directory, not a link, to which only the user has access. */
+  public static boolean isPrivate(Path directory) throws IOException {
+    return Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+        && (!POSIX || isOwn(directory) && allowsAtMost(directory, "rwx------"));
+  }
+
+  /** Returns whether root provides the file to this user, and at most one group can read it. */
+  public static boolean isSharedByRoot(Path file) throws IOException {
+    return !user().equals(ROOT)
+        && owner(file).equals(ROOT)
+        && allowsAtMost(file, "rw-r-----")
+        && owner(file.getParent()).equals(ROOT)
+        && allowsAtMost(file.getParent(), "rwxr-xr-x");
+  }
+
+  /** Returns the name of the user, or the ID of a user without a name, as in many containers. */
+  public static String user() {
+    try {
+      return Files.getOwner(Path.of("/proc/self")).getName();
+    } catch (IOException notLinux) {
+      return System.getProperty("user.name");
     }
   }
 
@@ -72,8 +118,13 @@ public final class PrivateDirectory {
     if (!LOCKED.add(file)) {
       return Optional.empty();
     }
-    FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileChannel channel;
+    try {
+      channel = open(file);
+    } catch (IOException e) {
+      LOCKED.remove(file);
+      throw e;
+    }
     boolean isLocked = channel.tryLock() != null;
     Closeable lock =
         () -> {
@@ -87,27 +138,22 @@ public final class PrivateDirectory {
     return Optional.empty();
   }
 
-  private static void createPrivate(Path directory) throws IOException {
-    Files.createDirectories(directory.getParent());
-    Set<PosixFilePermission> mine = PosixFilePermissions.fromString("rwx------");
-    try {
-      Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(mine));
-    } catch (FileAlreadyExistsException e) {
-      // Another process has created the directory. The caller checks its owner.
-    }
+  private static boolean isOwn(Path path) throws IOException {
+    return owner(path).equals(user());
   }
 
-  private static boolean isPrivate(Path directory) throws IOException {
-    Set<PosixFilePermission> all = Files.getPosixFilePermissions(directory);
-    if (all.contains(PosixFilePermission.GROUP_WRITE)
-        || all.contains(PosixFilePermission.OTHERS_WRITE)) {
-      return false;
-    }
-    Path mine = Files.createTempFile(directory, "probe", null);
-    try {
-      return Files.getOwner(mine).equals(Files.getOwner(directory));
-    } finally {
-      Files.delete(mine);
-    }
+  private static String owner(Path path) throws IOException {
+    return Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName();
+  }
+
+  private static boolean allowsAtMost(Path path, String permissions) throws IOException {
+    return PosixFilePermissions.fromString(permissions)
+        .containsAll(Files.getPosixFilePermissions(path));
+  }
+
+  private static FileAttribute<?>[] permissions(String permissions) {
+    FileAttribute<?> posix =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    return POSIX ? new FileAttribute<?>[] {posix} : new FileAttribute<?>[0];
   }
 }

@@ -9,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /**
  * A file to which lines are appended, and its predecessors {@code FILE.1} (the newest), {@code
@@ -61,9 +60,7 @@ final class JournalFile implements AutoCloseable {
     if (Files.notExists(directory)) {
       PrivateDirectory.create(directory);
     }
-    channel =
-        FileChannel.open(
-            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    channel = PrivateDirectory.open(path);
     long size = channel.size();
     ByteBuffer last = ByteBuffer.allocate(1);
     endsInsideLine = size > 0 && (channel.read(last, size - 1) < 1 || last.get(0) != '\n');

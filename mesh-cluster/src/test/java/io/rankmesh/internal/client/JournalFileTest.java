@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,5 +69,16 @@ class JournalFileTest {
       assertThatThrownBy(() -> file.append("a")).isInstanceOf(IOException.class);
       assertThatThrownBy(() -> file.append("b")).isInstanceOf(IOException.class);
     }
+  }
+
+  @Test
+  @DisplayName("SY-21: only the user can read a journal, wherever it is")
+  void isPrivate() throws IOException {
+    Path path = directory.resolve("journal");
+    try (JournalFile file = new JournalFile(path, 10, 1)) {
+      file.append("event");
+    }
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+        .isEqualTo("rw-------");
   }
 }
