@@ -251,6 +251,8 @@
           <excludedGroups>${mesh.test.excludedGroups}</excludedGroups>
           <systemPropertyVariables>
             <mesh.test.patience>${mesh.test.patience}</mesh.test.patience>
+            <!-- Saves time. Tests of TLS select keys themselves. -->
+            <mesh.tls>off</mesh.tls>
             <akka.logger-startup-timeout>2m</akka.logger-startup-timeout>
             <akka.remote.artery.bind.bind-timeout>2m</akka.remote.artery.bind.bind-timeout>
           </systemPropertyVariables>

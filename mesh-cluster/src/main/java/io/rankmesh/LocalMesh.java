@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 
 /**
  * A complete mesh in this JVM. Runs the control plane, a client, and one or more hosts on free
@@ -62,11 +63,21 @@ public final class LocalMesh implements AutoCloseable {
    * @param port port of the control plane; 0 selects a free port
    */
   public static LocalMesh start(int hosts, int port, Config settings, MeshSetup setup) {
+    return start(hosts, port, settings, setup, node -> node);
+  }
+
+  /**
+   * Starts a mesh with options that override the settings and the system properties.
+   *
+   * @param options applied to each node, such as {@code node -> node.tls(keys)}
+   */
+  public static LocalMesh start(
+      int hosts, int port, Config settings, MeshSetup setup, UnaryOperator<NodeConfig> options) {
     List<ActorSystem<Void>> nodes = new ArrayList<>();
-    nodes.add(node(port, settings, setup, MeshRoles.SYSTEM, MeshRoles.HOST));
+    nodes.add(node(port, settings, setup, options, MeshRoles.SYSTEM, MeshRoles.HOST));
     Address first = Cluster.get(nodes.get(0)).selfMember().address();
     for (int host = 1; host < hosts; host++) {
-      nodes.add(node(0, settings, setup, MeshRoles.HOST));
+      nodes.add(node(0, settings, setup, options, MeshRoles.HOST));
     }
     for (ActorSystem<Void> node : nodes) {
       Cluster.get(node).manager().tell(Join.create(first));
@@ -76,8 +87,13 @@ public final class LocalMesh implements AutoCloseable {
   }
 
   private static ActorSystem<Void> node(
-      int port, Config settings, MeshSetup setup, String... roles) {
-    Config config = NodeConfig.withRoles(roles).address("127.0.0.1", port).over(settings);
+      int port,
+      Config settings,
+      MeshSetup setup,
+      UnaryOperator<NodeConfig> options,
+      String... roles) {
+    Config config =
+        options.apply(NodeConfig.withRoles(roles).address("127.0.0.1", port)).over(settings);
     return ActorSystem.create(
         Behaviors.empty(),
         NodeConfig.SYSTEM_NAME,

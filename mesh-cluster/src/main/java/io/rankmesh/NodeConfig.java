@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.FounderElection;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.Map;
  * follow {@code mesh-fast.conf}, if selected, {@code mesh-program.conf} and the defaults of the
  * libraries. An application that embeds a mesh keeps its own configuration and does not need this
  * class.
+ *
+ * <p>By default, the node uses mutual TLS with {@linkplain TlsKeys#ofUser the user's keys}.
  */
 public final class NodeConfig {
   /** Name of the actor system of every mesh program. */
@@ -44,6 +47,8 @@ public final class NodeConfig {
   private static final Config DISCOVERED =
       ConfigFactory.parseString("akka.cluster.gossip-interval = 1s");
 
+  private static final String TLS = "mesh.tls";
+  private static final String AUTO = "auto";
   private static final String TRANSPORT = "akka.remote.artery.transport";
 
   /** The failure detector of the mesh needs TCP ports. */
@@ -128,10 +133,26 @@ public final class NodeConfig {
     return this;
   }
 
+  /** Selects the keys for mutual TLS. No setting overrides them. */
+  public NodeConfig tls(TlsKeys keys) {
+    values.put(TLS, keys.directory().toString());
+    return this;
+  }
+
   /**
-   * Returns the complete configuration, on top of {@code application}.
+   * Leaves the transport to Akka's settings, whose default is plain TCP. Everyone who can connect
+   * to the node can then control the mesh.
+   */
+  public NodeConfig insecure() {
+    values.put(TLS, OFF);
+    return this;
+  }
+
+  /**
+   * Returns the complete configuration, on top of {@code application}. Creates the user's keys if
+   * the node needs them and they do not exist.
    *
-   * @throws IllegalArgumentException if a value is invalid; names its path
+   * @throws IllegalArgumentException if a value is invalid or the keys can't be used
    */
   public Config over(Config application) {
     values.put("akka.cluster.roles", roles);
@@ -156,7 +177,32 @@ public final class NodeConfig {
             .withFallback(ConfigFactory.parseResources("mesh-program.conf"))
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
-    return all.withFallback(admission(all));
+    return transport(all).withFallback(all).withFallback(admission(all));
+  }
+
+  private static Config transport(Config all) {
+    return switch (all.getString(TLS)) {
+      case OFF -> ConfigFactory.empty();
+      case AUTO -> defaultTransport(all);
+      default -> TlsKeys.in(Path.of(all.getString(TLS))).settings();
+    };
+  }
+
+  /** Many applications set {@code transport = tcp} out of habit, so that does not turn TLS off. */
+  private static Config defaultTransport(Config all) {
+    String configured = all.getString(TRANSPORT);
+    return switch (configured) {
+      case "tcp" -> TlsKeys.ofUser().settings();
+      case "tls-tcp" -> {
+        TlsKeys.checkConfigured(all.getConfig("akka.remote.artery.ssl"));
+        yield ConfigFactory.parseString(
+            "akka.remote.artery.ssl.config-ssl-engine.require-mutual-authentication = on");
+      }
+      default ->
+          throw new IllegalArgumentException(
+              "%s: %s has no TLS; remove the setting, or use --insecure or %s = off"
+                  .formatted(TRANSPORT, configured, TLS));
+    };
   }
 
   /**

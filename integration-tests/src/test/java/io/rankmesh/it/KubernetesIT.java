@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.testing.ReservedPorts;
 import java.io.IOException;
@@ -86,11 +85,19 @@ class KubernetesIT {
   }
 
   private HttpsServer apiServer() throws Exception {
-    Path keys = directory.resolve("keys");
-    MainInThisJvm.run("tls", "new", keys.toString()).succeeds();
-    char[] password = Files.readString(keys.resolve("password")).toCharArray();
+    String create =
+        """
+        keytool() { "$JAVA_HOME/bin/keytool" "$@" -keystore api.p12 -storepass secret; }
+        keytool -genkeypair -keyalg EC -dname CN=api -ext san=ip:127.0.0.1
+        keytool -exportcert -rfc -file api.pem
+        """;
+    Map<String, String> jdk = Map.of("JAVA_HOME", System.getProperty("java.home"));
+    try (Program keytool = Program.start(directory, jdk, List.of("sh", "-ec", create))) {
+      assertThat(keytool.awaitExit()).isZero();
+    }
+    char[] password = "secret".toCharArray();
     KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
-    own.init(KeyStore.getInstance(keys.resolve("127.0.0.1.p12").toFile(), password), password);
+    own.init(KeyStore.getInstance(directory.resolve("api.p12").toFile(), password), password);
     SSLContext tls = SSLContext.getInstance("TLS");
     tls.init(own.getKeyManagers(), null, null);
     HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -119,7 +126,7 @@ class KubernetesIT {
         directory.resolve("mesh.conf"),
         """
         akka.discovery.kubernetes-api {
-          api-ca-path = "%s/keys/authority.pem"
+          api-ca-path = "%s/api.pem"
           api-token-path = "%s"
           pod-namespace-path = "%s"
         }

@@ -8,26 +8,15 @@ import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import io.rankmesh.testing.Waiting;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -176,12 +165,12 @@ class NodeIT {
         RunningMesh.addressOf("host", host);
         RunningMesh.runAt(seed, concat(WORLD, "--tls", keys)).succeeds();
 
-        stranger.stderr().awaitLine(seed + ", whose certificate is from another authority");
+        stranger.stderr().awaitLine(seed + ", which has other keys than");
         plain.stderr().awaitLine(seed + ", which accepts only connections with TLS");
         try (Program stop = IMPATIENT.start("shutdown", "--seed", seed, "--tls", others);
             Program read = IMPATIENT.start("logs", "hand[0]", "--seed", seed)) {
           assertThat(stop.awaitExit()).isEqualTo(1);
-          stop.stderr().awaitLine(seed + ", whose certificate is from another authority");
+          stop.stderr().awaitLine(seed + ", which has other keys than");
           assertThat(read.awaitExit()).isEqualTo(1);
           read.stderr().awaitLine(seed + ", which accepts only connections with TLS");
           assertThat(read.stdout().lines()).isEmpty();
@@ -218,61 +207,6 @@ class NodeIT {
         assertThat(command.awaitExit()).isEqualTo(1);
         assertThat(command.stderr().text()).contains("which does not answer");
       }
-    }
-  }
-
-  @Test
-  void refusesAnExpiredCertificate(@TempDir Path directory) throws Exception {
-    Path keys = directory.resolve("keys");
-    MainInThisJvm.run("tls", "new", keys.toString()).succeeds();
-    try (Program system = Program.mesh("system", "--port", "0", "--tls", keys.toString())) {
-      String seed = RunningMesh.addressOf("system", system);
-      assertThat(isAccepted(seed, keys, Duration.ofSeconds(2))).isTrue();
-
-      Path valid = keys.resolve("127.0.0.1.p12");
-      Files.delete(valid);
-      String create =
-          """
-          keytool() { "$JAVA_HOME/bin/keytool" "$@" -J-XX:TieredStopAtLevel=1; }
-          keytool -genkeypair -signer authority -alias old -keyalg EC -dname CN=127.0.0.1 \
-            -ext san=ip:127.0.0.1 -startdate -20d -validity 10 \
-            -keystore authority.p12 -storepass:file password
-          keytool -importkeystore -srckeystore authority.p12 -srcalias old -srcstorepass:file password \
-            -destkeystore 127.0.0.1.p12 -destalias node -deststorepass:file password
-          """;
-      Map<String, String> environment = Map.of("JAVA_HOME", System.getProperty("java.home"));
-      try (Program keytool = Program.start(keys, environment, List.of("sh", "-ec", create))) {
-        assertThat(keytool.awaitExit()).isZero();
-      }
-
-      assertThat(isAccepted(seed, keys, Waiting.LIMIT)).isFalse();
-      RunningMesh.runAt(seed, "world", "list", "--tls", keys.toString())
-          .fails(
-              "mesh world list: "
-                  + valid
-                  + ": the certificate has expired; `mesh tls new` replaces it");
-    }
-  }
-
-  /** Returns whether a node keeps a connection with these keys open for this time. */
-  private static boolean isAccepted(String node, Path keys, Duration time) throws Exception {
-    char[] password = Files.readString(keys.resolve("password")).toCharArray();
-    KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
-    own.init(KeyStore.getInstance(keys.resolve("127.0.0.1.p12").toFile(), password), password);
-    TrustManagerFactory trusted = TrustManagerFactory.getInstance("PKIX");
-    trusted.init(KeyStore.getInstance(keys.resolve("trust.p12").toFile(), password));
-    SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(own.getKeyManagers(), trusted.getTrustManagers(), null);
-    URI address = URI.create(node);
-    try (Socket socket =
-        context.getSocketFactory().createSocket(address.getHost(), address.getPort())) {
-      socket.setSoTimeout(Math.toIntExact(time.toMillis()));
-      socket.getOutputStream().write("AKKA\1".getBytes(StandardCharsets.UTF_8));
-      return socket.getInputStream().read() >= 0;
-    } catch (SocketTimeoutException open) {
-      return true;
-    } catch (IOException closed) {
-      return false;
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -59,6 +60,8 @@ final class DemoCommand implements Callable<Integer> {
       converter = Arguments.Port.class)
   private int port;
 
+  @ArgGroup private TlsOptions tls = new TlsOptions();
+
   @Option(names = "--json", description = "Print the result as JSON to stdout.")
   private boolean json;
 
@@ -71,9 +74,10 @@ final class DemoCommand implements Callable<Integer> {
     if (json) {
       arguments.add("--json");
     }
+    tls.warnIfInsecure();
     Application wordCount = new Application(List.of(), WordCount.class.getName());
     return new ProgramRun("mesh demo", wordCount, arguments)
-        .onNewMesh(hosts, port == 0 ? MeshProcesses.freePort() : port, port == 0);
+        .onNewMesh(hosts, port == 0 ? MeshProcesses.freePort() : port, port == 0, tls);
   }
 
   private static Path existing(Path path) throws IOException {

@@ -16,6 +16,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -92,6 +93,15 @@ final class HostCommand extends NodeCommand {
           names = "--cancel",
           description = "Cancel the drain. Ranks that have moved stay where they are.")
       private boolean cancel;
+    }
+
+    /** Options in front of {@code drain}, such as {@code --tls}, would be ignored. */
+    @Override
+    void check() {
+      List<OptionSpec> early = spec.parent().commandLine().getParseResult().matchedOptions();
+      if (!early.isEmpty()) {
+        throw invalid(early.get(0).longestName() + " must follow `mesh host drain`");
+      }
     }
 
     @Override

@@ -81,7 +81,7 @@ final class MeshProcesses implements AutoCloseable {
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
     command.addAll(arguments);
     try {
-      ProcessBuilder builder = builder(command, false);
+      ProcessBuilder builder = builder(command);
       builder.environment().put(MeshProgram.END_WITH_PARENT, "true");
       Process process = begin(builder);
       ConcurrentLinkedDeque<String> errors = new ConcurrentLinkedDeque<>();
@@ -101,24 +101,23 @@ final class MeshProcesses implements AutoCloseable {
    * Starts a program of a user, which shares the input and output of this process.
    *
    * @param arguments options, class path, main class and arguments
-   * @param isSecret whether other users of this machine must not see the arguments
    */
-  synchronized Process run(List<String> arguments, boolean isSecret) throws IOException {
+  synchronized Process run(List<String> arguments) throws IOException {
     List<String> command =
         java(
             ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> !QUICK_START.matcher(option).matches())
                 .toList());
     command.addAll(arguments);
-    return begin(builder(command, isSecret).inheritIO());
+    return begin(builder(command).inheritIO());
   }
 
   /**
-   * Returns a builder for a JVM. The JVM reads its arguments from a file if they are secret, or if
-   * one of them may be too long for the system, such as a class path with a thousand jars.
+   * Returns a builder for a JVM. The JVM reads its arguments from a file if one of them may be
+   * too long for the system, such as a class path with a thousand jars.
    */
-  private static ProcessBuilder builder(List<String> java, boolean isSecret) throws IOException {
-    if (!isSecret && java.stream().allMatch(argument -> argument.length() < LONG_ARGUMENT)) {
+  private static ProcessBuilder builder(List<String> java) throws IOException {
+    if (java.stream().allMatch(argument -> argument.length() < LONG_ARGUMENT)) {
       return new ProcessBuilder(java);
     }
     Path file = Files.createTempFile("rankmesh-", ".args"); // only the user has access

@@ -38,11 +38,7 @@ final class NodeOptions {
       description = "Settings (HOCON). They override the defaults, and options override them.")
   private Optional<Path> file = Optional.empty();
 
-  @Option(
-      names = "--tls",
-      paramLabel = "DIR",
-      description = "Connect only to nodes with keys from this directory of `mesh tls new`.")
-  private Optional<Path> tls = Optional.empty();
+  @ArgGroup private TlsOptions tls = new TlsOptions();
 
   /** How to find the other nodes. These options exclude each other. */
   private static final class Others {
@@ -71,7 +67,7 @@ final class NodeOptions {
    * @param options settings that override the file
    * @param defaults settings that the file overrides; must have a port and seeds
    * @throws IllegalArgumentException if the file can't be read or contains an invalid seed, or if
-   *     other nodes can't use the host name or the certificate
+   *     the host name or the keys can't be used
    */
   Config load(NodeConfig node, Config options, Map<String, Object> defaults) {
     Config settings =
@@ -96,15 +92,11 @@ final class NodeOptions {
               + ": other nodes can't use it; give the address of this machine, and to listen on all"
               + " addresses set akka.remote.artery.bind.hostname with --config");
     }
-    Config keys =
-        tls.map(directory -> TlsCommand.settings(directory, hostname))
-            .orElseGet(ConfigFactory::empty);
     findOthers(node, settings);
-    Config all =
-        node.address(hostname, settings.getInt(PORT))
-            .over(keys.withFallback(settings).withFallback(ConfigFactory.defaultApplication()));
-    TlsCommand.check(all);
-    return all;
+    tls.warnIfInsecure();
+    return tls.applyTo(node)
+        .address(hostname, settings.getInt(PORT))
+        .over(settings.withFallback(ConfigFactory.defaultApplication()));
   }
 
   /** The option for seeds overrides a source in the file. */

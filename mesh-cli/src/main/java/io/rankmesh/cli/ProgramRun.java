@@ -1,9 +1,6 @@
 package io.rankmesh.cli;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigList;
-import com.typesafe.config.ConfigValue;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.NodeConfig;
@@ -16,13 +13,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * One run of a program on a mesh. Prints the output of its ranks, and ends what the run has started
@@ -34,7 +29,7 @@ final class ProgramRun {
 
   /** A line that a node prints about itself when it starts. */
   private static final Pattern OF_NODE =
-      Pattern.compile("(host|system) (listens|is up) at akka:.*");
+      Pattern.compile("(host|system) (listens|is up) at akka:.*|" + Pattern.quote(TlsOptions.WARNING));
 
   /** Label of the worlds that a program creates on a running mesh. */
   private static final String PROGRAM = "program";
@@ -65,15 +60,16 @@ final class ProgramRun {
    * @param port port of the control plane
    * @param mayChangePort whether the control plane gets another port if this one is taken
    */
-  int onNewMesh(int hosts, int port, boolean mayChangePort) throws Exception {
+  int onNewMesh(int hosts, int port, boolean mayChangePort, TlsOptions tls) throws Exception {
+    Config client = tls.applyTo(NodeConfig.detached()).address("127.0.0.1", 0).load();
     return endAll(
         () -> {
-          ControlPlane system = startSystem(port, hosts, mayChangePort);
+          ControlPlane system = startSystem(port, hosts, mayChangePort, tls);
           String seed = system.seed();
-          CompletableFuture<Void> lost = startHosts(system, hosts);
+          CompletableFuture<Void> lost = startHosts(system, hosts, tls);
           // The control plane is up. A busy machine may need long to answer.
           List<String> patient = List.of("-Dmesh.client.attach-timeout=1m");
-          Process program = start(List.of(seed), "127.0.0.1", patient, false);
+          Process program = start(List.of(seed), client, patient);
           lost.exceptionally(
               failure -> {
                 program.destroy();
@@ -88,51 +84,34 @@ final class ProgramRun {
    * Runs the program on a running mesh, and returns its exit code. Stops the worlds that the
    * program has left there.
    *
-   * @param seeds nodes of the mesh
-   * @param bind the address at which they reach this machine
-   * @param keys settings for TLS; may be empty
+   * @param client settings of the client, with the nodes of the mesh
    */
-  int onRunningMesh(List<String> seeds, String bind, Config keys) throws Exception {
+  int onRunningMesh(Config client) throws Exception {
     Labels label =
         Labels.of(
             PROGRAM,
             application.mainClass().replaceAll(".*[.$]", "") + "-" + ProcessHandle.current().pid());
     SnapshotFilter ofProgram = new SnapshotFilter(List.of(), label, Labels.none());
-    NodeConfig client = NodeConfig.detached().address(bind, 0).seeds(seeds);
+    List<String> seeds = client.getStringList("akka.cluster.seed-nodes");
     return endAll(
         () -> {
-          try (Connection connection =
-              new Connection(
-                  WorldOutput.PATIENT.withFallback(
-                      client.over(keys.withFallback(ConfigFactory.defaultApplication()))))) {
+          try (Connection connection = new Connection(WorldOutput.PATIENT.withFallback(client))) {
             Mesh mesh = connection.attach();
             try (WorldOutput worlds = new WorldOutput(mesh, connection.settings(), output)) {
               worlds.print(ofProgram);
               List<String> options = new ArrayList<>();
-              keys.entrySet().forEach(key -> options.addAll(properties(key)));
               options.add("-Dmesh.client.labels." + PROGRAM + "=" + label.entries().get(PROGRAM));
               for (int i = 0; i < application.classPath().size(); i++) {
                 options.add("-Dmesh.client.code." + i + "=" + application.classPath().get(i));
               }
               try {
-                return start(seeds, bind, options, !keys.isEmpty()).waitFor();
+                return start(seeds, client, options).waitFor();
               } finally {
                 stopWorlds(mesh, ofProgram); // first, because their output ends only with them
               }
             }
           }
         });
-  }
-
-  /** Returns the JVM options for a setting. A list has one option for each element. */
-  private static List<String> properties(Map.Entry<String, ConfigValue> setting) {
-    String path = "-D" + setting.getKey();
-    if (setting.getValue() instanceof ConfigList list) {
-      return IntStream.range(0, list.size())
-          .mapToObj(i -> path + "." + i + "=" + list.get(i).unwrapped())
-          .toList();
-    }
-    return List.of(path + "=" + setting.getValue().unwrapped());
   }
 
   private void stopWorlds(Mesh mesh, SnapshotFilter ofProgram) {
@@ -184,16 +163,18 @@ final class ProgramRun {
    *
    * @param mayChangePort whether to try again if the port is taken
    */
-  private ControlPlane startSystem(int port, int hosts, boolean mayChangePort) {
+  private ControlPlane startSystem(int port, int hosts, boolean mayChangePort, TlsOptions tls) {
     String seed = "akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + port;
     log("starting a control plane at %s and %s hosts".formatted(seed, hosts));
+    List<String> system = new ArrayList<>(List.of("system", "--port", "" + port, "--store", "off"));
+    system.addAll(tls.arguments());
     CompletableFuture<Void> up = new CompletableFuture<>();
     CompletableFuture<Void> end =
         processes.start(
             "system",
             line -> up.complete(null),
             line -> print("system", line, System.err),
-            List.of("system", "--port", "" + port, "--store", "off"));
+            system);
     try {
       Await.value(CompletableFuture.anyOf(up, end));
     } catch (RuntimeException e) {
@@ -201,7 +182,7 @@ final class ProgramRun {
       if (!mayChangePort || !wasTaken) {
         throw e;
       }
-      return startSystem(MeshProcesses.freePort(), hosts, false);
+      return startSystem(MeshProcesses.freePort(), hosts, false, tls);
     }
     return new ControlPlane(seed, end);
   }
@@ -211,11 +192,12 @@ final class ProgramRun {
    *
    * @return fails when the control plane or the last host is lost
    */
-  private CompletableFuture<Void> startHosts(ControlPlane system, int hosts) {
+  private CompletableFuture<Void> startHosts(ControlPlane system, int hosts, TlsOptions tls) {
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (int i = 0; i < hosts; i++) {
       String name = "host " + i;
       List<String> host = new ArrayList<>(List.of("host", "--seed", system.seed()));
+      host.addAll(tls.arguments());
       if (!application.classPath().isEmpty()) {
         host.addAll(List.of("--classpath", ClassPath.join(application.classPath())));
       }
@@ -261,18 +243,20 @@ final class ProgramRun {
   }
 
   /** Starts the program, whose {@code Mesh.connect()} finds the mesh of the seeds. */
-  private Process start(List<String> seeds, String bind, List<String> options, boolean isSecret)
+  private Process start(List<String> seeds, Config client, List<String> options)
       throws IOException {
     List<String> command = new ArrayList<>(options);
     for (int i = 0; i < seeds.size(); i++) {
       command.add("-Dakka.cluster.seed-nodes." + i + "=" + seeds.get(i));
     }
-    command.add("-Dakka.remote.artery.canonical.hostname=" + bind);
+    for (String setting : List.of(NodeOptions.HOSTNAME, TlsOptions.SETTING)) {
+      command.add("-D" + setting + "=" + client.getString(setting));
+    }
     command.add("-Dmesh.program.parent=" + ProcessHandle.current().pid());
     command.add("-cp");
     command.add(ClassPath.with(application.classPath()));
     command.add(application.mainClass());
     command.addAll(arguments);
-    return processes.run(command, isSecret);
+    return processes.run(command);
   }
 }

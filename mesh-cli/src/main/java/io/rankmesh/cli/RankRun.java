@@ -78,7 +78,7 @@ final class RankRun {
    * @param hosts number of hosts; by default, as many as the world needs
    * @param port port of the control plane, where other commands find the mesh
    */
-  int onNewMesh(Optional<Integer> hosts, int port) {
+  int onNewMesh(Optional<Integer> hosts, int port, TlsOptions tls) {
     MeshSetup setup =
         MeshSetup.withActorTypes()
             .output(
@@ -87,7 +87,7 @@ final class RankRun {
                     (proc, line) -> output.add(proc, System.err, line)));
     int needed = (spec.shape().size() + spec.procsPerHost() - 1) / spec.procsPerHost();
     Config settings = ONE_MACHINE.withFallback(ConfigFactory.defaultApplication());
-    LocalMesh local = start(hosts.orElse(needed), port, settings, setup);
+    LocalMesh local = start(hosts.orElse(needed), port, settings, setup, tls);
     if (!local.mesh().address().endsWith(":" + Arguments.DEFAULT_PORT)) {
       System.err.println(
           "mesh run: other commands find this mesh with --seed " + local.mesh().address());
@@ -96,12 +96,13 @@ final class RankRun {
   }
 
   /** Starts a mesh. Uses another port if a program has taken this one in the meantime. */
-  private static LocalMesh start(int hosts, int port, Config settings, MeshSetup setup) {
+  private static LocalMesh start(
+      int hosts, int port, Config settings, MeshSetup setup, TlsOptions tls) {
     try {
-      return LocalMesh.start(hosts, port, settings, setup);
+      return LocalMesh.start(hosts, port, settings, setup, tls::applyTo);
     } catch (RuntimeException e) {
       // Fails again if the port was not the cause.
-      return LocalMesh.start(hosts, 0, settings, setup);
+      return LocalMesh.start(hosts, 0, settings, setup, tls::applyTo);
     }
   }
 

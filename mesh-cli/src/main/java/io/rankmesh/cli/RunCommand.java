@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -73,11 +74,7 @@ final class RunCommand implements Callable<Integer> {
       description = "With --seed: address of this machine that the nodes of the mesh can reach.")
   private String bind;
 
-  @Option(
-      names = "--tls",
-      paramLabel = "DIR",
-      description = "With --seed: connect with the keys in this directory of `mesh tls new`.")
-  private Optional<Path> tls = Optional.empty();
+  @ArgGroup private TlsOptions tls = new TlsOptions();
 
   @Option(
       names = "--main",
@@ -116,6 +113,7 @@ final class RunCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     recovery.check();
     programOptions.check();
+    tls.warnIfInsecure();
     return isForRanks() ? runRanks() : runApplication();
   }
 
@@ -136,8 +134,8 @@ final class RunCommand implements Callable<Integer> {
     Application application = Application.of(Path.of(program), mainClass);
     ProgramRun run = new ProgramRun("mesh run", application, arguments);
     return seeds.isEmpty()
-        ? run.onNewMesh(hosts.orElse(2), MeshProcesses.freePort(port), true)
-        : run.onRunningMesh(seeds, bind, keys());
+        ? run.onNewMesh(hosts.orElse(2), MeshProcesses.freePort(port), true, tls)
+        : run.onRunningMesh(client());
   }
 
   private int runRanks() {
@@ -148,17 +146,12 @@ final class RunCommand implements Callable<Integer> {
     ranks = recovery.addTo(ranks, () -> ConfigFactory.load().getConfig("mesh.client"));
     RankRun run = new RankRun(ranks, failFast);
     if (seeds.isEmpty()) {
-      return run.onNewMesh(hosts, MeshProcesses.freePort(port));
+      return run.onNewMesh(hosts, MeshProcesses.freePort(port), tls);
     }
-    return run.onRunningMesh(
-        NodeConfig.detached()
-            .address(bind, 0)
-            .seeds(seeds)
-            .over(keys().withFallback(ConfigFactory.defaultApplication())));
+    return run.onRunningMesh(client());
   }
 
-  private Config keys() {
-    return tls.map(directory -> TlsCommand.settings(directory, bind))
-        .orElseGet(ConfigFactory::empty);
+  private Config client() {
+    return tls.applyTo(NodeConfig.detached()).address(bind, 0).seeds(seeds).load();
   }
 }

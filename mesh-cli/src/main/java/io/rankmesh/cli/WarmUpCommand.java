@@ -3,6 +3,7 @@ package io.rankmesh.cli;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.MeshProgram;
+import io.rankmesh.TlsKeys;
 import io.rankmesh.examples.wordcount.WordCount;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,9 @@ final class WarmUpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     MeshProgram.warmUp();
+    // The user's keys must not become part of a container image.
+    System.setProperty(TlsOptions.SETTING, TlsKeys.temporary().directory().toString());
+    ConfigFactory.invalidateCaches();
     Path file = Files.createTempFile("mesh-warm-up", ".txt");
     try (LocalMesh local = LocalMesh.start()) {
       Files.writeString(file, "a few words, a few times");

@@ -24,7 +24,7 @@ class MeshProcessesTest {
   void closesOnlyWhenTheChildrenOfItsProcessesHaveEnded() throws Exception {
     MeshProcesses processes = new MeshProcesses();
     String classPath = System.getProperty("java.class.path");
-    Process parent = processes.run(List.of("-cp", classPath, SlowChild.class.getName()), false);
+    Process parent = processes.run(List.of("-cp", classPath, SlowChild.class.getName()));
     ProcessHandle child =
         Waiting.present(
             "the child", () -> parent.children().filter(ProcessHandle::isAlive).findAny());
@@ -40,8 +40,7 @@ class MeshProcessesTest {
     try (MeshProcesses processes = new MeshProcesses()) {
       Process program =
           processes.run(
-              List.of("-cp", classPath, ChecksArguments.class.getName(), ChecksArguments.TEXT),
-              false);
+              List.of("-cp", classPath, ChecksArguments.class.getName(), ChecksArguments.TEXT));
 
       assertThat(Waiting.get("the program", program.onExit()).exitValue()).isZero();
     }

@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.TlsKeys;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.Main;
 import java.io.File;
@@ -139,8 +140,15 @@ final class MeshJvms implements AutoCloseable {
     return mesh.snapshot(SnapshotFilter.all()).toCompletableFuture().join().idleHosts().size();
   }
 
+  /** The programs have their own state directory, but need the keys of this JVM. */
+  private static String keys() {
+    String keys = System.getProperty("mesh.tls", "auto");
+    return keys.equals("auto") ? TlsKeys.ofUser().directory().toString() : keys;
+  }
+
   private Process program(String name, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of("java", "-Xmx128m", "-Dmesh.log=WARN"));
+    command.add("-Dmesh.tls=" + keys());
     command.addAll(options);
     command.addAll(List.of("-cp", PROGRAMS, Main.class.getName()));
     command.add(name);

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
 import java.io.Closeable;
 import java.io.File;
@@ -39,10 +40,17 @@ public final class ProcConfig implements AutoCloseable {
 
   /** A file in a directory of its own, which is locked as long as the host runs. */
   private record SettingsFile(Path path, Closeable lock) {
+    /** After the system has deleted the directory, another user can create one with its name. */
+    boolean exists() throws IOException {
+      return PrivateDirectory.isPrivate(path.getParent()) && Files.exists(path);
+    }
+
     void delete() throws IOException {
-      Files.deleteIfExists(path);
-      Files.deleteIfExists(path.resolveSibling("lock"));
-      Files.deleteIfExists(path.getParent());
+      if (PrivateDirectory.isPrivate(path.getParent())) {
+        Files.deleteIfExists(path);
+        Files.deleteIfExists(path.resolveSibling("lock"));
+        Files.deleteIfExists(path.getParent());
+      }
       lock.close();
     }
   }
@@ -73,7 +81,7 @@ public final class ProcConfig implements AutoCloseable {
    * system has deleted old temporary files.
    */
   public synchronized Path file() throws IOException {
-    if (file.filter(written -> Files.exists(written.path())).isEmpty()) {
+    if (file.isEmpty() || !file.get().exists()) {
       close();
       deleteAbandoned();
       while (file.isEmpty()) { // another host may delete the directory until it is locked
@@ -94,14 +102,14 @@ public final class ProcConfig implements AutoCloseable {
     Path parent = Path.of(System.getProperty("java.io.tmpdir"));
     for (Path directory : PrivateDirectory.list(parent, DIRECTORY + "*")) {
       try {
-        if (Files.exists(directory.resolve("lock"))) {
+        if (PrivateDirectory.isPrivate(directory) && Files.exists(directory.resolve("lock"))) {
           Optional<SettingsFile> abandoned = lock(directory);
           if (abandoned.isPresent()) {
             abandoned.get().delete();
           }
         }
       } catch (IOException e) {
-        // Another host has deleted the directory, or it belongs to another user.
+        // Another host has deleted the directory.
       }
     }
   }
@@ -119,7 +127,15 @@ public final class ProcConfig implements AutoCloseable {
         values.put(path, setting.getValue().unwrapped());
       }
     }
-    return ConfigFactory.parseMap(values);
+    return transport(host).withFallback(ConfigFactory.parseMap(values));
+  }
+
+  /** Returns the settings of Artery's transport. A proc always uses those of its host. */
+  public static Config transport(Config node) {
+    Config known = node.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    return known
+        .withOnlyPath("akka.remote.artery.transport")
+        .withFallback(known.withOnlyPath("akka.remote.artery.ssl"));
   }
 
   private static boolean isOfNode(String path) {

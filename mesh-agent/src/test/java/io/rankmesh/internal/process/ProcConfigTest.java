@@ -15,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ProcConfigTest {
   private static final String SETTINGS =
@@ -49,6 +50,7 @@ class ProcConfigTest {
             ConfigFactory.parseString(SETTINGS)
                 .withoutPath("mesh.proc.report-delay")
                 .withoutPath("akka.remote.artery.bind")
+                .withFallback(ProcConfig.transport(ConfigFactory.defaultReference()))
                 .entrySet());
   }
 
@@ -100,5 +102,21 @@ class ProcConfigTest {
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> ProcConfig.ofHost(Map.of(ProcConfig.FILE, "/missing.conf")))
         .withMessageContaining("/missing.conf");
+  }
+
+  @Test
+  @DisplayName("SY-21: a host neither uses nor deletes settings that replace its deleted directory")
+  void ignoresADirectoryThatAnotherUserHasPlanted(@TempDir Path planted) throws IOException {
+    Path file = config.file();
+    Files.move(file, planted.resolve("host.conf"));
+    Files.move(file.resolveSibling("lock"), planted.resolve("lock"));
+    Files.delete(file.getParent());
+    Path link = Files.createSymbolicLink(file.getParent(), planted);
+    try {
+      assertThat(config.file()).isNotEqualTo(file);
+      assertThat(planted.resolve("host.conf")).exists();
+    } finally {
+      Files.deleteIfExists(link);
+    }
   }
 }

@@ -117,8 +117,7 @@ public final class MeshNode implements Extension {
                     .log()
                     .warn(
                         "this node {}: everyone who can connect to it can run programs on its"
-                            + " machine. Create keys with `mesh tls new DIR`, and start all nodes"
-                            + " and commands with --tls DIR",
+                            + " machine. Use mutual TLS, which `mesh` does unless it is turned off",
                         listens));
   }
 

@@ -19,6 +19,7 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.SteadyClock;
 import io.rankmesh.internal.process.FreePort;
+import io.rankmesh.internal.process.ProcConfig;
 import io.rankmesh.internal.process.ProcEnvironment;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -74,16 +75,22 @@ final class ProcNode {
     }
   }
 
-  /** Uses the hostname of the host, because the proc runs on the same machine. */
+  /**
+   * Uses the hostname of the host, because the proc runs on the same machine, and the transport of
+   * the host instead of the user's keys.
+   */
   private static ActorSystem<Void> create(
       ClusterNode host, NodeConfig config, int port, Config application) {
     Address address = AddressFromURIString.parse(host.address());
     config.address(address.getHost().orElseThrow(), port);
+    Config all =
+        ProcConfig.transport(application)
+            .withFallback(config.insecure().over(application))
+            .resolve();
     return ActorSystem.create(
         Behaviors.empty(),
         address.system(),
-        ActorSystemSetup.create(
-            BootstrapSetup.create(config.over(application)), new ProcHost(host.address())));
+        ActorSystemSetup.create(BootstrapSetup.create(all), new ProcHost(host.address())));
   }
 
   /** Starts the agent of the proc. {@code onEnd} receives the exit code. */

@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -49,6 +50,9 @@ public final class SeedDiagnosis {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+  /** The first TLS handshake of a JVM is slow. */
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
+
   /** The start of each connection between Akka's nodes: a magic word, and the control stream. */
   private static final byte[] GREETING = {'A', 'K', 'K', 'A', 1};
 
@@ -57,6 +61,9 @@ public final class SeedDiagnosis {
   private static final String REFUSED =
       "which refuses the certificate of this program; use the same keys with --tls";
 
+  private static final String CLOSED =
+      "which does not use TLS, or refuses the keys of this program; use the same keys everywhere,"
+          + " or --insecure for a mesh without TLS";
   private static final String KEYS_IN_FILES = ConfigSSLEngineProvider.class.getName();
 
   private final ActorSystem<?> system;
@@ -71,7 +78,7 @@ public final class SeedDiagnosis {
 
   /**
    * Returns why these nodes do not answer, with the remedy: {@code akka://mesh@10.0.0.1:25520,
-   * where nothing listens yet; ...}. Empty if one of them answers. Takes about 4 seconds at most.
+   * where nothing listens yet; ...}. Empty if one of them answers. Takes about 9 seconds at most.
    *
    * @param seeds addresses of nodes; at least one
    */
@@ -171,7 +178,9 @@ public final class SeedDiagnosis {
   private static Optional<String> greet(Socket socket) {
     return isAccepted(socket)
         ? Optional.empty()
-        : Optional.of("which accepts only connections with TLS, or is no node; see --tls");
+        : Optional.of(
+            "which accepts only connections with TLS, or is no node; omit --insecure, or give the"
+                + " ActorSystem of an application the settings of TlsKeys");
   }
 
   /** Connects with the keys and settings of Akka's own connections. */
@@ -190,15 +199,15 @@ public final class SeedDiagnosis {
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         encrypted.setSSLParameters(parameters);
       }
-      encrypted.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
+      encrypted.setSoTimeout(Math.toIntExact(HANDSHAKE_TIMEOUT.toMillis()));
       encrypted.startHandshake();
       return isAccepted(encrypted) ? Optional.empty() : Optional.of(REFUSED);
     } catch (SSLException e) {
       return Optional.of(tlsProblem(e));
     } catch (SocketException e) {
-      return Optional.of(
-          "which does not use TLS, or refuses the certificate of this program; start all nodes with"
-              + " the same keys and --tls");
+      return Optional.of(CLOSED);
+    } catch (SocketTimeoutException e) {
+      return Optional.empty(); // a silent node is diagnosed next
     } catch (GeneralSecurityException e) {
       return Optional.empty(); // then Akka can't use the keys either, and has reported that
     }
@@ -218,15 +227,21 @@ public final class SeedDiagnosis {
     }
   }
 
-  private static String tlsProblem(Throwable failure) {
+  private String tlsProblem(Throwable failure) {
     List<Throwable> causes =
         Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
     if (causes.stream().anyMatch(CertificateExpiredException.class::isInstance)) {
-      return "whose certificate has expired; create another one with `mesh tls new`";
+      return "whose certificate has expired; renew it";
     }
     if (causes.stream().anyMatch(CertPathValidatorException.class::isInstance)
         || causes.stream().anyMatch(CertPathBuilderException.class::isInstance)) {
-      return "whose certificate is from another authority; use the same keys with --tls";
+      return "which has other keys than "
+          + artery.getString("ssl.config-ssl-engine.key-store")
+          + "; if the mesh is yours, copy its directory of keys to this machine or select it with"
+          + " --tls, and start again";
+    }
+    if (causes.stream().anyMatch(e -> e instanceof EOFException || e instanceof SocketException)) {
+      return CLOSED;
     }
     String message = String.valueOf(causes.get(causes.size() - 1).getMessage());
     return message.startsWith("Received fatal alert")

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.TlsKeys;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.process.ProcEnvironment;
@@ -46,8 +47,9 @@ public final class WarmUp {
 
   /** Runs the warm-up. Returns when the proc and the control plane have ended. */
   public static void run() {
+    TlsKeys keys = TlsKeys.temporary();
     ActorSystem<Void> control =
-        start(NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0));
+        start(NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).tls(keys));
     Cluster cluster = Cluster.get(control);
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
     Mesh mesh = Mesh.get(control);
@@ -65,7 +67,7 @@ public final class WarmUp {
     ProcEnvironment environment =
         ProcEnvironment.from(
             new ProcEnvironment(PROC, 1, self, Shape.parse("slot=1"), 0).variables());
-    ActorSystem<Void> proc = ProcNode.start(self, PATIENT);
+    ActorSystem<Void> proc = ProcNode.start(self, keys.settings().withFallback(PATIENT));
     CompletableFuture<Integer> ended = new CompletableFuture<>();
     ProcNode.startAgent(proc, environment, ended::complete);
     await(joined);

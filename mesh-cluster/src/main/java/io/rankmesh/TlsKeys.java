@@ -1,0 +1,250 @@
+package io.rankmesh;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import io.rankmesh.internal.process.PrivateDirectory;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.Charset;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * The keys for Artery's mutual TLS: a directory with one key pair and its self-signed certificate.
+ * All nodes of a mesh share them and trust no others, so they are valid for any address. Whoever
+ * can read them can run programs on the hosts.
+ *
+ * <p>{@link NodeConfig} applies them. An application with its own ActorSystem uses {@link
+ * #settings}:
+ *
+ * <pre>{@code
+ * Config config = TlsKeys.ofUser().settings().withFallback(ConfigFactory.load());
+ * }</pre>
+ *
+ * <p>The static methods block. They throw an {@link IllegalArgumentException} with the remedy if
+ * the keys are missing, damaged or open to other users.
+ */
+public final class TlsKeys {
+  private static final String FILE = "mesh.p12";
+  private static final String ALIAS = "mesh";
+
+  /** The format requires a password. It is not a secret: file permissions protect the keys. */
+  private static final String PASSWORD = "rankmesh";
+
+  /**
+   * Neither a wrong clock nor age invalidates the certificate. Stretching the public password would
+   * only delay the start of each node.
+   */
+  private static final String KEYTOOL_OPTIONS =
+      "-genkeypair -keyalg EC -groupname secp256r1 -dname CN=Rankmesh -storetype PKCS12"
+          + " -startdate 1970/01/02 -validity 100000 -J-XX:TieredStopAtLevel=1"
+          + " -J-Dkeystore.pkcs12.keyPbeIterationCount=1"
+          + " -J-Dkeystore.pkcs12.certPbeIterationCount=1"
+          + " -J-Dkeystore.pkcs12.macIterationCount=1";
+
+  private final Path file;
+
+  private TlsKeys(Path file) {
+    this.file = file;
+  }
+
+  /**
+   * Returns the keys of this user, and creates them at the first call. They are in {@code
+   * rankmesh/keys} below {@code $XDG_STATE_HOME} or {@code ~/.local/state}. If that directory can't
+   * be created, they are in {@code /tmp/rankmesh-keys-USER}.
+   */
+  public static TlsKeys ofUser() {
+    return ofUser(System.getenv(), Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  static TlsKeys ofUser(Map<String, String> environment, Path temporary) {
+    Path state = Path.of(environment.getOrDefault("XDG_STATE_HOME", ""));
+    String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+    Path directory =
+        (state.isAbsolute() ? state : Path.of(home, ".local", "state")).resolve("rankmesh/keys");
+    return create(
+        directory.isAbsolute() && ensureExists(directory)
+            ? directory
+            : temporary.resolve("rankmesh-keys-" + PrivateDirectory.user()));
+  }
+
+  private static boolean ensureExists(Path directory) {
+    try {
+      if (!Files.exists(directory)) {
+        PrivateDirectory.create(directory);
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Returns new keys that are deleted when this JVM exits. */
+  public static TlsKeys temporary() {
+    Path directory = Path.of(System.getProperty("java.io.tmpdir"), "rankmesh-" + UUID.randomUUID());
+    directory.toFile().deleteOnExit();
+    directory.resolve(FILE).toFile().deleteOnExit();
+    return create(directory);
+  }
+
+  /**
+   * Returns the keys in a directory, and creates them if it is empty or does not exist. Concurrent
+   * callers get the same keys, also on several machines with a shared file system.
+   */
+  public static TlsKeys create(Path directory) {
+    Path file = directory.toAbsolutePath().resolve(FILE);
+    try {
+      if (Files.notExists(file) || !Files.isDirectory(directory)) {
+        requireNoOtherFiles(directory);
+        PrivateDirectory.create(directory);
+        generate(file);
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "keys %s: can't be created: %s; create keys elsewhere with `mesh tls new DIR`, and use --tls DIR"
+              .formatted(directory, reason(e)),
+          e);
+    }
+    return in(directory);
+  }
+
+  private static void requireNoOtherFiles(Path directory) throws IOException {
+    if (Files.exists(directory)
+        && PrivateDirectory.list(directory, "[!.]*").stream()
+            .anyMatch(file -> !file.endsWith(FILE))) {
+      throw new IOException("the directory has other files");
+    }
+  }
+
+  /** A link publishes the complete file and, unlike a rename, never replaces another one. */
+  private static void generate(Path file) throws IOException {
+    Path part = file.resolveSibling("." + UUID.randomUUID() + ".part");
+    try {
+      keytool(part);
+      PrivateDirectory.restrict(part);
+      try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
+        written.force(true);
+      }
+      Files.createLink(file, part);
+    } catch (FileAlreadyExistsException e) {
+      // Another process was faster, so its keys apply.
+    } finally {
+      Files.deleteIfExists(part);
+    }
+  }
+
+  private static void keytool(Path file) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.addAll(List.of(KEYTOOL_OPTIONS.split(" ")));
+    command.addAll(List.of("-alias", ALIAS, "-storepass", PASSWORD, "-keystore", file.toString()));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().remove("JAVA_TOOL_OPTIONS"); // may start an agent on a port of this JVM
+    Process keytool = builder.start();
+    keytool.getOutputStream().close();
+    String output = new String(keytool.getInputStream().readAllBytes(), Charset.defaultCharset());
+    if (keytool.onExit().join().exitValue() != 0) {
+      throw new IOException("keytool failed: " + output.strip());
+    }
+  }
+
+  /**
+   * Returns the existing keys in a directory. Only this user may have access to it, unless root
+   * owns the keys and shares them with a group, as with a Kubernetes secret.
+   */
+  public static TlsKeys in(Path directory) {
+    Path file = directory.resolve(FILE);
+    if (Files.notExists(file)) {
+      throw new IllegalArgumentException(
+          "keys %s: %s is missing; copy the keys of the mesh there, or create new ones with `mesh tls new %1$s`"
+              .formatted(directory, FILE));
+    }
+    try {
+      Path real = file.toRealPath();
+      if (!PrivateDirectory.isPrivate(real.getParent()) && !PrivateDirectory.isSharedByRoot(real)) {
+        throw new IllegalArgumentException(
+            ("keys %s: the directory belongs to, or is open to, other users; if the keys are yours"
+                    + " and still secret, run `chown -R %s %s && chmod -R go= %3$s`")
+                .formatted(directory, PrivateDirectory.user(), real.getParent()));
+      }
+      if (!KeyStore.getInstance(real.toFile(), PASSWORD.toCharArray()).isKeyEntry(ALIAS)) {
+        throw new IOException(FILE + " has no private key");
+      }
+      return new TlsKeys(real);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalArgumentException(
+          "keys %s: can't be read: %s; use an intact copy that belongs to user %s"
+              .formatted(directory, reason(e), PrivateDirectory.user()),
+          e);
+    }
+  }
+
+  /** Checks certificates from elsewhere, which can expire. Peers would only close connections. */
+  static void checkConfigured(Config ssl) {
+    if (!ssl.getString("ssl-engine-provider").endsWith(".ConfigSSLEngineProvider")) {
+      return;
+    }
+    Path file = Path.of(ssl.getString("config-ssl-engine.key-store"));
+    char[] password = ssl.getString("config-ssl-engine.key-store-password").toCharArray();
+    try {
+      KeyStore store = KeyStore.getInstance(file.toRealPath().toFile(), password);
+      for (String alias : Collections.list(store.aliases())) {
+        if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate own) {
+          own.checkValidity();
+        }
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalArgumentException(
+          "keys %s: can't be used: %s; renew them, or correct akka.remote.artery.ssl"
+              .formatted(file, e),
+          e);
+    }
+  }
+
+  /** The message of a FileSystemException may be only a path. */
+  private static String reason(Exception e) {
+    return e instanceof FileSystemException || e.getMessage() == null
+        ? e.toString()
+        : e.getMessage();
+  }
+
+  /** Returns the absolute path of the directory. */
+  public Path directory() {
+    return file.getParent();
+  }
+
+  /** Returns Akka's settings for a node with these keys. They contain no secret. */
+  public Config settings() {
+    return ConfigFactory.parseString(
+        """
+        akka.remote.artery {
+          transport = tls-tcp
+          ssl.ssl-engine-provider = akka.remote.artery.tcp.ConfigSSLEngineProvider
+          ssl.config-ssl-engine {
+            key-store = %1$s
+            trust-store = %1$s
+            key-store-password = %2$s
+            key-password = %2$s
+            trust-store-password = %2$s
+            protocol = "TLSv1.3"
+            enabled-algorithms = [TLS_AES_256_GCM_SHA384]
+            require-mutual-authentication = on
+            hostname-verification = off
+          }
+        }
+        """
+            .formatted(ConfigUtil.quoteString(file.toString()), PASSWORD));
+  }
+}

@@ -1,0 +1,104 @@
+package io.rankmesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.testing.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TlsKeysTest {
+  private static final String FILE = "mesh.p12";
+  private static final TlsKeys KEYS = TlsKeys.temporary();
+
+  @TempDir Path directory;
+
+  @Test
+  @DisplayName("SY-20: concurrent first commands get the same private keys")
+  void createsTheKeysOnce() throws Exception {
+    Map<String, String> environment = Map.of("HOME", directory.toString());
+    Callable<byte[]> command =
+        () -> Files.readAllBytes(TlsKeys.ofUser(environment, directory).directory().resolve(FILE));
+    List<FutureTask<byte[]>> all = List.of(new FutureTask<>(command), new FutureTask<>(command));
+    all.forEach(task -> new Thread(task).start());
+    Waiting.until("the keys", () -> all.stream().allMatch(FutureTask::isDone));
+
+    Path keys = directory.resolve(".local/state/rankmesh/keys");
+    assertThat(command.call()).isEqualTo(all.get(0).get()).isEqualTo(all.get(1).get());
+    assertThat(keys.toFile().list()).containsExactly(FILE);
+    assertThat(permissions(keys)).isEqualTo("rwx------");
+    assertThat(permissions(keys.resolve(FILE))).isEqualTo("rw-------");
+  }
+
+  private static String permissions(Path path) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+  }
+
+  @Test
+  void usesTheTemporaryDirectoryWithoutAHome() throws IOException {
+    assertThat(TlsKeys.ofUser(Map.of("HOME", "/dev/null"), directory).directory())
+        .hasParent(directory.toRealPath());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rwxr-x---", "rwx-----x", "rwxrwxrwx"})
+  @DisplayName("SY-20: keys in a directory that is open to others are refused")
+  void refusesAnOpenDirectory(String permissions) throws IOException {
+    Files.copy(KEYS.directory().resolve(FILE), directory.resolve(FILE));
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(permissions));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> TlsKeys.create(directory))
+        .withMessageContaining("is open to, other users");
+  }
+
+  @Test
+  void neverReplacesDamagedKeys() throws IOException {
+    Path file = Files.writeString(directory.resolve(FILE), "damaged");
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> TlsKeys.create(directory))
+        .withMessageStartingWith("keys " + directory + ": can't be read");
+    assertThat(file).hasContent("damaged");
+  }
+
+  @Test
+  void createsKeysOnlyInADirectoryOfTheirOwn() throws IOException {
+    Files.createFile(directory.resolve("other"));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> TlsKeys.create(directory))
+        .withMessageContaining("has other files");
+  }
+
+  @Test
+  @DisplayName("SY-20: no setting overrides the selected keys")
+  void selectedKeysOverrideAllSettings() {
+    Config other =
+        ConfigFactory.parseString(
+            """
+            mesh.tls = off
+            akka.remote.artery.transport = tcp
+            akka.remote.artery.ssl.ssl-engine-provider = Other
+            akka.remote.artery.ssl.config-ssl-engine.trust-store = other
+            akka.remote.artery.ssl.config-ssl-engine.require-mutual-authentication = off
+            """);
+
+    assertThat(NodeConfig.detached().tls(KEYS).over(other).entrySet())
+        .containsAll(KEYS.settings().entrySet())
+        .doesNotContainAnyElementsOf(other.entrySet());
+  }
+}
