@@ -5,7 +5,7 @@ RUN --mount=type=bind,source=deploy/image,target=/image \
     --mount=type=bind,source=mesh-cli/target,target=/target \
     /image/build-rootfs /target/mesh-*.tar.gz
 
-# `mesh system` stores its state in /var/lib/rankmesh/HOST_PORT.
+# `mesh system` stores its state in /var/lib/rankmesh/HOST_PORT. All containers of a mesh share /var/lib/rankmesh/keys.
 ENV XDG_STATE_HOME=/var/lib
 VOLUME /var/lib/rankmesh
 USER 10001:10001
