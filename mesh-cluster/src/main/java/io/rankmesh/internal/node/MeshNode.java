@@ -117,9 +117,8 @@ public final class MeshNode implements Extension {
                 system
                     .log()
                     .warn(
-                        "this node {}: everyone who can connect to it can run programs on its"
-                            + " machine. Create keys with `mesh tls new DIR`, and start all nodes"
-                            + " and commands with --tls DIR",
+                        "this node {}: everyone who can connect to it controls the"
+                            + " mesh. Use mutual TLS, which `mesh` does unless it is turned off",
                         listens));
   }
 
