@@ -11,9 +11,11 @@ import java.util.Optional;
  *
  * @param actor the id of the new actor, such as {@code train[3].trainer[0]}
  * @param shape the shape of its world
+ * @param startNumber identifies the incarnation of the actor's rank, and is larger after each
+ *     restart of that rank. Use it as a fencing token for external storage.
  * @param ports sends messages by name, and opens ports that receive them
  */
-public record SpawnContext(ActorId actor, Shape shape, Ports ports) {
+public record SpawnContext(ActorId actor, Shape shape, long startNumber, Ports ports) {
   /** Returns the proc that the actor runs on. */
   public ProcId proc() {
     return actor.owner();

@@ -103,6 +103,14 @@ public record ProcExit(
       }
     }
 
+    /** The proc was killed so that its rank can safely be restarted on another host. */
+    record LeaseExpired() implements Outcome {
+      @Override
+      public String toString() {
+        return "was killed because its host's lease expired; the host was paused or cut off";
+      }
+    }
+
     /**
      * The proc could not be ended inside its host's JVM. It continues to run there until the JVM
      * ends, and nothing waits for it.

@@ -37,7 +37,7 @@ public final class TestRank {
 
   private TestRank(Shape shape, int rank) {
     ActorId actor = new WorldId("test").proc(rank).actor("actor", 0);
-    this.context = new SpawnContext(actor, shape, new RecordingPorts());
+    this.context = new SpawnContext(actor, shape, 1, new RecordingPorts());
   }
 
   /**

@@ -24,6 +24,7 @@ import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.HeartbeatSocket;
 import io.rankmesh.internal.process.JvmCommand;
+import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.process.OutputLog;
 import io.rankmesh.internal.process.ProcArchive;
 import io.rankmesh.internal.process.ProcConfig;
@@ -52,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
@@ -72,6 +74,7 @@ final class ChildLauncher {
   private final ProcArchive archive;
   private final ProcConfig config;
   private final HeartbeatSocket heartbeats;
+  private final LeasedProcs leased;
   private final StartTurns turns;
   private final SpareProcs spares;
   private final Executor blocking;
@@ -84,11 +87,13 @@ final class ChildLauncher {
       ActorContext<Command> context,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
-      HeartbeatSocket heartbeats) {
+      HeartbeatSocket heartbeats,
+      LeasedProcs leased) {
     this.context = context;
     this.setup = setup;
     this.controlPlane = controlPlane;
     this.heartbeats = heartbeats;
+    this.leased = leased;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.processes =
         new ProcLauncher(
@@ -119,8 +124,6 @@ final class ChildLauncher {
     ActorRef<ProcMessage> agent =
         startAgent(
             proc, setup.pid(), epoch, code -> host.tell(ended(proc, new Outcome.Exited(code))));
-    context.watchWith(
-        agent, ended(proc, new Outcome.Exited(1), "its agent was stopped or has failed"));
     return new LocalChild(
         agent,
         () -> {
@@ -153,8 +156,13 @@ final class ChildLauncher {
             setup.procSettings(),
             setup.clock(),
             onEnd);
-    return context.spawn(
-        ProcAgent.create(procSetup, epoch), proc.agentName(), ProcAgent.DISPATCHER);
+    Optional<LeaseTerm> term = leased.term(proc);
+    BooleanSupplier mayRun = term.isPresent() ? term.get()::isHeld : () -> true;
+    ActorRef<ProcMessage> agent =
+        context.spawn(
+            ProcAgent.create(procSetup, epoch, mayRun), proc.agentName(), ProcAgent.DISPATCHER);
+    context.watchWith(agent, new HostAgent.AgentEnded(proc));
+    return agent;
   }
 
   /**
@@ -163,7 +171,6 @@ final class ChildLauncher {
   ProcessChild startAgent(ProcStart proc, ProcessChild program, Epoch epoch) {
     long pid = program.launched().join().pid();
     ActorRef<ProcMessage> agent = startAgent(proc, pid, epoch, code -> {});
-    context.watchWith(agent, new HostAgent.AgentEnded(proc));
     return new ProcessChild(
         program.code(), program.launched(), program.exit(), program.blocking(), Optional.of(agent));
   }
@@ -181,12 +188,18 @@ final class ChildLauncher {
             .thenCompose(
                 jars -> {
                   spare.set(takeSpare(launch, jars));
-                  return spare.get() == null
-                      ? turn(launch).thenApply(now -> jars)
-                      : CompletableFuture.completedFuture(jars);
+                  CompletableFuture<Void> turn =
+                      spare.get() == null ? turn(launch) : CompletableFuture.completedFuture(null);
+                  return turn.thenCompose(now -> admission(launch)).thenApply(now -> jars);
                 });
     CompletableFuture<ChildProcess> launched =
         code.thenApplyAsync(jars -> launchNow(launch, jars, spare.get(), localRank, log), blocking);
+    launched.whenComplete(
+        (process, failure) -> {
+          if (failure != null && spare.get() != null) {
+            blocking.execute(spare.get()::kill);
+          }
+        });
     CompletableFuture<ProcExit> exit = launched.thenCompose(ChildProcess::exit);
     if (launch.environment() instanceof Exec program && !program.files().isEmpty()) {
       exit =
@@ -250,6 +263,13 @@ final class ChildLauncher {
     return turn;
   }
 
+  /** Waits until the host holds its lease, if the proc needs it. */
+  private CompletableFuture<?> admission(Launch launch) {
+    return launch.isLeased()
+        ? leased.admit(launch.proc())
+        : CompletableFuture.completedFuture(null);
+  }
+
   private void reportWaiting(ProcStart proc) {
     String text = "waits until other procs of its host have started";
     controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), setup.node(), text));
@@ -289,13 +309,17 @@ final class ChildLauncher {
   private ChildProcess launchNow(
       Launch launch, List<Path> jars, ChildProcess spare, int localRank, OutputLog log) {
     ProcId proc = launch.proc().proc();
-    if (spare != null) {
-      spare.assign(proc, log, identity(launch, localRank));
-      return spare;
-    }
+    Optional<LeaseTerm> term = leased.term(launch.proc());
     Map<String, String> variables = new HashMap<>();
     List<String> command = new ArrayList<>();
     try {
+      if (spare != null) {
+        if (term.isPresent()) {
+          term.get().adopt(spare);
+        }
+        spare.assign(proc, log, identity(launch, localRank));
+        return spare;
+      }
       if (launch.environment() instanceof Exec program) {
         Optional<String> directory =
             program.files().isEmpty()
@@ -305,13 +329,13 @@ final class ChildLauncher {
             launch
                 .rendezvous()
                 .map(at -> new ProgramEnvironment(proc.rank(), launch.shape(), localRank, at));
-        return programs.launch(proc, program, directory, group, identity(launch, localRank), log);
+        return programs.launch(proc, program, directory, group, identity(launch, localRank), log, term);
       }
       if (launch.environment() instanceof Environment.Jvm world) {
         command = jvm(new SpareProcs.Template(world, jars), variables);
       }
       variables.putAll(identity(launch, localRank));
-      return processes.launch(proc, command, variables, Optional.empty(), log);
+      return processes.launch(proc, command, variables, Optional.empty(), log, term);
     } catch (IOException e) {
       throw new CompletionException(e);
     }
@@ -342,8 +366,8 @@ final class ChildLauncher {
     return cause instanceof IOException e ? e.getMessage() : cause.toString();
   }
 
-  private static ChildEnded ended(ProcStart proc, Outcome outcome, String... reasons) {
-    return new ChildEnded(proc, new ProcExit(outcome, List.of(reasons)));
+  private static ChildEnded ended(ProcStart proc, Outcome outcome) {
+    return new ChildEnded(proc, new ProcExit(outcome, List.of()));
   }
 
   /**

@@ -24,13 +24,16 @@ import io.rankmesh.internal.host.HostAgent.StopTimeout;
 import io.rankmesh.internal.host.HostStacks.HostProcess;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
+import io.rankmesh.internal.host.RunningChild.WaitingChild;
 import io.rankmesh.internal.host.core.Child;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.ChildTable.Ended;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.SpawnPlanner;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.proc.ProcAgent;
 import io.rankmesh.internal.process.HeartbeatSocket;
+import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage.EndProcs;
@@ -54,9 +57,11 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -85,12 +90,20 @@ final class ChildSupervisor {
   private final RejoinCoordinator rejoins;
   private final ChildLauncher launcher;
   private final ProcMonitor monitor;
+  private final LeasedProcs leased;
   private final HostStacks stacks;
   private final Map<ProcId, RunningChild> running = new HashMap<>();
   private final Map<ProcStart, Exec> programs = new HashMap<>();
   private final Map<ProcStart, ProgramInput> inputs = new HashMap<>();
   private final Map<Long, ActorRef<HostStopResult>> stopCallers = new HashMap<>();
-  private final CompletableFuture<Done> processesEnded = new CompletableFuture<>();
+
+  /** The LOCAL procs whose agents have not terminated. Their exit may have been reported. */
+  private final Set<ProcStart> localAgents = new HashSet<>();
+
+  /** Those of {@link #localAgents} whose actors may never stop. */
+  private final Set<ProcStart> abandoned = new HashSet<>();
+
+  private final CompletableFuture<Done> shutDown = new CompletableFuture<>();
   private boolean hostIsStopping;
   private boolean processEnds;
 
@@ -114,7 +127,8 @@ final class ChildSupervisor {
     this.controlPlane = controlPlane;
     this.rejoins = rejoins;
     HeartbeatSocket heartbeats = new HeartbeatSocket();
-    this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), heartbeats);
+    this.leased = new LeasedProcs(timers, setup, controlPlane.narrow(), this::onLeaseExpired);
+    this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), heartbeats, leased);
     this.stacks = new HostStacks(context.getSystem(), context.getExecutionContext());
     this.monitor =
         new ProcMonitor(
@@ -164,17 +178,59 @@ final class ChildSupervisor {
   private void start(Launch launch) {
     ProcStart proc = launch.proc();
     timers.cancel(new LogsExpired(proc.proc().world())); // of an earlier world of this name
+    if (launch.isLeased()) {
+      leased.add(proc);
+    }
     if (launch.isInsideHost()) {
       logs.beginInHost(proc);
-      LocalChild child = launcher.startLocal(proc, rejoins.newest());
-      rejoins.onJoined(proc, child.agent(), rejoins.newest());
-      running.put(proc.proc(), child);
+      if (launch.isLeased()) {
+        startLocalUnderLease(proc);
+      } else {
+        startLocal(proc);
+      }
     } else {
       int localRank = table.find(proc.proc()).orElseThrow().localRank();
       if (launch.environment() instanceof Exec program) {
         programs.put(proc, program);
       }
       running.put(proc.proc(), launcher.startProcess(launch, localRank, logs.begin(proc)));
+    }
+  }
+
+  private void startLocal(ProcStart proc) {
+    LocalChild child = launcher.startLocal(proc, rejoins.newest());
+    rejoins.onJoined(proc, child.agent(), rejoins.newest());
+    running.put(proc.proc(), child);
+    localAgents.add(proc);
+  }
+
+  /** Only this actor completes or cancels the admission, so the callback may access its state. */
+  private void startLocalUnderLease(ProcStart proc) {
+    CompletableFuture<LeaseTerm> admission = leased.admit(proc);
+    running.put(proc.proc(), new WaitingChild(admission));
+    admission.whenComplete(
+        (term, cancelled) -> {
+          if (cancelled == null) {
+            startLocal(proc);
+          } else {
+            ProcExit exit = new ProcExit(LeasedProcs.STOPPED_WAITING, List.of());
+            context.getSelf().tell(new ChildEnded(proc, exit));
+          }
+        });
+  }
+
+  Behavior<Command> onCheckLease() {
+    leased.check();
+    return Behaviors.same();
+  }
+
+  /** Kills a proc. A LOCAL proc is abandoned if one of its actors ignores the interrupt. */
+  private void onLeaseExpired(ProcStart proc) {
+    if (running.get(proc.proc()) instanceof LocalChild local) {
+      ProcAgent.kill(local.agent());
+      killLater(proc);
+    } else {
+      end(proc, Step.KILLED);
     }
   }
 
@@ -271,7 +327,15 @@ final class ChildSupervisor {
   }
 
   Behavior<Command> onAgentEnded(ProcStart proc) {
-    if (table.find(proc).filter(child -> !child.state().isOver()).isPresent()) {
+    if (localAgents.remove(proc)) {
+      abandoned.remove(proc);
+      ProcExit exit =
+          leased.hasExpired(proc)
+              ? new ProcExit(new Outcome.LeaseExpired(), List.of())
+              : new ProcExit(new Outcome.Exited(1), List.of("its agent was stopped or has failed"));
+      onEnded(new ChildEnded(proc, exit)); // has no effect if the agent has reported its exit
+      completeShutdown();
+    } else if (table.find(proc).filter(child -> !child.state().isOver()).isPresent()) {
       terminateThenKill(proc);
     }
     return Behaviors.same();
@@ -307,22 +371,22 @@ final class ChildSupervisor {
 
   private void terminateThenKill(ProcStart proc) {
     end(proc, Step.TERMINATED);
+    killLater(proc);
+  }
+
+  private void killLater(ProcStart proc) {
     KillTimeout timeout = new KillTimeout(proc);
     timers.startSingleTimer(timeout, timeout, setup.settings().killAfter());
   }
 
   /**
-   * Ends all processes because the host's own process ends. The actors of procs have the usual time
-   * to stop. Other programs receive SIGTERM at once. LOCAL procs end with the host's ActorSystem.
+   * Stops all procs because the host's own process exits. The actors of procs have the usual time
+   * to stop. Other programs receive SIGTERM at once.
    */
-  Behavior<Command> endProcesses() {
+  Behavior<Command> shutDown() {
     processEnds = true;
-    for (ProcStart proc : table.procs()) {
-      if (running.get(proc.proc()) instanceof ProcessChild) {
-        endInOrder(proc, "its host ends");
-      }
-    }
-    completeProcesses();
+    table.procs().forEach(proc -> endInOrder(proc, "its host ends"));
+    completeShutdown();
     return Behaviors.same();
   }
 
@@ -355,14 +419,18 @@ final class ChildSupervisor {
     }
   }
 
-  /** Completes when no process is left after {@link #endProcesses}, or when the agent has ended. */
-  CompletionStage<Done> whenProcessesEnded() {
-    return processesEnded;
+  /** Completes when no proc is left after {@link #shutDown}, or when the agent has stopped. */
+  CompletionStage<Done> whenShutDown() {
+    return shutDown;
   }
 
-  private void completeProcesses() {
-    if (processEnds && running.values().stream().noneMatch(ProcessChild.class::isInstance)) {
-      processesEnded.complete(Done.getInstance());
+  /** Releases the lease after the last proc, unless an abandoned actor may still be running. */
+  private void completeShutdown() {
+    if (processEnds && !shutDown.isDone() && running.isEmpty() && abandoned.containsAll(localAgents)) {
+      if (abandoned.isEmpty()) {
+        setup.lease().release();
+      }
+      shutDown.complete(Done.getInstance());
     }
   }
 
@@ -399,7 +467,7 @@ final class ChildSupervisor {
   /** Handles the end of a proc. Completes stops, and begins the start that waited for this end. */
   Behavior<Command> onEnded(ChildEnded ended) {
     ProcStart proc = ended.proc();
-    ProcExit exit = monitor.ended(proc, ended.exit());
+    ProcExit exit = monitor.ended(proc, leased.ended(proc, ended.exit()));
     Optional<Ended> effect = table.ended(proc, exit);
     effect.ifPresent(known -> onEnded(proc, exit, known));
     return Behaviors.same();
@@ -414,6 +482,9 @@ final class ChildSupervisor {
     inputs.remove(proc);
     if (running.remove(proc.proc()) instanceof ProcessChild process) {
       process.agentInHost().ifPresent(context::stop);
+    }
+    if (!exit.isClean() && localAgents.contains(proc)) {
+      abandoned.add(proc);
     }
     rejoins.onEnded(proc);
     logs.ended(proc);
@@ -433,7 +504,7 @@ final class ChildSupervisor {
     if (!processEnds) {
       planner.ended(proc.proc(), setup.now()).ifPresent(this::start);
     }
-    completeProcesses();
+    completeShutdown();
   }
 
   /**
@@ -526,7 +597,12 @@ final class ChildSupervisor {
   /** Terminates all processes because the host ends. LOCAL procs end with its agent. */
   void close() {
     launcher.close(running.values());
-    processesEnded.complete(Done.getInstance());
+    leased.close();
+    processEnds |= hostIsStopping;
+    localAgents.clear(); // an actor stops after its children
+    abandoned.clear();
+    completeShutdown();
+    shutDown.complete(Done.getInstance());
   }
 
   private void reportStart(ProcStart proc, long pid) {

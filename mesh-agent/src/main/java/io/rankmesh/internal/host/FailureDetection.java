@@ -12,17 +12,17 @@ import java.time.Duration;
  */
 public record FailureDetection(Duration unreachableAfter, Duration removedAfter) {
   private static final int CHECKS = 2;
+  private static final int RENEWALS = 10;
+  private static final Duration MAX_RENEWAL_INTERVAL = Duration.ofSeconds(1);
 
   /** Returns the interval at which the host checks its procs. */
   Duration interval() {
     return unreachableAfter.dividedBy(CHECKS);
   }
 
-  /**
-   * Returns how long a proc continues without its host. Shorter than {@link #removedAfter}, so that
-   * a rank never runs twice (SY-3).
-   */
-  Duration lease() {
-    return removedAfter.multipliedBy(9).dividedBy(10);
+  /** Returns the interval at which the host passes the deadline of its lease to the guard. */
+  Duration renewalInterval() {
+    Duration interval = removedAfter.dividedBy(RENEWALS);
+    return interval.compareTo(MAX_RENEWAL_INTERVAL) < 0 ? interval : MAX_RENEWAL_INTERVAL;
   }
 }

@@ -80,7 +80,7 @@ public final class HostAgent {
   /** A program is ready, so that its rank can join. */
   record ProgramReady(ProcStart proc) implements Command {}
 
-  /** The agent of a program has ended, because it was stopped or may not join. */
+  /** The agent of a program or LOCAL proc has terminated, and so have all its actors. */
   record AgentEnded(ProcStart proc) implements Command {}
 
   /** The time for a proc to join has expired. */
@@ -111,6 +111,9 @@ public final class HostAgent {
   /** The next heartbeats to JVM procs are due. */
   record NextHeartbeat() implements Command {}
 
+  /** The next check of the lease is due. */
+  record CheckLease() implements Command {}
+
   /** Procs that have not rejoined yet must be notified again. */
   record NotifyAgain(Duration thenWait) implements Command {}
 
@@ -132,7 +135,7 @@ public final class HostAgent {
   }
 
   /**
-   * Lets the actors in the host's processes stop before the host's ActorSystem does (HA-5). The
+   * Lets the actors in the host's procs stop before the host's ActorSystem does (HA-5). The
    * procs of a host that was removed from the cluster may already run elsewhere, so they end
    * immediately.
    */
@@ -147,7 +150,7 @@ public final class HostAgent {
             return CompletableFuture.completedFuture(Done.getInstance());
           }
           self.tell(new HostEnds());
-          return children.whenProcessesEnded();
+          return children.whenShutDown();
         });
   }
 
@@ -174,7 +177,8 @@ public final class HostAgent {
         .onMessage(LogsExpired.class, children::onLogsExpired)
         .onMessage(Escalate.class, children::onEscalate)
         .onMessage(StopAnswered.class, children::onStopAnswered)
-        .onMessage(HostEnds.class, ends -> children.endProcesses())
+        .onMessage(HostEnds.class, ends -> children.shutDown())
+        .onMessage(CheckLease.class, check -> children.onCheckLease())
         .onMessage(
             NextHeartbeat.class,
             beat -> {

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param code loads the jars of worlds
  * @param output receives the output of the host's processes
  * @param detection how long procs may be silent
+ * @param lease permits the host to run ranks that can be restarted elsewhere
  * @param clock measures the age of procs
  * @param onEnd called once when the host was requested to stop and its procs have ended
  */
@@ -39,6 +40,7 @@ public record HostSetup(
     OutputSink output,
     HostSettings settings,
     FailureDetection detection,
+    HostLease lease,
     ProcSettings procSettings,
     InstantSource clock,
     Runnable onEnd) {

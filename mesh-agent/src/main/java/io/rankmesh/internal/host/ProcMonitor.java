@@ -18,10 +18,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Monitors the JVM procs of a host, which are no members of the cluster (HA-12). The host renews
- * the lease of each process at intervals, and the proc answers. A proc that does not answer is
- * reported as unreachable, and killed if it stays silent. Conversely, each process ends itself when
- * its lease expires.
+ * Monitors the JVM procs of a host, which are no members of the cluster (HA-12). The host requests
+ * a heartbeat from each process at intervals. A proc that does not answer is reported as
+ * unreachable, and killed if it stays silent.
  */
 final class ProcMonitor {
   private final TimerScheduler<Command> timers;
@@ -57,7 +56,7 @@ final class ProcMonitor {
 
   void started(ProcStart proc, ChildProcess process) {
     procs.put(proc, process);
-    process.renewLease(detection.lease());
+    process.requestHeartbeat();
     if (!timers.isTimerActive(NextHeartbeat.class)) {
       timers.startTimerWithFixedDelay(
           NextHeartbeat.class, new NextHeartbeat(), detection.interval());
@@ -86,7 +85,7 @@ final class ProcMonitor {
       killed.add(proc);
       kill.accept(proc);
     }
-    procs.values().forEach(process -> process.renewLease(detection.lease()));
+    procs.values().forEach(ChildProcess::requestHeartbeat);
   }
 
   /** Reports that a proc answers, in case an earlier report was lost. */

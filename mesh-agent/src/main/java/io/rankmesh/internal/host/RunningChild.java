@@ -25,6 +25,29 @@ sealed interface RunningChild {
   /** Returns the last lines that the proc has written to stderr, if it has its own stderr. */
   List<String> stderrTail();
 
+  /** A LOCAL proc that waits for the lease of its host. */
+  record WaitingChild(CompletableFuture<?> admission) implements RunningChild {
+    @Override
+    public void terminate() {
+      kill();
+    }
+
+    @Override
+    public void kill() {
+      admission.cancel(false);
+    }
+
+    @Override
+    public Optional<ActorRef<ProcMessage>> agentInHost() {
+      return Optional.empty();
+    }
+
+    @Override
+    public List<String> stderrTail() {
+      return List.of();
+    }
+  }
+
   /**
    * A LOCAL proc.
    *

@@ -2,6 +2,7 @@ package io.rankmesh.internal.proc;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Adapter;
@@ -16,13 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * Intercepts all messages and signals of a user actor. The guard records which thread runs the
  * actor's code, and since when, so that a blocked actor can be reported and interrupted. An {@link
  * Error} that the actor throws becomes a failure of this actor only; Akka would end the JVM
- * (PA-23). A message from a link is skipped if it may no longer be handled (RT-5).
+ * (PA-23). A message from a link is skipped if it may no longer be handled (RT-5). After the
+ * lease of its host has expired, an actor receives only PostStop, to release its resources.
  *
  * <p>Each message costs four writes, a compare-and-set and a clock read.
  */
@@ -37,6 +40,7 @@ final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private static final ThreadLocal<Entered> ENTERED = ThreadLocal.withInitial(Entered::new);
 
   private final ActorId actor;
+  private final BooleanSupplier mayRun;
   private final AtomicReference<Thread> inside = new AtomicReference<>();
   private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
   private Class<?> handling; // written before and read after "inside"
@@ -48,9 +52,10 @@ final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     private ActorGuard<?> last;
   }
 
-  ActorGuard(ActorId actor) {
+  ActorGuard(ActorId actor, BooleanSupplier mayRun) {
     super(Object.class);
     this.actor = actor;
+    this.mayRun = mayRun;
   }
 
   /** Returns the actor whose code the calling thread is running. */
@@ -64,12 +69,17 @@ final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   @Override
   public Behavior<M> aroundStart(TypedActorContext<Object> context, PreStartTarget<M> target) {
     started = Optional.of(Adapter.toClassic(context.asJava()));
-    return run(null, () -> target.start(context));
+    return mayRun.getAsBoolean() ? run(null, () -> target.start(context)) : Behaviors.empty();
   }
 
   @Override
   public Behavior<M> aroundReceive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<M> target) {
+    if (!mayRun.getAsBoolean()) {
+      // As for a stopped actor, so that a delivery is returned to its sender.
+      context.asJava().getSystem().deadLetters().tell(message);
+      return Behaviors.same();
+    }
     if (!(message instanceof Delivery delivery)) {
       return receive(context, message, target);
     }
@@ -104,6 +114,9 @@ final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   @Override
   public Behavior<M> aroundSignal(
       TypedActorContext<Object> context, Signal signal, SignalTarget<M> target) {
+    if (!(signal instanceof PostStop) && !mayRun.getAsBoolean()) {
+      return Behaviors.same();
+    }
     return run(signal.getClass(), () -> target.apply(context, signal));
   }
 

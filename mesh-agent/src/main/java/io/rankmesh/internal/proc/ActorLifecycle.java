@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ final class ActorLifecycle {
   private final ProcSetup setup;
   private final ActorLedger ledger;
   private final ProcMessaging messaging;
+  private final BooleanSupplier mayRun;
   private final Map<ActorId, Child> children = new ConcurrentHashMap<>(); // read by other threads
   private volatile Optional<EndedActor> lastEnded = Optional.empty();
   private long stopRequests;
@@ -86,12 +88,14 @@ final class ActorLifecycle {
       TimerScheduler<Object> timers,
       ProcSetup setup,
       ActorLedger ledger,
-      ProcMessaging messaging) {
+      ProcMessaging messaging,
+      BooleanSupplier mayRun) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.ledger = ledger;
     this.messaging = messaging;
+    this.mayRun = mayRun;
     if (LoggerFactory.getILoggerFactory().getClass().getName().equals(LOGBACK)) {
       LogContext.install();
     }
@@ -117,7 +121,7 @@ final class ActorLifecycle {
     }
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
-    ActorGuard<M> guard = new ActorGuard<>(actor);
+    ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
     Runnable whenBegun = () -> onBegan(actor, begun);
     ActorRef<Object> ref =

@@ -21,6 +21,9 @@ sealed interface Command {
   /** The grace period of the proc's interrupted actors has expired. */
   record ProcAbortTimeout() implements Command {}
 
+  /** The proc may no longer run. */
+  record Kill() implements Command {}
+
   /** Starts an actor without a registered type. */
   record SpawnLocally<M>(
       String name,

@@ -40,6 +40,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -77,7 +78,7 @@ public final class ProcAgent {
   private Epoch newestJoin = new Epoch(0); // of a request to join, or of its reply
 
   private ProcAgent(
-      ActorContext<Object> context, TimerScheduler<Object> timers, ProcSetup setup, Epoch known) {
+      ActorContext<Object> context, TimerScheduler<Object> timers, ProcSetup setup, Epoch known, BooleanSupplier mayRun) {
     context.setLoggerName(ProcAgent.class);
     this.context = context;
     this.setup = setup;
@@ -87,7 +88,7 @@ public final class ProcAgent {
     messaging = new ProcMessaging(context.getSystem(), setup, context.getSelf().narrow());
     int retention = setup.settings().terminatedRetention();
     ledger = new ActorLedger(setup.proc(), retention, events);
-    actors = new ActorLifecycle(context, timers, setup, ledger, messaging);
+    actors = new ActorLifecycle(context, timers, setup, ledger, messaging, mayRun);
     watchers = new ResourceWatchers(context, ledger);
     requests =
         new ActorRequests(
@@ -108,21 +109,28 @@ public final class ProcAgent {
 
   /** Returns the behaviour of an agent that knows no control plane yet. */
   public static Behavior<ProcMessage> create(ProcSetup setup) {
-    return create(setup, new Epoch(0));
+    return create(setup, new Epoch(0), () -> true);
   }
 
   /**
    * Returns the behaviour of an agent. Spawn it on {@link #DISPATCHER}.
    *
    * @param known newest known epoch of the control plane; commands of older epochs are ignored
+   * @param mayRun checked before each message of an actor. Once false it must stay false, and the
+   *     caller must {@link #kill} the proc.
    */
-  public static Behavior<ProcMessage> create(ProcSetup setup, Epoch known) {
+  public static Behavior<ProcMessage> create(ProcSetup setup, Epoch known, BooleanSupplier mayRun) {
     Behavior<Object> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new ProcAgent(context, timers, setup, known).start()));
+                    timers -> new ProcAgent(context, timers, setup, known, mayRun).start()));
     return behavior.narrow();
+  }
+
+  /** Interrupts and stops the actors of a proc in this JVM. The agent stops without a report. */
+  public static void kill(ActorRef<ProcMessage> agent) {
+    agent.<Object>unsafeUpcast().tell(new Command.Kill());
   }
 
   private Behavior<Object> start() {
@@ -162,6 +170,7 @@ public final class ProcAgent {
         .onMessage(
             Command.MessageReturned.class, returned -> onEvent(messaging.event(returned.message())))
         .onMessage(Command.ProcAbortTimeout.class, timer -> stop.end(0))
+        .onMessage(Command.Kill.class, kill -> stop.kill())
         .onSignal(ChildFailed.class, this::onEnded)
         .onSignal(Terminated.class, this::onEnded)
         .onSignal(PostStop.class, signal -> onPostStop())

@@ -78,6 +78,12 @@ record ProcStop(
     timers.startSingleTimer(new Command.ProcAbortTimeout(), setup.settings().abortGrace());
   }
 
+  Behavior<Object> kill() {
+    actors.running().forEach(actor -> actor.guard().interrupt());
+    actors.abandon();
+    return Behaviors.stopped();
+  }
+
   Behavior<Object> endIfStopped() {
     return ledger.isStopped() ? end(0) : Behaviors.same();
   }

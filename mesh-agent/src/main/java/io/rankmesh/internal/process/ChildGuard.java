@@ -1,178 +1,159 @@
 package io.rankmesh.internal.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
- * Ensures that no child outlives this JVM, however the JVM ends (HA-5). A small shell process,
- * {@code guard.sh}, is notified of each child. It detects the end of this JVM by the end of its own
- * input. The children then have a grace period to end by themselves. The guard sends SIGTERM to the
- * others, and kills them after another grace period.
+ * Ensures that no child outlives this JVM or its lease (docs/adr/0010). A small shell process,
+ * {@code guard.sh}, is notified of each child. It detects the exit of this JVM by the end of its
+ * own input. The children then have a grace period to exit by themselves. The guard sends SIGTERM
+ * to the others, and kills them after another grace period. When the lease expires, it kills them
+ * at once, even if this JVM is paused.
  *
- * <p>Descendants of the children are ended as well. Finding those whose parent ended earlier
- * requires {@code /proc} ({@link OrphanReaper}). A child is not covered if the JVM is killed
- * between the fork and the notification of the guard (less than a millisecond). Such a child still
- * ends if it watches its input ({@link ParentWatch}).
+ * <p>The same applies to descendants. Those whose parent has exited, and children that are forked
+ * but not registered yet, are found by their {@link OrphanReaper#MARK}, which requires {@code
+ * /proc}.
  *
- * <p>One guard serves all children of a launcher. The guard runs from the first launch until no
- * child is running, and is replaced if it ends before. Each child costs only a line on a pipe.
- * Thread-safe.
+ * <p>The guard runs from the first launch until no child is left, and is replaced if it exits
+ * before. Thread-safe.
  */
 final class ChildGuard implements AutoCloseable {
-  private static final String SCRIPT = script();
-
-  /**
-   * A guard that ends sooner would probably end again. It is replaced only when the next child
-   * starts.
-   */
+  /** A guard that exits sooner would probably exit again. */
   private static final Duration MIN_LIFE = Duration.ofSeconds(1);
 
-  private final String marks;
+  private final String marks = UUID.randomUUID() + ".";
   private final Duration grace;
+  private final Supplier<Duration> lease;
   private final Duration minLife;
-  private final Map<Long, ProcessHandle> children = new HashMap<>();
-  private Optional<Process> guard = Optional.empty();
+  private final OrphanReaper orphans = new OrphanReaper();
+
+  /** The children by their marks; empty while a child is being forked. */
+  private final Map<String, Optional<ProcessHandle>> children = new HashMap<>();
+
+  private Optional<GuardProcess> guard = Optional.empty();
+  private long launches;
+  private boolean expired;
   private boolean closed;
 
-  /** Creates a guard for processes whose {@link OrphanReaper#MARK} starts with {@code marks}. */
-  ChildGuard(String marks, Duration grace) {
-    this(marks, grace, MIN_LIFE);
+  ChildGuard(Duration grace, Supplier<Duration> lease) {
+    this(grace, lease, MIN_LIFE);
   }
 
   /**
-   * @param grace time in whole seconds that the children get to end by themselves, and again after
+   * @param grace time in whole seconds that the children get to exit by themselves, and again after
    *     SIGTERM
-   * @param minLife a guard that ends sooner is replaced only when the next child starts
+   * @param lease returns how long the children may still run
+   * @param minLife a guard that exits sooner is replaced only with the next child or renewal
    */
-  ChildGuard(String marks, Duration grace, Duration minLife) {
-    this.marks = marks;
+  ChildGuard(Duration grace, Supplier<Duration> lease, Duration minLife) {
     this.grace = grace;
+    this.lease = lease;
     this.minLife = minLife;
   }
 
   /**
-   * Starts the guard before the first child. A host that can open only few more files then starts
-   * fewer children, but none without a guard.
+   * Returns the mark for a child that is about to be forked. The guard runs until that mark is
+   * forgotten.
    */
-  synchronized void prepare() {
-    if (!closed && !isRunning()) {
-      try {
-        start();
-      } catch (IOException e) {
-        // watch() tries again and reports the failure.
-      }
-    }
+  synchronized String prepare() {
+    String mark = marks + launches++;
+    children.put(mark, Optional.empty());
+    renew();
+    return mark;
   }
 
-  private boolean isRunning() {
-    return guard.isPresent() && guard.get().isAlive();
+  synchronized boolean isRunning() {
+    return !closed && guard.filter(its -> its.process().isAlive()).isPresent();
   }
 
   /**
-   * Registers a child that must end with this JVM.
+   * Registers a child. Its mark may be from another guard.
    *
    * @throws IOException if the launcher is closed, or no guard is running and none can be started
    */
-  synchronized void watch(ProcessHandle child) throws IOException {
-    children.put(child.pid(), child);
+  synchronized void watch(String mark, ProcessHandle child) throws IOException {
+    children.put(mark, Optional.of(child));
     if (closed) {
       throw new IOException("the launcher is closed");
     }
-    if (!isRunning() || !tell("+ " + child.pid() + "\n")) {
+    if (isRunning()) {
+      guard.orElseThrow().add(child.pid(), mark);
+    } else {
       start();
     }
   }
 
-  /** Removes a child that has ended. */
-  synchronized void forget(ProcessHandle child) {
-    if (children.remove(child.pid(), child)) {
-      tell("- " + child.pid() + "\n");
-    }
+  /** Removes a child that could not be forked, or has exited with all its descendants. */
+  synchronized void forget(String mark) {
+    children.remove(mark).ifPresent(child -> guard.ifPresent(its -> its.remove(child.pid())));
     if (children.isEmpty()) {
-      guard.ifPresent(ChildGuard::endInput);
-      guard = Optional.empty();
+      guard.ifPresent(GuardProcess::dismiss);
+      replaceBy(Optional.empty());
     }
   }
 
-  /** Ends the remaining children, as at the end of this JVM, and the guard. */
+  /** Passes the current deadline of the lease to the guard. Starts a guard if one is missing. */
+  synchronized void renew() {
+    try {
+      if (isRunning()) {
+        guard.orElseThrow().renew();
+      } else if (!closed && !children.isEmpty()) {
+        start();
+      }
+    } catch (IOException e) {
+      // The previous deadline stays in force. watch() tries again and reports the failure.
+    }
+  }
+
+  /** Returns whether a guard has begun to kill the children because its deadline had passed. */
+  synchronized boolean hasExpired() {
+    return expired || guard.filter(GuardProcess::hasExpired).isPresent();
+  }
+
+  /** Stops the remaining children, as at the exit of this JVM, and the guard. */
   @Override
   public synchronized void close() {
     closed = true;
-    guard.ifPresent(ChildGuard::endInput);
+    guard.ifPresent(GuardProcess::closeInput);
   }
 
   /** Returns the guard's process, if one is running. */
   synchronized Optional<ProcessHandle> process() {
-    return guard.map(Process::toHandle);
+    return guard.map(its -> its.process().toHandle());
   }
 
   private void start() throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            "/bin/sh", "-c", "eval \"$MESH_GUARD\"", "mesh-guard", "" + grace.toSeconds(), marks);
-    builder.environment().remove(OrphanReaper.MARK); // this JVM's host must not reap the guard
-    builder.environment().put("MESH_GUARD", SCRIPT);
-    builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
-    builder.redirectError(ProcessBuilder.Redirect.DISCARD);
-    Process process = builder.start();
+    GuardProcess next = new GuardProcess(marks, grace, lease);
     long began = System.nanoTime();
-    guard = Optional.of(process);
-    StringBuilder all = new StringBuilder();
-    children.keySet().forEach(pid -> all.append("+ ").append(pid).append('\n'));
-    tell(all.toString());
-    process.onExit().thenAccept(ended -> onEnd(ended, Duration.ofNanos(System.nanoTime() - began)));
+    children.forEach((mark, child) -> child.ifPresent(forked -> next.add(forked.pid(), mark)));
+    replaceBy(Optional.of(next));
+    next.process().onExit().thenRun(() -> onExit(Duration.ofNanos(System.nanoTime() - began)));
   }
 
-  private synchronized void onEnd(Process ended, Duration life) {
-    boolean isNeeded = !closed && guard.filter(ended::equals).isPresent();
-    if (isNeeded && life.compareTo(minLife) >= 0) {
-      try {
-        start();
-      } catch (IOException e) {
-        // The launch of the next child tries again and reports the failure.
-      }
-    }
+  /** The watchdog of a killed guard enforces the last deadline until that guard is replaced. */
+  private void replaceBy(Optional<GuardProcess> next) {
+    expired = hasExpired();
+    guard.ifPresent(
+        old ->
+            old.process()
+                .onExit()
+                .thenAccept(
+                    exited -> {
+                      if (exited.exitValue() != 0) {
+                        orphans.end(old.mark());
+                      }
+                    }));
+    guard = next;
   }
 
-  /**
-   * Returns whether the guard can read the lines. Otherwise it has ended, which {@link
-   * Process#isAlive} may not know yet. The next guard is notified of all children.
-   */
-  private boolean tell(String lines) {
-    try {
-      if (guard.isPresent()) {
-        guard.get().getOutputStream().write(lines.getBytes(UTF_8));
-        guard.get().getOutputStream().flush();
-      }
-      return guard.isPresent();
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  private static void endInput(Process guard) {
-    try {
-      guard.getOutputStream().close();
-    } catch (IOException e) {
-      // The guard has already ended.
-    }
-  }
-
-  private static String script() {
-    try (InputStream in = ChildGuard.class.getResourceAsStream("guard.sh")) {
-      if (in == null) {
-        throw new IllegalStateException("guard.sh is not on the class path");
-      }
-      return new String(in.readAllBytes(), UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private void onExit(Duration life) {
+    if (life.compareTo(minLife) >= 0) {
+      renew();
     }
   }
 }

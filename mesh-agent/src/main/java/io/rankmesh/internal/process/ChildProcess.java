@@ -18,15 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * A process that {@link ProcLauncher} started.
  *
  * <p>The standard input of a JVM proc is a pipe that stays open while this JVM runs. The child
- * detects the end of its host by the end of this pipe, even if the host was killed, and a host that
- * stands still by missing renewals of its lease ({@link ParentWatch}).
+ * detects the end of its host by the end of this pipe, even if the host was killed ({@link
+ * ParentWatch}).
  */
 public final class ChildProcess {
   /** Time that orphans get to write their last output after the end of the process. */
@@ -41,6 +40,7 @@ public final class ChildProcess {
   // output of the child would be lost.
   private final ProcessHandle handle;
   private final Process process;
+  private final String mark;
   private final CompletionStage<ProcExit> exit;
   private final OutputLog tail;
   private final ProcessOwner owner;
@@ -61,7 +61,8 @@ public final class ChildProcess {
    * @param owner the proc of the process
    * @param output completes when the output of the process has been read
    * @param outputTimeout maximum time to wait for the output after the orphans have been killed
-   * @param endOrphans kills the processes that this one has left running
+   * @param orphans kills the processes that this one has left running
+   * @param mark the {@link OrphanReaper#MARK} of the process
    * @param tail the last lines of its stderr
    * @param oomKills the processes that were killed because memory had run out
    */
@@ -70,10 +71,12 @@ public final class ChildProcess {
       ProcessOwner owner,
       CompletableFuture<Void> output,
       Duration outputTimeout,
-      Supplier<CompletionStage<Void>> endOrphans,
+      OrphanReaper orphans,
+      String mark,
       OutputLog tail,
       OomKills oomKills) {
     this.process = process;
+    this.mark = mark;
     this.oomKills = oomKills;
     this.oomKillsBefore = oomKills.count();
     this.owner = owner;
@@ -92,7 +95,7 @@ public final class ChildProcess {
                 })
             .thenCompose(
                 ended -> output.copy().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
-            .thenCompose(read -> endOrphans.get())
+            .thenCompose(read -> orphans.end(mark))
             .thenCompose(
                 alone -> output.completeOnTimeout(null, outputTimeout.toMillis(), MILLISECONDS))
             .thenApply(read -> exitNow())
@@ -130,6 +133,14 @@ public final class ChildProcess {
     return handle.pid();
   }
 
+  ProcessHandle handle() {
+    return handle;
+  }
+
+  String mark() {
+    return mark;
+  }
+
   /** Ends the standard input of the process. */
   public void closeInput() {
     closeInput(process);
@@ -157,11 +168,11 @@ public final class ChildProcess {
   }
 
   /**
-   * Lets a JVM proc continue for this time without its host ({@link ParentWatch}). Does not block,
-   * because the pipe has room for thousands of renewals.
+   * Requests a heartbeat from a JVM proc ({@link ParentWatch}). Does not block, because the pipe
+   * has room for thousands of requests.
    */
-  public void renewLease(Duration lease) {
-    send(ByteBuffer.allocate(Integer.BYTES).putInt((int) lease.toMillis()));
+  public void requestHeartbeat() {
+    send(ByteBuffer.allocate(Integer.BYTES).putInt(0));
   }
 
   /**
@@ -177,7 +188,7 @@ public final class ChildProcess {
             .map(variable -> variable.getKey() + "=" + variable.getValue())
             .collect(Collectors.joining("\n"))
             .getBytes(UTF_8);
-    send(ByteBuffer.allocate(Integer.BYTES + text.length).putInt(-text.length).put(text));
+    send(ByteBuffer.allocate(Integer.BYTES + text.length).putInt(text.length).put(text));
   }
 
   /** Sends a message that {@link ParentWatch} receives. */

@@ -6,11 +6,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
@@ -39,43 +35,28 @@ public final class ParentWatch {
     /** The host has ended. */
     void onEnd();
 
-    /** The host has renewed the lease of this process. */
-    void onRenewed();
-
-    /** The host stands still: it has not renewed the lease in time. */
-    void onSilence(Duration lease);
+    /** The host requests a heartbeat. */
+    void onHeartbeatRequest();
 
     /** This spare JVM becomes a proc with these variables of {@link ProcEnvironment}. */
     void onAssigned(Map<String, String> variables);
   }
 
   /**
-   * Listens to the host on a daemon thread. The host renews a lease at intervals ({@link
-   * ChildProcess#renewLease}).
-   *
-   * <p>A renewal that is waiting to be read is in time. So the lease holds for a child that was
-   * paused while its host continued.
+   * Listens to the host on a daemon thread. Each message begins with its length. An empty one
+   * requests a heartbeat.
    */
   public static void listen(InputStream stdin, Listener listener) {
-    AtomicLong renewals = new AtomicLong();
     start(
         stdin,
         input -> {
           DataInputStream messages = new DataInputStream(input);
           while (true) {
-            int head = messages.readInt(); // fails at the end of the input
-            if (head < 0) {
-              listener.onAssigned(variables(new String(messages.readNBytes(-head), UTF_8)));
+            int length = messages.readInt(); // fails at the end of the input
+            if (length == 0) {
+              listener.onHeartbeatRequest();
             } else {
-              long renewal = renewals.incrementAndGet();
-              listener.onRenewed();
-              CompletableFuture.delayedExecutor(head, TimeUnit.MILLISECONDS, Runnable::run)
-                  .execute(
-                      () -> {
-                        if (renewals.get() == renewal && !isWaiting(input)) {
-                          listener.onSilence(Duration.ofMillis(head));
-                        }
-                      });
+              listener.onAssigned(variables(new String(messages.readNBytes(length), UTF_8)));
             }
           }
         },
@@ -86,14 +67,6 @@ public final class ParentWatch {
     return text.lines()
         .map(line -> line.split("=", 2))
         .collect(Collectors.toMap(variable -> variable[0], variable -> variable[1]));
-  }
-
-  private static boolean isWaiting(InputStream stdin) {
-    try {
-      return stdin.available() > 0;
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   private static void start(InputStream stdin, Reader reader, Runnable onEnd) {

@@ -48,7 +48,7 @@ public record ProcEnvironment(
    */
   public static final String LOCAL_RANK = "MESH_LOCAL_RANK";
 
-  /** Start number of the rank; increases with every restart. */
+  /** Start number of the rank; increases with every restart, so it is a fencing token. */
   public static final String START = "MESH_START";
 
   private static final String ADDRESS_EXAMPLE = "akka://mesh@127.0.0.1:25520";

@@ -7,9 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
@@ -21,9 +19,7 @@ public final class ProcLauncher implements AutoCloseable {
   private final OutputForwarder output;
   private final Duration outputTimeout;
   private final int stderrTailLines;
-  private final String marks = UUID.randomUUID() + ".";
-  private final AtomicLong launches = new AtomicLong();
-  private final ChildGuard guard;
+  private final ChildGuard unleased;
   private final OrphanReaper orphans = new OrphanReaper();
   private final OomKills oomKills = OomKills.ofThisCgroup();
 
@@ -41,7 +37,18 @@ public final class ProcLauncher implements AutoCloseable {
     this.output = new OutputForwarder(sink, outputTimeout);
     this.outputTimeout = outputTimeout;
     this.stderrTailLines = stderrTailLines;
-    this.guard = new ChildGuard(marks, orphanGrace);
+    this.unleased = new ChildGuard(orphanGrace, () -> GuardProcess.FOREVER);
+  }
+
+  /** Starts a process that needs no lease. */
+  public ChildProcess launch(
+      ProcId proc,
+      List<String> command,
+      Map<String, String> variables,
+      Optional<String> directory,
+      OutputLog log)
+      throws IOException {
+    return launch(proc, command, variables, directory, log, Optional.empty());
   }
 
   /**
@@ -53,6 +60,7 @@ public final class ProcLauncher implements AutoCloseable {
    * @param variables environment variables to set in addition to those of the host
    * @param directory working directory; by default, that of the host
    * @param log stores the lines that the process writes to stdout and stderr
+   * @param term the process runs only during this term; empty if it needs no lease
    * @throws IOException if the program does not exist or may not be executed, or if the system
    *     cannot create another process; the message states the reason in one line
    */
@@ -61,23 +69,34 @@ public final class ProcLauncher implements AutoCloseable {
       List<String> command,
       Map<String, String> variables,
       Optional<String> directory,
-      OutputLog log)
+      OutputLog log,
+      Optional<LeaseTerm> term)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().putAll(variables);
     directory.map(File::new).ifPresent(builder::directory);
-    String mark = marks + launches.getAndIncrement();
+    ChildGuard guard = term.map(LeaseTerm::guard).orElse(unleased);
+    String mark = guard.prepare();
     builder.environment().put(OrphanReaper.MARK, mark);
-    guard.prepare();
     Process process;
     try {
+      if (term.isPresent()) {
+        term.get().require();
+      }
       process = JvmCommand.start(builder);
     } catch (IOException e) {
+      guard.forget(mark);
       String reason = String.valueOf(e.getMessage()).lines().collect(Collectors.joining(" "));
       throw new IOException(reason, e);
     }
-    guard(process.toHandle(), proc);
-    return watch(process, new ProcessOwner(proc, log), mark);
+    if (term.filter(LeaseTerm::hasExpired).isPresent()) { // this JVM was paused during the fork
+      process.toHandle().destroyForcibly();
+    } else {
+      register(guard, mark, process.toHandle(), proc);
+    }
+    ChildProcess child = watch(process, new ProcessOwner(proc, log), mark);
+    child.exit().thenRun(() -> guard.forget(mark));
+    return child;
   }
 
   /**
@@ -85,17 +104,16 @@ public final class ProcLauncher implements AutoCloseable {
    */
   @Override
   public void close() {
-    guard.close();
+    unleased.close();
   }
 
-  private void guard(ProcessHandle process, ProcId proc) {
+  private void register(ChildGuard guard, String mark, ProcessHandle process, ProcId proc) {
     try {
-      guard.watch(process);
+      guard.watch(mark, process);
     } catch (IOException e) {
       String why = "this process may outlive its host, because it has no guard: " + e.getMessage();
       output.line(proc, OutputSink.Stream.STDERR, why);
     }
-    process.onExit().thenAccept(guard::forget);
   }
 
   private ChildProcess watch(Process process, ProcessOwner owner, String mark) {
@@ -122,8 +140,7 @@ public final class ProcLauncher implements AutoCloseable {
       CompletableFuture<Void> forwarded =
           CompletableFuture.allOf(stdout, stderr).thenCompose(read -> output.flush());
       ChildProcess child =
-          new ChildProcess(
-              process, owner, forwarded, outputTimeout, () -> orphans.end(mark), tail, oomKills);
+          new ChildProcess(process, owner, forwarded, outputTimeout, orphans, mark, tail, oomKills);
       watched = true;
       return child;
     } finally {

@@ -27,7 +27,7 @@ public final class ProgramLauncher {
   private static final long PORT_INTERVAL_MS = 100;
 
   /** Becomes the program that it starts, with the same process ID. */
-  private static final String NEW_SESSION = "/usr/bin/setsid";
+  static final String NEW_SESSION = "/usr/bin/setsid";
 
   private final ProcLauncher processes;
   private final String address;
@@ -51,6 +51,7 @@ public final class ProgramLauncher {
    * @param group the variables of its process group, which the program can replace
    * @param identity the variables of {@link ProcEnvironment}, which it can't replace
    * @param log stores the output of the program
+   * @param term the program runs only during this term; empty if it needs no lease
    */
   public ChildProcess launch(
       ProcId proc,
@@ -58,7 +59,8 @@ public final class ProgramLauncher {
       Optional<String> directory,
       Optional<ProgramEnvironment> group,
       Map<String, String> identity,
-      OutputLog log)
+      OutputLog log,
+      Optional<LeaseTerm> term)
       throws IOException {
     Map<String, String> variables = new HashMap<>();
     group.ifPresent(known -> variables.putAll(known.variables(System.getenv())));
@@ -70,7 +72,7 @@ public final class ProgramLauncher {
     }
     command.add(program.program());
     command.addAll(program.arguments());
-    ChildProcess process = processes.launch(proc, command, variables, directory, log);
+    ChildProcess process = processes.launch(proc, command, variables, directory, log, term);
     if (!program.hasInput() || proc.rank().value() > 0) {
       process.closeInput();
     }

@@ -1,19 +1,23 @@
-# The guard of one host. Ends the processes that the host has started when the host ends, for
-# whatever reason.
+# A guard of a host. Stops the host's processes when the host exits, for whatever reason, and kills
+# them when their lease expires. The host writes these lines to the guard's standard input:
 #
-# The host writes to the guard's standard input: "+ PID" when a child has started, "- PID" when it
-# has ended. The end of the input means that the host has ended. The remaining children and their
-# descendants then get $1 seconds to end by themselves. Processes that are still running receive
-# SIGTERM, and SIGKILL after another $1 seconds.
+#   + PID MARK   a child has started, with this value of RANKMESH_LAUNCH
+#   - PID        it has exited
+#   @ DEADLINE   the lease expires at this time (see read_clock), or "never"; $3 is the first one
+#   exit         no child is left
+#
+# The end of the input means that the host has exited. The remaining children and their descendants
+# then get $1 seconds to exit by themselves. Processes that are still running receive SIGTERM, and
+# SIGKILL after another $1 seconds. The deadline applies during that time too.
 #
 # Descendants whose parent has ended are identified by their environment, in which the value of
 # RANKMESH_LAUNCH starts with $2. A process is identified by its PID and start time, so that a new
 # process with a reused PID is not affected. Uses plain sh, and /proc if available, otherwise ps.
 
-trap '' HUP INT QUIT TERM
+trap '' HUP INT PIPE QUIT TERM TSTP
 set -f
 cd /
-marks=$2
+marks=$2 deadline=${3:-never} children= watchdog=
 
 # Sets parent and began (the start time) of process $1. Fails if the process does not exist or is a
 # zombie.
@@ -54,8 +58,13 @@ is_known() {
 # Prints the processes that this host's launches have marked, as PID/environ.
 marked() {
   [ -n "$marks" ] || return
+  set -- -e "^RANKMESH_LAUNCH=$marks"
+  for child in $children; do
+    eval "mark=\${mark_$child-}"
+    case $mark in "" | "$marks"*) ;; *) set -- "$@" -e "^RANKMESH_LAUNCH=$mark\$" ;; esac
+  done
   set +f
-  cd /proc 2>/dev/null && grep -lz "^RANKMESH_LAUNCH=$marks" [0-9]*/environ 2>/dev/null
+  cd /proc 2>/dev/null && grep -lz "$@" [0-9]*/environ 2>/dev/null
 }
 
 # Sets known to the registered and marked processes and their descendants.
@@ -102,25 +111,108 @@ wait_for() {
   [ -z "$left" ]
 }
 
-count=0
-while read -r what pid; do
+# Sets now to the time in hundredths of a second: since the boot, or else since 1970, rounded up.
+read_clock() {
+  if [ -r /proc/uptime ]; then
+    read -r now rest </proc/uptime
+    now=$((${now%.*} * 100 + 1${now#*.} - 100))
+  else
+    now=$(($(date +%s) * 100 + 100))
+  fi
+}
+
+# Kills all processes. The children and their process groups are frozen before the slow search.
+# Killing them at that point would detach their descendants.
+expire() {
+  echo expired
+  frozen=
+  for pid in $children; do
+    if is_known "$pid"; then
+      kill -s STOP -- "$pid" "-$pid"
+      frozen="$frozen $pid -$pid"
+    fi
+  done
+  for round in 1 2 3 4 5; do # a process may fork during the search
+    find_known
+    kill -s KILL -- $frozen $known
+    [ -n "$known" ] || break
+    frozen=
+  done
+} 2>/dev/null
+
+# The watchdog: a subshell that waits for the deadline, because read has no timeout. SIGALRM cancels
+# it. It reads the clock at least every 2 seconds, because sleep does not count a system suspend.
+await_deadline() {
+  inherited=$!
+  trap '[ "$!" = "$inherited" ] || { kill -KILL "$!"; wait "$!"; }; exit' ALRM
+  while read_clock && [ "$now" -lt "$deadline" ]; do
+    ticks=$((deadline - now > 200 ? 200 : deadline - now))
+    sleep "$((ticks / 100)).$((ticks / 10 % 10))$((ticks % 10))" &
+    wait "$!"
+  done
+  trap '' ALRM
+  expire
+} 2>/dev/null
+
+# Cancels the watchdog $1, or waits until it has killed all processes.
+cancel() {
+  [ -n "$1" ] || return 0
+  if look_up "$1" && [ "$parent" = $$ ]; then kill -ALRM "$1"; fi
+  wait "$1"
+} 2>/dev/null
+
+# Replaces the watchdog with one that knows the current deadline and children.
+arm() {
+  previous=$watchdog watchdog=
+  if [ "$deadline" != never ]; then
+    await_deadline &
+    watchdog=$!
+  fi
+  cancel "$previous"
+}
+
+finish() {
+  cancel "$watchdog"
+  exit 0
+}
+
+# Waits as wait_for does, for all processes, which the watchdog kills if the lease expires first.
+grace() {
+  children="$children $known"
+  arm
+  if wait_for "$1"; then finish; fi
+}
+
+arm
+while read -r what value mark; do
   case $what in
     +)
-      count=$((count + 1))
-      if look_up "$pid"; then eval "began_$pid=\$began"; fi
+      if look_up "$value"; then eval "began_$value=\$began"; fi
+      eval "mark_$value=\$mark"
+      children="$children $value"
+      arm
       ;;
     -)
-      count=$((count - 1))
-      unset "began_$pid"
+      unset "began_$value" "mark_$value"
+      left=
+      for pid in $children; do
+        [ "$pid" = "$value" ] || left="$left $pid"
+      done
+      children=$left
       ;;
+    @)
+      deadline=$value
+      arm
+      ;;
+    exit) finish ;;
   esac
 done
-[ "$count" -gt 0 ] || exit 0
 
 find_known
-wait_for "$1" && exit
+grace "$1"
 find_known
 kill -TERM $known 2>/dev/null
-wait_for "$1" && exit
+grace "$1"
 find_known
 kill -KILL $known 2>/dev/null
+finish

@@ -9,6 +9,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -23,10 +24,13 @@ final class BlockedActors {
   private final CountDownLatch entered = new CountDownLatch(1);
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
+  /** The context of the actor that was started last. */
+  volatile SpawnContext context;
+
   record Params(String text) implements MeshSerializable {}
 
   ActorType<String, Params> type() {
-    return ActorType.of("wedge", String.class, Params.class, (where, params) -> block());
+    return ActorType.of("wedge", String.class, Params.class, (where, params) -> block(where));
   }
 
   /** Starts such an actor on the proc. Returns when the actor blocks its thread. */
@@ -49,7 +53,8 @@ final class BlockedActors {
     released.complete(null);
   }
 
-  private Behavior<String> block() {
+  private Behavior<String> block(SpawnContext where) {
+    context = where;
     entered.countDown();
     released
         .orTimeout(Waiting.LIMIT.toMillis(), MILLISECONDS)

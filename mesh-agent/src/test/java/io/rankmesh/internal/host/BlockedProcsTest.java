@@ -75,6 +75,18 @@ class BlockedProcsTest {
   }
 
   @Test
+  @DisplayName("HA-16: a stopped host releases its lease only after its last actor has stopped")
+  void aBlockedProcDelaysTheRelease() {
+    host.stop(SHORT).receiveMessage();
+    assertThat(host.lease.releases).hasValue(0);
+
+    host.blockedActors.release();
+
+    host.awaitEnd();
+    assertThat(host.lease.releases).hasValue(1);
+  }
+
+  @Test
   @DisplayName(
       "SA-14: the rank of an abandoned LOCAL proc can start again, and its late end has no effect")
   void itsRankCanStartAgain() {

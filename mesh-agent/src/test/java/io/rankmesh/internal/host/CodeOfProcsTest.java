@@ -18,6 +18,7 @@ import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +61,7 @@ class CodeOfProcsTest {
             CodeAgent.create(settings, InstantSource.system(), () -> List.of(keeper.getRef())),
             CodeAgent.DISPATCHER);
     host = new TestHost(kit, TestHost.LONG, START_TIMEOUT, agent.narrow());
+    host.isLeased = true;
     host.spawn(new Environment.Jvm(List.of(), code.jars()), TestHost.TRAIN, 0);
   }
 
@@ -83,6 +85,22 @@ class CodeOfProcsTest {
     assertThat(Stream.generate(host.lines::receiveMessage).limit(4))
         .contains(new TestHost.Line(PROC, OutputSink.Stream.STDOUT, "the code of the world"));
     host.exits.expectMessage(TestHost.exited(PROC, new Exited(3), "bye"));
+  }
+
+  @Test
+  @DisplayName("HA-16: a proc waits if the lease has expired while its code was loading")
+  void aProcWaitsForTheLeaseAfterItsCode() throws IOException {
+    CodeMessage.Read read = keeper.expectMessageClass(CodeMessage.Read.class);
+    host.procs();
+    host.lease.isHeld = false;
+
+    read.replyTo().tell(CodeAgent.piece(read, code.file(read.jar())));
+
+    Waiting.until("the wait", () -> host.loading.receiveMessage().progress().contains("lease"));
+    host.starts.expectNoMessage(Duration.ZERO);
+    host.lease.isHeld = true;
+    ManualTime.get(kit.system()).timePasses(TestHost.DETECTION.renewalInterval());
+    host.starts.receiveMessage();
   }
 
   @Test

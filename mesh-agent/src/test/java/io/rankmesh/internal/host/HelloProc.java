@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -51,7 +50,7 @@ final class HelloProc {
         System.in,
         new ParentWatch.Listener() {
           @Override
-          public void onRenewed() {
+          public void onHeartbeatRequest() {
             if (Files.exists(file)) {
               heartbeat.send();
             }
@@ -59,9 +58,6 @@ final class HelloProc {
 
           @Override
           public void onEnd() {}
-
-          @Override
-          public void onSilence(Duration lease) {}
 
           @Override
           public void onAssigned(Map<String, String> variables) {}

@@ -2,7 +2,10 @@ package io.rankmesh.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.process.OutputSink;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
@@ -10,6 +13,8 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -39,8 +44,65 @@ class HostEndTest {
     agent.expectMessage(new ResourceMessage.StopAll("its host ends"));
     assertThat(process.isAlive()).isTrue();
     assertThat(kit.system().getWhenTerminated().toCompletableFuture()).isNotDone();
+    assertThat(host.lease.releases).hasValue(0);
     process.destroy(); // the proc ends when its actors have stopped
     Waiting.get(kit.system().getWhenTerminated().toCompletableFuture());
+    assertThat(host.lease.releases).hasValue(1);
+  }
+
+  @Test
+  @DisplayName("HA-16: a host stops its LOCAL procs and releases its lease before it leaves")
+  void releasesItsLeaseBeforeItLeaves() {
+    host.spawn(new Environment.Local(), TRAIN, 0);
+    host.joins.receiveMessage();
+
+    assertThat(releasesOnLeaving(CoordinatedShutdown.jvmExitReason())).isOne();
+  }
+
+  @Test
+  @DisplayName("HA-16: a host does not release its lease while an abandoned actor is running")
+  void keepsItsLeaseForAnAbandonedActor() {
+    host.spawn(new Environment.Local(), TRAIN, 0);
+    var proc = host.joins.receiveMessage();
+    host.blockedActors.spawn(kit, proc.agent());
+    proc.agent()
+        .tell(
+            new ProcMessage.Stop(
+                TestHost.EPOCH,
+                proc.incarnation(),
+                Duration.ZERO,
+                "a test",
+                kit.system().ignoreRef()));
+    host.exits.receiveMessage();
+
+    assertThat(releasesOnLeaving(CoordinatedShutdown.jvmExitReason())).isZero();
+  }
+
+  @Test
+  @DisplayName("HA-16: a downed host does not release its lease")
+  void aDownedHostReleasesNothing() {
+    host.running(TestHost.sleep(), TRAIN);
+
+    releasesOnLeaving(CoordinatedShutdown.clusterDowningReason());
+
+    Waiting.get(kit.system().getWhenTerminated());
+    assertThat(host.lease.releases).hasValue(0);
+  }
+
+  /** Shuts down, and returns the number of releases when the node would leave the cluster. */
+  private int releasesOnLeaving(CoordinatedShutdown.Reason reason) {
+    CompletableFuture<Integer> releases = new CompletableFuture<>();
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(kit.system());
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseClusterLeave(),
+        "count",
+        () -> {
+          releases.complete(host.lease.releases.get());
+          host.blockedActors.release();
+          return CompletableFuture.completedFuture(Done.getInstance());
+        });
+    shutdown.runAll(reason);
+    return Waiting.get(releases);
   }
 
   @Test

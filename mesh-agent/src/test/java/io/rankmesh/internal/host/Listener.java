@@ -8,6 +8,7 @@ import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.system.HostReport.AckRequested;
 import io.rankmesh.protocol.system.HostReport.ProcAnswers;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
+import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -21,10 +22,12 @@ final class Listener {
 
   static Behavior<SystemMessage> create(
       TestProbe<Join> joins,
+      TestProbe<ProcLoading> loading,
       TestProbe<ProcStarted> starts,
       TestProbe<ProcAnswers> answers,
       TestProbe<ProcExited> exits) {
     return Behaviors.receive(SystemMessage.class)
+        .onMessage(ProcLoading.class, report -> passOn(report, loading))
         .onMessage(ProcStarted.class, report -> passOn(report, starts))
         .onMessage(ProcAnswers.class, report -> passOn(report, answers))
         .onMessage(AckRequested.class, report -> acknowledge(report, exits))

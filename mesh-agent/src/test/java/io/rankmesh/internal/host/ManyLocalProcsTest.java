@@ -90,6 +90,7 @@ class ManyLocalProcsTest {
                 0,
                 new Source.None()),
             TestHost.DETECTION,
+            () -> HostLease.UNLIMITED,
             ProcSettings.from(kit.system().settings().config()),
             InstantSource.system(),
             () -> {});
@@ -225,6 +226,7 @@ class ManyLocalProcsTest {
             ALL,
             Shape.of(PROCS),
             Optional.empty(),
+            false,
             caller.getRef()));
     caller.expectMessage(new SpawnProcReply.Starting(TestHost.TRAIN));
   }

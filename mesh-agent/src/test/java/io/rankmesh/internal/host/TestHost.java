@@ -28,6 +28,7 @@ import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcAnswers;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
+import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.Processes;
@@ -70,6 +71,7 @@ final class TestHost implements AutoCloseable {
   static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
 
   final TestProbe<Join> joins;
+  final TestProbe<ProcLoading> loading;
   final TestProbe<ProcStarted> starts;
   final TestProbe<ProcAnswers> answers;
   final TestProbe<ProcExited> exits;
@@ -77,8 +79,10 @@ final class TestHost implements AutoCloseable {
   final AtomicInteger ends = new AtomicInteger();
   final AtomicReference<Instant> now = new AtomicReference<>(NOW);
   final BlockedActors blockedActors = new BlockedActors();
+  final TestLease lease = new TestLease();
   final ActorRef<HostMessage> agent;
   Optional<Rendezvous> rendezvous = Optional.empty();
+  boolean isLeased;
 
   private final ActorTestKit kit;
 
@@ -113,6 +117,7 @@ final class TestHost implements AutoCloseable {
       ActorRef<CodeAgent.Command> code) {
     this.kit = kit;
     this.joins = kit.createTestProbe(Join.class);
+    this.loading = kit.createTestProbe(ProcLoading.class);
     this.starts = kit.createTestProbe(ProcStarted.class);
     this.answers = kit.createTestProbe(ProcAnswers.class);
     this.exits = kit.createTestProbe(ProcExited.class);
@@ -125,7 +130,7 @@ final class TestHost implements AutoCloseable {
             ProcessHandle.current().pid(),
             ActorTypes.of(List.of(blockedActors.type())),
             HelloProc.class.getName(),
-            kit.spawn(Listener.create(joins, starts, answers, exits)),
+            kit.spawn(Listener.create(joins, loading, starts, answers, exits)),
             code,
             (proc, stream, text) -> lines.getRef().tell(new Line(proc, stream, text)),
             new HostSettings(
@@ -143,6 +148,7 @@ final class TestHost implements AutoCloseable {
                 0,
                 new Source.None()),
             detection,
+            lease,
             ProcSettings.from(kit.system().settings().config()),
             now::get,
             ends::incrementAndGet);
@@ -207,7 +213,7 @@ final class TestHost implements AutoCloseable {
     TestProbe<SpawnProcReply> caller = probe(SpawnProcReply.class);
     ProcStarts starts = ProcStarts.of(procs).get(0);
     agent.tell(
-        new HostMessage.SpawnProc(epoch, environment, starts, SHAPE, rendezvous, caller.getRef()));
+        new HostMessage.SpawnProc(epoch, environment, starts, SHAPE, rendezvous, isLeased, caller.getRef()));
     return caller.receiveMessage();
   }
 

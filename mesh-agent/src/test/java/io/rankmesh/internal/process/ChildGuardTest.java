@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.condition.OS;
 /** Children end with their host, however the host ends. */
 class ChildGuardTest {
   private static final boolean LINUX = OS.LINUX.isCurrentOs();
-  private static final String MARKS = UUID.randomUUID() + ".";
   private static final List<String> SLEEPER = List.of("sleep", "600");
   private static final List<String> STUBBORN =
       List.of("sh", "-c", "trap '' TERM; sleep 600 & echo $!; sleep 600; sleep 600");
@@ -89,9 +87,9 @@ class ChildGuardTest {
     ProcessHandle left = sleeper();
     ProcessHandle ended = sleeper();
     ProcessHandle other = sleeper();
-    guard.watch(left);
-    guard.watch(ended);
-    guard.forget(ended);
+    guard.watch("left", left);
+    guard.watch("ended", ended);
+    guard.forget("ended");
     ProcessHandle shell = guard.process().orElseThrow();
 
     guard.close();
@@ -99,7 +97,7 @@ class ChildGuardTest {
     Processes.awaitEnd(left);
     Processes.awaitEnd(shell);
     assertThat(List.of(ended, other)).allMatch(ProcessHandle::isAlive);
-    assertThatExceptionOfType(IOException.class).isThrownBy(() -> guard.watch(other));
+    assertThatExceptionOfType(IOException.class).isThrownBy(() -> guard.watch("other", other));
   }
 
   @Test
@@ -107,7 +105,7 @@ class ChildGuardTest {
   void aGuardThatIsKilledIsReplaced() throws Exception {
     ChildGuard guard = guard(Duration.ZERO);
     ProcessHandle child = sleeper();
-    guard.watch(child);
+    guard.watch("child", child);
     ProcessHandle first = guard.process().orElseThrow();
 
     first.destroyForcibly();
@@ -123,15 +121,15 @@ class ChildGuardTest {
     ChildGuard guard = guard(Duration.ZERO);
     ProcessHandle child = sleeper();
     assertThat(guard.process()).isEmpty();
-    guard.watch(child);
+    guard.watch("child", child);
     ProcessHandle shell = guard.process().orElseThrow();
 
-    guard.forget(child);
+    guard.forget("child");
 
     Processes.awaitEnd(shell);
     assertThat(guard.process()).isEmpty();
     assertThat(child.isAlive()).isTrue();
-    guard.watch(child);
+    guard.watch("child", child);
     guard.close();
     Processes.awaitEnd(child);
   }
@@ -140,13 +138,13 @@ class ChildGuardTest {
   void aGuardThatEndsImmediatelyIsReplacedWithTheNextChild() throws Exception {
     ChildGuard guard = guard(Duration.ofHours(1));
     ProcessHandle child = sleeper();
-    guard.watch(child);
+    guard.watch("child", child);
     ProcessHandle first = guard.process().orElseThrow();
     first.destroyForcibly();
-    Waiting.get(first.onExit());
+    Waiting.until("the exit of the guard", () -> !guard.isRunning());
     assertThat(guard.process()).contains(first);
 
-    guard.watch(sleeper());
+    guard.watch("sleeper", sleeper());
 
     assertThat(guard.process().orElseThrow()).isNotEqualTo(first);
     guard.close();
@@ -176,8 +174,40 @@ class ChildGuardTest {
     assertThat(other.isAlive()).isTrue();
   }
 
+  @Test
+  @DisplayName("HA-5: the guard runs before the fork, and not after a failed one")
+  void aGuardRunsDuringAFork() {
+    ChildGuard guard = guard(Duration.ZERO);
+    String mark = guard.prepare();
+    ProcessHandle shell = guard.process().orElseThrow();
+
+    guard.forget(mark);
+
+    Processes.awaitEnd(shell);
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("HA-16: the guard uses the wall clock if /proc does not exist")
+  void expiresWithoutProc() throws Exception {
+    Prerequisites.program("ps", "procps");
+    ProcessHandle child = sleeper();
+    Process guard =
+        new ProcessBuilder("/bin/sh", "-c", script().replace("/proc", "/none"), "guard", "0")
+            .start();
+    sleepers.add(guard.toHandle());
+    try (OutputStream stdin = guard.getOutputStream()) {
+      long deadline = System.currentTimeMillis() / 10;
+      stdin.write(("+ " + child.pid() + "\n@ " + deadline + "\n").getBytes(UTF_8));
+      stdin.flush();
+
+      Processes.awaitEnd(child);
+    }
+    Processes.awaitEnd(guard.toHandle());
+  }
+
   private ChildGuard guard(Duration minLife) {
-    ChildGuard guard = new ChildGuard(MARKS, Duration.ZERO, minLife);
+    ChildGuard guard = new ChildGuard(Duration.ZERO, () -> GuardProcess.FOREVER, minLife);
     guards.add(guard);
     return guard;
   }

@@ -32,6 +32,15 @@ final class Children implements AutoCloseable {
     return launch(Map.of(), "sh", "-c", script);
   }
 
+  ChildProcess sh(LeaseTerm term, String script) throws IOException {
+    List<String> command = List.of("sh", "-c", script);
+    ChildProcess child =
+        keeping.launch(
+            PROC, command, Map.of(), Optional.empty(), new OutputLog(0), Optional.of(term));
+    started.add(child);
+    return child;
+  }
+
   ChildProcess launch(Map<String, String> environment, String... command) throws IOException {
     return launch(keeping, environment, command);
   }

@@ -3,7 +3,6 @@ package io.rankmesh.internal.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.testing.Waiting;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PipedInputStream;
@@ -12,14 +11,10 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,72 +49,6 @@ class ParentWatchTest {
     ParentWatch.endWhenParentGone(broken, () -> gone.complete(Thread.currentThread()));
 
     assertThat(Waiting.get(gone).isDaemon()).isTrue();
-  }
-
-  @Test
-  @DisplayName("HA-12: a child ends when its parent does not renew the lease")
-  void aLeaseExpires() throws Exception {
-    PipedOutputStream parent = new PipedOutputStream();
-    PipedInputStream stdin = new PipedInputStream(parent);
-    CompletableFuture<Duration> silent = new CompletableFuture<>();
-    ParentWatch.listen(stdin, listener(() -> {}, silent::complete));
-
-    parent.write(new byte[] {0, 0, 0, 5});
-    parent.flush();
-
-    assertThat(Waiting.get(silent)).isEqualTo(Duration.ofMillis(5));
-  }
-
-  @Test
-  @DisplayName("HA-12: a renewal that a paused child has not read yet is in time")
-  void aRenewalMayWait() {
-    CountDownLatch looked = new CountDownLatch(1);
-    CompletableFuture<Duration> silent = new CompletableFuture<>();
-    InputStream stdin =
-        new ByteArrayInputStream(new byte[] {0, 0, 0, 5}) {
-          @Override
-          public synchronized int read() {
-            int next = super.read();
-            if (next < 0) {
-              Waiting.await(looked); // the next renewal is there, but not read
-            }
-            return next;
-          }
-
-          @Override
-          public int available() {
-            looked.countDown();
-            return 4;
-          }
-        };
-
-    CompletableFuture<Void> gone = new CompletableFuture<>();
-    ParentWatch.listen(stdin, listener(() -> gone.complete(null), silent::complete));
-
-    Waiting.get(gone);
-    assertThat(silent).isNotDone();
-  }
-
-  private static ParentWatch.Listener listener(Runnable onEnd, Consumer<Duration> onSilence) {
-    return new ParentWatch.Listener() {
-      @Override
-      public void onEnd() {
-        onEnd.run();
-      }
-
-      @Override
-      public void onRenewed() {}
-
-      @Override
-      public void onSilence(Duration lease) {
-        onSilence.accept(lease);
-      }
-
-      @Override
-      public void onAssigned(Map<String, String> variables) {
-        throw new IllegalStateException("not expected: " + variables);
-      }
-    };
   }
 
   @Test

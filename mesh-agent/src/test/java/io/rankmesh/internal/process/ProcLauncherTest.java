@@ -2,7 +2,6 @@ package io.rankmesh.internal.process;
 
 import static io.rankmesh.internal.process.Children.exitOf;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.rankmesh.admin.ProcExit;
@@ -114,20 +113,6 @@ class ProcLauncherTest {
             IOException.class, () -> children.launch(Map.of(), "/no/such/program"));
 
     assertThat(e.getMessage()).contains("/no/such/program", "No such file").doesNotContain("\n");
-  }
-
-  @Test
-  @DisplayName("HA-5: the guard starts before the first child, so that no child lacks one")
-  void theGuardStartsBeforeTheFirstChild() {
-    assertThatExceptionOfType(IOException.class)
-        .isThrownBy(() -> children.launch(Map.of(), "/no/such/program"));
-
-    Waiting.until(
-        "a guard",
-        () ->
-            ProcessHandle.current()
-                .children()
-                .anyMatch(child -> child.info().commandLine().orElse("").contains("mesh-guard")));
   }
 
   @Test

@@ -26,6 +26,7 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.host.FailureDetection;
 import io.rankmesh.internal.host.HostAgent;
+import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.host.HostSetup;
 import io.rankmesh.internal.link.Links;
@@ -223,6 +224,7 @@ public final class MeshNode implements Extension {
             output(),
             HostSettings.from(system.settings().config()),
             detection(system.settings().config()),
+            () -> HostLease.UNLIMITED,
             ProcSettings.from(system.settings().config()),
             SteadyClock.start(),
             () -> ended.complete(Done.getInstance()));

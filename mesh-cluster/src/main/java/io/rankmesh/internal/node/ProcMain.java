@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * the host that started it (HA-2). Its node is a member of the cluster only if {@code
  * mesh.proc.cluster-member} is on.
  *
- * <p>Exits with the exit code of the agent. Exits at once when the host has ended or stands still
- * (HA-5, HA-12). After SIGTERM or SIGINT, the actors stop first. A member also exits with 1 when it
+ * <p>Exits with the exit code of the agent. Exits at once when the host has exited.
+ * After SIGTERM or SIGINT, the actors stop first. A member also exits with 1 when it
  * is removed from the cluster, even if some actors do not stop.
  */
 public final class ProcMain {
@@ -42,8 +42,6 @@ public final class ProcMain {
    * Time in seconds for the end of a proc's node after all its actors have been requested to stop.
    */
   private static final long END_S = 2;
-
-  private static final long MESSAGE_MS = 100;
 
   /**
    * System.exit must end the JVM at once. With Akka's shutdown hook the JVM would wait for the
@@ -100,7 +98,7 @@ public final class ProcMain {
       CompletableFuture<Map<String, String>> variables, AtomicReference<Runnable> answer)
       implements ParentWatch.Listener {
     @Override
-    public void onRenewed() {
+    public void onHeartbeatRequest() {
       answer.get().run();
     }
 
@@ -110,26 +108,9 @@ public final class ProcMain {
     }
 
     @Override
-    public void onSilence(Duration lease) {
-      endWithoutHost(lease);
-    }
-
-    @Override
     public void onAssigned(Map<String, String> assigned) {
       variables.complete(assigned);
     }
-  }
-
-  /** The host may not read the output any more, so the message must not delay the end. */
-  private static void endWithoutHost(Duration silence) {
-    CompletableFuture.runAsync(
-            () ->
-                System.err.println(
-                    "proc: ends, because its host has been silent for "
-                        + silence.toMillis()
-                        + " ms"))
-        .completeOnTimeout(null, MESSAGE_MS, TimeUnit.MILLISECONDS)
-        .thenRun(() -> Runtime.getRuntime().halt(FAILED));
   }
 
   private static int warmUp() {

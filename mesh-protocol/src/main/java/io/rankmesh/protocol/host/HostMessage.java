@@ -94,6 +94,8 @@ public sealed interface HostMessage extends MeshSerializable {
    * @param shape shape of the world; its size is passed to the procs as the size of the world
    * @param rendezvous where the programs of the world can find each other; empty for procs that are
    *     no {@link Environment.Exec}
+   * @param isLeased whether the ranks can be restarted elsewhere, and so may run only while the
+   *     host holds its lease
    */
   record SpawnProc(
       Epoch epoch,
@@ -101,6 +103,7 @@ public sealed interface HostMessage extends MeshSerializable {
       ProcStarts procs,
       Shape shape,
       Optional<Rendezvous> rendezvous,
+      boolean isLeased,
       ActorRef<SpawnProcReply> replyTo)
       implements HostMessage, OfEpoch {
     public SpawnProc {

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
  */
 public sealed interface HostReport extends SystemMessage {
   /**
-   * The code of a proc is being loaded before its process starts. The host sends this report at
-   * intervals.
+   * A proc waits for its code, its turn or the lease of its host. The host repeats this report
+   * while it loads code.
    *
-   * @param progress how much has been loaded, as text
+   * @param progress what the proc waits for, or how much has been loaded
    */
   record ProcLoading(ProcId proc, long start, String hostNode, String progress)
       implements HostReport {}

@@ -62,6 +62,7 @@ class LargeWorldsOnTheWireTest {
             procs,
             Shape.of(RANKS),
             Optional.empty(),
+            true,
             someone.unsafeUpcast()));
   }
 

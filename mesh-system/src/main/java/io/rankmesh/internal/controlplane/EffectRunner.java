@@ -204,6 +204,7 @@ final class EffectRunner {
                 spawn.procs(),
                 spawn.shape(),
                 spawn.rendezvous(),
+                spawn.isLeased(),
                 answer),
         reply -> new SpawnAnswered(spawn, reply));
   }

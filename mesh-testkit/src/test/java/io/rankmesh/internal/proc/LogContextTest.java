@@ -99,7 +99,7 @@ class LogContextTest {
   @Test
   void aThreadKeepsTheValuesOfTheUserButNoneOfAnActorThatItNoLongerRuns() {
     LogContext.install();
-    ActorGuard<String> guard = new ActorGuard<>(TestProc.ID.actor("trainer", 0));
+    ActorGuard<String> guard = new ActorGuard<>(TestProc.ID.actor("trainer", 0), () -> true);
     MDC.put("user", "ada");
     MDC.put("mesh.rank", "7");
     OWN.info("before");

@@ -27,11 +27,15 @@ public final class SpawnPlanner {
 
   /** One proc of a SpawnProc, with everything that is needed to start it. */
   public record Launch(
-      ProcStart proc, Environment environment, Shape shape, Optional<Rendezvous> rendezvous) {
+      ProcStart proc,
+      Environment environment,
+      Shape shape,
+      Optional<Rendezvous> rendezvous,
+      boolean isLeased) {
     /** Returns one launch per proc, in the order of ranks. */
     public static List<Launch> of(SpawnProc spawn) {
       return spawn.procs().stream()
-          .map(proc -> new Launch(proc, spawn.environment(), spawn.shape(), spawn.rendezvous()))
+          .map(proc -> new Launch(proc, spawn.environment(), spawn.shape(), spawn.rendezvous(), spawn.isLeased()))
           .toList();
     }
 

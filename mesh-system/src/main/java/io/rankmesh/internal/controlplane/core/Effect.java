@@ -28,7 +28,8 @@ public sealed interface Effect {
       ProcStarts procs,
       Environment environment,
       Shape shape,
-      Optional<Rendezvous> rendezvous)
+      Optional<Rendezvous> rendezvous,
+      boolean isLeased)
       implements Effect {}
 
   /** Requests a free port of the host for the programs of this world. */

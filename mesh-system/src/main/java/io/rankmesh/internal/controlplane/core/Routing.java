@@ -106,6 +106,7 @@ record Routing(MeshState state) {
             || exited.exit().outcome() instanceof Outcome.Signaled
             || exited.exit().outcome() instanceof Outcome.OutOfMemory
             || exited.exit().outcome() instanceof Outcome.Silent
+            || exited.exit().outcome() instanceof Outcome.LeaseExpired
             || exited.exit().outcome() instanceof Outcome.Forgotten);
   }
 

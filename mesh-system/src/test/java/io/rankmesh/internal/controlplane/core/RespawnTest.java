@@ -38,6 +38,18 @@ class RespawnTest {
   }
 
   @Test
+  @DisplayName("HA-16: only the ranks of a respawning world are leased")
+  void itsRanksAreLeased() {
+    Scene evicting = new Scene();
+    evicting.poolHosts("p");
+    evicting.create(Given.spec(TRAIN, 1, 1));
+    scene.exits(LAST, 137);
+
+    assertThat(scene.all(Effect.SpawnProcs.class).get(0).isLeased()).isTrue();
+    assertThat(evicting.all(Effect.SpawnProcs.class).get(0).isLeased()).isFalse();
+  }
+
+  @Test
   @DisplayName("SA-14: a killed proc is restarted on its host, with a higher start number")
   void aKilledProcIsStartedAgainOnItsHost() {
     long before = scene.startOf(LAST);

@@ -1,0 +1,167 @@
+package io.rankmesh.internal.host;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.internal.host.HostAgent.CheckLease;
+import io.rankmesh.internal.host.HostAgent.Command;
+import io.rankmesh.internal.process.LeaseTerm;
+import io.rankmesh.protocol.system.HostReport.ProcLoading;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.ProcStart;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The procs that run only under the {@link HostLease}. They wait until the host holds the lease,
+ * and are killed when it expires. The lease is checked only while there are such procs.
+ *
+ * <p>Any thread may call {@link #admit} and {@link #term}. The other methods are for the host's agent.
+ */
+final class LeasedProcs {
+  static final Outcome STOPPED_WAITING =
+      new Outcome.NotStarted("it was stopped while it waited for its host's lease");
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostAgent.class);
+  private static final Outcome SIGKILL = new Outcome.Signaled(9);
+
+  /** Interval of the checks while the lease is missing or about to expire. */
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(50);
+
+  /** Reports for thousands of waiting LOCAL procs would overflow the queue of the connection. */
+  private static final int MAX_REPORTED = 100;
+
+  private final TimerScheduler<Command> timers;
+  private final HostSetup setup;
+  private final ActorRef<SystemMessage> controlPlane;
+  private final Consumer<ProcStart> kill;
+  private final Set<ProcStart> procs = new HashSet<>();
+  private final Map<ProcStart, CompletableFuture<LeaseTerm>> waiting = new LinkedHashMap<>();
+  private final Map<ProcStart, LeaseTerm> admitted = new HashMap<>();
+  private Optional<LeaseTerm> current = Optional.empty();
+
+  /**
+   * @param kill kills a proc whose term has expired
+   */
+  LeasedProcs(
+      TimerScheduler<Command> timers,
+      HostSetup setup,
+      ActorRef<SystemMessage> controlPlane,
+      Consumer<ProcStart> kill) {
+    this.timers = timers;
+    this.setup = setup;
+    this.controlPlane = controlPlane;
+    this.kill = kill;
+  }
+
+  /** Adds a proc whose start begins. */
+  synchronized void add(ProcStart proc) {
+    procs.add(proc);
+    if (held().isEmpty()) {
+      check();
+    }
+  }
+
+  /** Completes when an added proc may run: immediately, or later in the host's agent. */
+  synchronized CompletableFuture<LeaseTerm> admit(ProcStart proc) {
+    CompletableFuture<LeaseTerm> admission = new CompletableFuture<>();
+    if (procs.contains(proc)) { // otherwise, it was stopped meanwhile
+      held().ifPresentOrElse(term -> admit(proc, term, admission), () -> defer(proc, admission));
+    }
+    return admission;
+  }
+
+  private void admit(ProcStart proc, LeaseTerm term, CompletableFuture<LeaseTerm> admission) {
+    admitted.put(proc, term);
+    admission.complete(term);
+  }
+
+  private void defer(ProcStart proc, CompletableFuture<LeaseTerm> admission) {
+    String text = "waits until its host holds a lease";
+    if (waiting.isEmpty()) {
+      LOG.info("proc {} {}, which requires contact with the cluster", proc.proc(), text);
+    }
+    if (waiting.size() < MAX_REPORTED) {
+      controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), setup.node(), text));
+    }
+    waiting.put(proc, admission);
+  }
+
+  private Optional<LeaseTerm> held() {
+    return current.filter(term -> !term.hasExpired());
+  }
+
+  /** Kills the procs of an expired term, renews or begins a term, and admits waiting procs. */
+  synchronized void check() {
+    current.filter(LeaseTerm::hasExpired).ifPresent(this::expire);
+    Duration remaining = setup.lease().remaining();
+    if (current.isEmpty() && remaining.compareTo(Duration.ZERO) > 0) {
+      current =
+          Optional.of(new LeaseTerm(setup.lease()::remaining, setup.settings().orphanGrace()));
+    }
+    current.ifPresent(
+        term -> {
+          term.renew();
+          List.copyOf(waiting.keySet()).forEach(proc -> admit(proc, term, waiting.remove(proc)));
+        });
+    Duration beforeExpiry = Collections.max(List.of(remaining.dividedBy(2), MIN_INTERVAL));
+    timers.startSingleTimer(
+        new CheckLease(),
+        Collections.min(List.of(beforeExpiry, setup.detection().renewalInterval())));
+  }
+
+  private void expire(LeaseTerm term) {
+    close();
+    List<ProcStart> expired =
+        admitted.keySet().stream().filter(proc -> admitted.get(proc) == term).toList();
+    expired.forEach(kill);
+    LOG.warn(
+        "host on {}: its lease has expired, because it was paused or cut off from the cluster;"
+            + " killing {} ranks that may be restarted elsewhere",
+        setup.node(),
+        expired.size());
+  }
+
+  /** Returns the term in which a proc was admitted; empty if it waits or needs no lease. */
+  synchronized Optional<LeaseTerm> term(ProcStart proc) {
+    return Optional.ofNullable(admitted.get(proc));
+  }
+
+  boolean hasExpired(ProcStart proc) {
+    return term(proc).filter(LeaseTerm::hasExpired).isPresent();
+  }
+
+  /** Removes a proc. Returns its exit, with the lease as the reason if it was. */
+  synchronized ProcExit ended(ProcStart proc, ProcExit exit) {
+    Outcome outcome = exit.outcome();
+    if (waiting.remove(proc) != null) {
+      outcome = STOPPED_WAITING;
+    } else if (outcome.equals(SIGKILL) && hasExpired(proc)) {
+      outcome = new Outcome.LeaseExpired();
+    }
+    admitted.remove(proc);
+    if (procs.remove(proc) && procs.isEmpty()) {
+      timers.cancel(new CheckLease());
+      close();
+    }
+    return new ProcExit(outcome, exit.stderrTail(), exit.hasOutput(), exit.at());
+  }
+
+  /** Closes the current term. */
+  synchronized void close() {
+    current.ifPresent(LeaseTerm::close);
+    current = Optional.empty();
+  }
+}

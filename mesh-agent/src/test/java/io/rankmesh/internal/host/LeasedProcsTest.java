@@ -1,0 +1,156 @@
+package io.rankmesh.internal.host;
+
+import static io.rankmesh.internal.host.TestHost.SERVE;
+import static io.rankmesh.internal.host.TestHost.TRAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.internal.proc.LocalProc;
+import io.rankmesh.internal.proc.LocalProcs;
+import io.rankmesh.internal.proc.ProcClient;
+import io.rankmesh.protocol.system.SystemMessage.Join;
+import io.rankmesh.testing.ManualScheduler;
+import io.rankmesh.testing.TestKits;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.ProcStart;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Ranks that run under the lease of their host, which checks it on a manual clock. */
+class LeasedProcsTest {
+  private static final ActorTestKit KIT =
+      TestKits.create(TestHost.config().withFallback(ManualScheduler.config()));
+
+  private final TestHost host = new TestHost(KIT);
+
+  LeasedProcsTest() {
+    host.isLeased = true;
+  }
+
+  @AfterEach
+  void stopHost() {
+    host.close();
+  }
+
+  @AfterAll
+  static void stopKit() {
+    KIT.shutdownTestKit();
+  }
+
+  static List<Environment> environments() {
+    return List.of(
+        new Environment.Local(),
+        TestHost.sleep(),
+        new Environment.Jvm(List.of("-D" + HelloProc.STAYS + "=true")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("environments")
+  @DisplayName("HA-16: a leased rank is killed at expiry, and its next start waits for a new lease")
+  void runsOnlyUnderTheLease(Environment environment) {
+    host.running(environment, TRAIN);
+
+    setLease(false);
+    assertThat(nextOutcome()).isEqualTo(new Outcome.LeaseExpired());
+
+    host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), environment);
+    assertThat(host.loading.receiveMessage().progress()).contains("lease");
+    assertThat(host.list().get(0).pid()).isZero();
+
+    setLease(true);
+    assertThat(host.starts.receiveMessage().start()).isEqualTo(TestHost.START + 1);
+  }
+
+  @Test
+  @DisplayName("HA-16: a rank that can't be restarted elsewhere starts and runs without a lease")
+  void otherRanksNeedNoLease() {
+    host.running(TestHost.sleep(), TRAIN);
+    host.isLeased = false;
+    host.lease.isHeld = false;
+    ProcessHandle unleased = host.running(TestHost.sleep(), SERVE);
+
+    setLease(false);
+
+    assertThat(host.exits.receiveMessage().proc()).isEqualTo(TRAIN.proc(0));
+    assertThat(unleased.isAlive()).isTrue();
+  }
+
+  @ParameterizedTest
+  @MethodSource("environments")
+  @DisplayName("HA-16: a stop does not wait for the lease")
+  void aWaitingRankCanBeStopped(Environment environment) {
+    host.lease.isHeld = false;
+    host.spawn(environment, TRAIN, 0);
+
+    var stop = host.stopWorld(TRAIN, Duration.ZERO);
+    pass(Duration.ofSeconds(1));
+
+    assertThat(nextOutcome()).isEqualTo(LeasedProcs.STOPPED_WAITING);
+    stop.receiveMessage();
+  }
+
+  @Test
+  @DisplayName("HA-16: a LOCAL actor handles no message after expiry, even before its host notices")
+  void aLocalActorHandlesNoMessageAfterExpiry() {
+    host.spawn(new Environment.Local(), TRAIN, 0);
+    Join join = host.joins.receiveMessage();
+    LocalProc proc = LocalProcs.get(KIT.system()).find(join.proc()).orElseThrow();
+    TestProbe<String> handled = host.probe(String.class);
+    TestProbe<Undeliverable> returned = host.probe(Undeliverable.class);
+    ActorRef<String> actor =
+        Waiting.get(
+            proc.spawn(
+                "a",
+                String.class,
+                Behaviors.monitor(String.class, handled.getRef(), Behaviors.ignore())));
+    ProcClient client = Waiting.get(proc.newClient(returned.getRef()));
+    client.send(proc.id().actor("a", 0), "in time");
+    handled.expectMessage("in time");
+
+    host.lease.isHeld = false;
+    actor.tell("by reference");
+    client.send(proc.id().actor("a", 0), "by name");
+
+    returned.receiveMessage();
+    handled.expectNoMessage(Duration.ZERO);
+    setLease(true); // too late for a proc that has missed a message
+    assertThat(nextOutcome()).isEqualTo(new Outcome.LeaseExpired());
+  }
+
+  @Test
+  @DisplayName("HA-17: an actor knows the start number of its rank")
+  void anActorKnowsItsStartNumber() {
+    host.spawn(new Environment.Local(), TRAIN, 0);
+
+    host.blockedActors.spawn(KIT, host.joins.receiveMessage().agent());
+
+    assertThat(host.blockedActors.context.startNumber()).isEqualTo(TestHost.START);
+  }
+
+  private Outcome nextOutcome() {
+    return host.exits.receiveMessage().exit().outcome();
+  }
+
+  private void setLease(boolean isHeld) {
+    host.lease.isHeld = isHeld;
+    pass(TestHost.DETECTION.renewalInterval());
+  }
+
+  private void pass(Duration time) {
+    host.procs();
+    ManualTime.get(KIT.system()).timePasses(time);
+  }
+}

@@ -1,0 +1,20 @@
+package io.rankmesh.internal.host;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A lease that is held until a test lets it expire. */
+final class TestLease implements HostLease {
+  final AtomicInteger releases = new AtomicInteger();
+  volatile boolean isHeld = true;
+
+  @Override
+  public Duration remaining() {
+    return isHeld ? TestHost.LONG : Duration.ZERO;
+  }
+
+  @Override
+  public void release() {
+    releases.incrementAndGet();
+  }
+}
