@@ -26,6 +26,7 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.host.FailureDetection;
 import io.rankmesh.internal.host.HostAgent;
+import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.host.HostSetup;
 import io.rankmesh.internal.link.Links;
@@ -86,6 +87,7 @@ public final class MeshNode implements Extension {
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
     DowningCheck.warn(system);
     if (self.hasRole(MeshRoles.SYSTEM) || self.hasRole(MeshRoles.HOST)) {
+      Leases.get(system);
       system
           .dispatchers()
           .lookup(DispatcherSelector.blocking())
@@ -223,6 +225,7 @@ public final class MeshNode implements Extension {
             output(),
             HostSettings.from(system.settings().config()),
             detection(system.settings().config()),
+            Leases.get(system),
             ProcSettings.from(system.settings().config()),
             SteadyClock.start(),
             () -> ended.complete(Done.getInstance()));
