@@ -26,8 +26,8 @@ import scala.util.Try;
  * Stores the replicated data of a control plane node on its disk. A child of Akka's Replicator,
  * which does not confirm a write before this actor has replied.
  *
- * <p>If the disk can't be written, the node continues with the values in its memory, and writes
- * them when the disk works again.
+ * <p>While the disk can't be written, this node confirms no write. It writes the missing values when
+ * the disk works again.
  */
 final class DiskStore extends AbstractActorWithTimers {
   /** Akka's dispatcher for such stores, with a thread of its own. */
@@ -158,15 +158,17 @@ final class DiskStore extends AbstractActorWithTimers {
     } catch (IOException e) {
       onFailure(StoreDirectory.reason(e));
     }
-    waiting.forEach(reply -> reply.replyTo().tell(reply.successMsg(), getSelf()));
+    for (DurableStore.StoreReply reply : waiting) {
+      reply.replyTo().tell(failure.isEmpty() ? reply.successMsg() : reply.failureMsg(), getSelf());
+    }
     waiting.clear();
   }
 
   private void onFailure(String reason) {
     if (!failure.equals(Optional.of(reason))) {
       LOG.error(
-          "store {}: can't be written: {}; free or repair the disk. The control plane continues, but"
-              + " its state is only in memory",
+          "store {}: can't be written: {}; free or repair the disk. Until then, requests wait"
+              + " unless the other control plane nodes are a majority",
           directory.path(),
           reason);
     }

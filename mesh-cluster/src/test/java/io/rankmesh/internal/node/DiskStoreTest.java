@@ -73,24 +73,6 @@ class DiskStoreTest {
   }
 
   @Test
-  @DisplayName("SA-19: a control plane continues while its disk is full, and then writes the rest")
-  void aFullDiskDoesNotStopTheControlPlane() throws IOException {
-    WorldRecord train = Records.world("train", 2);
-    WorldRecord eval = Records.world("eval", 2);
-    try (Node node = new Node(directory)) {
-      StoredState state = get(node.store().takeOver());
-      Path temporary = directory.resolve(Bucket.of(train.world()).id() + ".tmp");
-      Files.createSymbolicLink(temporary, Path.of("/dev/full"));
-      get(node.store().save(state.epoch(), List.of(train)));
-      Files.delete(temporary);
-      get(node.store().save(state.epoch(), List.of(eval)));
-    }
-    try (Node node = new Node(directory)) {
-      assertThat(get(node.store().takeOver()).worlds()).containsExactly(eval, train);
-    }
-  }
-
-  @Test
   @DisplayName("SA-19: a node does not start with a file that it can't read")
   void anUnreadableFileIsRefused() throws IOException {
     StoreDirectory foreign =
