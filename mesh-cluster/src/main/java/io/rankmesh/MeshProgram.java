@@ -7,12 +7,10 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Join;
 import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.AddressSource;
-import io.rankmesh.internal.discovery.ClusterFinder;
 import io.rankmesh.internal.node.ClusterEntry;
 import io.rankmesh.internal.node.NodeEnd;
 import io.rankmesh.internal.node.SeedDiagnosis;
@@ -22,7 +20,6 @@ import java.net.BindException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -69,7 +66,7 @@ public final class MeshProgram {
   private static final Duration PORT_INTERVAL = Duration.ofMillis(100);
 
   private static final String ADMISSION =
-      "its cluster, which has not admitted it yet; the first seed of a new cluster must be running";
+      "its cluster, which has not admitted it yet; most control plane nodes must be running";
 
   private MeshProgram() {}
 
@@ -109,7 +106,7 @@ public final class MeshProgram {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted.set(true), name));
     OptionalInt code = runOnce(name, config, parts, interrupted, Duration.ZERO);
     while (code.isEmpty()) {
-      code = runOnce(name, config, parts, interrupted, PORT_TIMEOUT);
+      code = runOnce(name, ClusterEntry.forRestart(config), parts, interrupted, PORT_TIMEOUT);
     }
     return code.getAsInt();
   }
@@ -125,7 +122,7 @@ public final class MeshProgram {
       Consumer<ActorSystem<?>> parts,
       AtomicBoolean interrupted,
       Duration portTimeout) {
-    Optional<ClusterEntry> entry = ClusterEntry.of(config);
+    ClusterEntry entry = new ClusterEntry(config);
     AtomicBoolean wasUp = new AtomicBoolean();
     Behavior<SelfUp> announcer = announcer(name, wasUp);
     ActorSystem<SelfUp> system =
@@ -133,32 +130,28 @@ public final class MeshProgram {
             name,
             announcer,
             systemName(config),
-            entry.map(ClusterEntry::config).orElse(config),
+            entry.config(),
             Instant.now().plus(portTimeout));
     NodeEnd end = NodeEnd.of(system, NodeEnd.phaseTimeout(system));
     Mesh mesh = mesh(system, parts);
     warnIfInit(name, config);
-    List<String> seeds =
-        entry.map(ClusterEntry::seeds).orElseGet(() -> config.getStringList(SEEDS));
     Cluster.get(system).subscriptions().tell(Subscribe.create(system, SelfUp.class));
     String source = config.getString(NodeConfig.DISCOVERY);
     if (source.equals(NodeConfig.OFF)) {
-      ClusterFinder.answer(system);
-      end.joins(seeds);
-      join(name, system, seeds);
+      end.joins(entry.seeds());
+      reportJoining(name, system, entry);
     } else {
       System.out.println(name + " listens at " + mesh.address() + ", looks for " + source);
       AddressSource.parse(source).addresses(system).thenAccept(end::joins);
     }
-    entry.ifPresent(its -> its.start(system, name));
-    CompletableFuture<Done> restart =
-        entry.map(ClusterEntry::whenRestart).orElseGet(CompletableFuture::new);
+    entry.start(system, name);
+    CompletableFuture<Done> restart = entry.whenRestart();
     restart.thenRun(system::terminate);
     mesh.whenEnded().thenRun(system::terminate);
 
     end.whenOver().toCompletableFuture().join();
     if (restart.isDone() && !interrupted.get()) {
-      entry.orElseThrow().forget();
+      entry.forget();
       return OptionalInt.empty();
     }
     CompletableFuture<Done> ended = mesh.whenEnded();
@@ -168,7 +161,7 @@ public final class MeshProgram {
       return OptionalInt.empty();
     }
     if (requested) {
-      entry.ifPresent(ClusterEntry::forgetMembers);
+      entry.forgetMembers();
     }
     if (!requested && !interrupted.get()) {
       System.err.println(name + " at " + mesh.address() + ": " + end.why() + "; start it again");
@@ -261,13 +254,14 @@ public final class MeshProgram {
         });
   }
 
-  private static void join(String name, ActorSystem<SelfUp> system, List<String> seeds) {
-    Cluster cluster = Cluster.get(system);
-    String address = cluster.selfMember().address().toString();
+  private static void reportJoining(String name, ActorSystem<?> system, ClusterEntry entry) {
+    List<String> seeds = entry.seeds();
     if (seeds.isEmpty()) {
-      cluster.manager().tell(Join.create(cluster.selfMember().address()));
-    } else {
-      System.out.println(name + " listens at " + address + ", joins " + String.join(", ", seeds));
+      return;
+    }
+    String address = Cluster.get(system).selfMember().address().toString();
+    System.out.println(name + " listens at " + address + ", joins " + String.join(", ", seeds));
+    if (!entry.usesFinder()) {
       boolean isFirstSeed = seeds.get(0).equals(address);
       reportWaiting(name, system, seeds, isFirstSeed ? SECOND_REPORT : FIRST_REPORT);
     }

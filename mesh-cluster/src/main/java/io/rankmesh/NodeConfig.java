@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.internal.discovery.AddressSource;
+import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FounderElection;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,8 @@ public final class NodeConfig {
 
   static final String DISCOVERY = "mesh.discovery.source";
   static final String OFF = "off";
+
+  private static final int DISCOVERED_NODES = 3;
 
   private static final String DETECTION = "mesh.detection";
   private static final List<String> DETECTIONS = List.of("normal", "fast", "patient");
@@ -141,13 +144,15 @@ public final class NodeConfig {
     }
     Config chosen = own.withFallback(ConfigFactory.defaultOverrides()).withFallback(application);
     Config known = chosen.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    if (isFirstSeed(known)) {
+    if (DiscoverySettings.seedIndex(known) == 0) {
       chosen = chosen.withFallback(FIRST_SEED);
     }
     if (known.hasPath(TRANSPORT) && known.getString(TRANSPORT).equals("aeron-udp")) {
       chosen = chosen.withFallback(WITHOUT_PORTS);
     }
     chosen = chosen.withFallback(detection(known));
+    chosen =
+        chosen.withFallback(ConfigFactory.parseMap(Map.of(DiscoverySettings.NODES, nodes(known))));
     if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {
       chosen = chosen.withFallback(DISCOVERED);
     }
@@ -164,12 +169,13 @@ public final class NodeConfig {
    * nodes, so two of them can't work at the same time.
    */
   private Config admission(Config all) {
-    return all.getString(DISCOVERY).equals(OFF) || !roles.contains(MeshRoles.SYSTEM)
+    int nodes = DiscoverySettings.nodes(all);
+    return nodes == 1 || !roles.contains(MeshRoles.SYSTEM)
         ? ConfigFactory.empty()
         : ConfigFactory.parseMap(
             Map.of(
                 "akka.cluster.role." + MeshRoles.SYSTEM + ".min-nr-of-members",
-                FounderElection.majority(all.getInt("mesh.discovery.nodes"))));
+                FounderElection.majority(nodes)));
   }
 
   private static Config detection(Config known) {
@@ -183,19 +189,14 @@ public final class NodeConfig {
         : ConfigFactory.parseResources("mesh-" + detection + ".conf");
   }
 
-  private static boolean isFirstSeed(Config known) {
-    if (!known.hasPath("akka.cluster.seed-nodes")
-        || !known.hasPath("akka.remote.artery.canonical.hostname")
-        || !known.hasPath("akka.remote.artery.canonical.port")) {
-      return false;
+  /** Returns the default number of control plane nodes. */
+  private static int nodes(Config known) {
+    if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {
+      return DISCOVERED_NODES;
     }
-    String self =
-        "@%s:%s"
-            .formatted(
-                known.getString("akka.remote.artery.canonical.hostname"),
-                known.getInt("akka.remote.artery.canonical.port"));
-    return known.getStringList("akka.cluster.seed-nodes").stream().findFirst().stream()
-        .anyMatch(seed -> seed.endsWith(self));
+    return DiscoverySettings.seedIndex(known) >= 0 && DiscoverySettings.isStandalone(known)
+        ? (int) known.getStringList(DiscoverySettings.SEEDS).stream().distinct().count()
+        : 1;
   }
 
   /**

@@ -68,19 +68,19 @@ class ControlPlaneStoreIT {
   }
 
   @Test
-  void continuesInMemoryIfTheUserHasNoStateDirectory() throws IOException {
+  void doesNotStartIfTheUserHasNoStateDirectory() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "");
     String port = Integer.toString(ReservedPorts.next());
     Map<String, String> environment = Map.of("XDG_STATE_HOME", file.toString());
 
     try (Program system = Program.meshWith(environment, "system", "--port", port)) {
-      RunningMesh.addressOf("system", system);
+      assertThat(system.awaitExit()).isEqualTo(1);
       assertThat(system.stderr().lines())
           .containsExactly(
-              "system: has no directory for its state: "
+              "mesh system: store: "
                   + file.resolve("rankmesh")
-                  + " can't be created; it keeps the state in memory. Choose a directory with"
-                  + " --store");
+                  + " can't be created; choose a directory with --store, or keep the state in"
+                  + " memory with --store off");
     }
   }
 }

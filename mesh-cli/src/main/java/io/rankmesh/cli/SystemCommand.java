@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.rankmesh.MeshException;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.http.MeshHttp;
@@ -13,10 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code mesh system}. */
 @Command(
@@ -25,8 +23,8 @@ import picocli.CommandLine.Spec;
       "Runs a control plane node until the mesh stops it.",
       "Without --seed and --discover, the node creates a new cluster, which hosts and clients join at"
           + " its address.",
-      "Run one node, or three. Give each of them the same --discover, or the addresses of all three in"
-          + " the same order."
+      "Run one node, or three. Give each of them the same --discover, or the addresses of all three as"
+          + " seeds."
     })
 final class SystemCommand extends NodeCommand {
   private static final String STORE = "mesh.store.directory";
@@ -37,17 +35,24 @@ final class SystemCommand extends NodeCommand {
   /** Stands for the user's state directory until the address of the node is known. */
   private static final String DEFAULT = "default";
 
-  @Spec private CommandSpec spec;
-
   @Option(
       names = "--nodes",
       paramLabel = "N",
       description = {
-        "With --discover: number of control plane nodes of the mesh. It starts to work when more than"
-            + " half of them run. Default: 3."
+        "Number of control plane nodes of the mesh. It works while more than half of them run."
+            + " Default: 3 with --discover, the number of seeds if this node is one of them, else 1."
       },
       converter = Arguments.Count.class)
   private Optional<Integer> nodes = Optional.empty();
+
+  @Option(
+      names = "--force-new-cluster",
+      description = {
+        "Create a cluster from this node's store without waiting for other nodes. Add --nodes 1 to"
+            + " recover from the loss of a majority. Stop all other nodes first, or ranks may run"
+            + " twice. Use it for one start only."
+      })
+  private boolean forceNewCluster;
 
   @Option(
       names = "--store",
@@ -86,7 +91,10 @@ final class SystemCommand extends NodeCommand {
   @Override
   public Integer call() {
     Map<String, Object> options = new HashMap<>();
-    nodes.ifPresent(number -> options.put("mesh.discovery.nodes", number));
+    nodes.ifPresent(number -> options.put("mesh.control-plane-nodes", number));
+    if (forceNewCluster) {
+      options.put("mesh.force-new-cluster", true);
+    }
     store.ifPresent(directory -> options.put(STORE, directory));
     journal.ifPresent(file -> options.put(JOURNAL, file));
     http.ifPresent(address -> options.put(HTTP, address));
@@ -110,9 +118,6 @@ final class SystemCommand extends NodeCommand {
 
   @Override
   Config complete(Config config) {
-    if (nodes.isPresent() && config.getString(NodeOptions.DISCOVERY).equals(OFF)) {
-      throw new ParameterException(spec.commandLine(), "--nodes requires --discover");
-    }
     String stored = config.getString(STORE);
     String directory = stored.equals(DEFAULT) ? directory(config) : stored;
     String file = config.getString(JOURNAL);
@@ -124,7 +129,7 @@ final class SystemCommand extends NodeCommand {
         .withValue(JOURNAL, ConfigValueFactory.fromAnyRef(file));
   }
 
-  private String directory(Config config) {
+  private static String directory(Config config) {
     int port = config.getInt(NodeOptions.PORT);
     if (port == 0) {
       return OFF;
@@ -133,13 +138,10 @@ final class SystemCommand extends NodeCommand {
       return StateDirectory.of(System.getenv(), config.getString(NodeOptions.HOSTNAME), port)
           .toString();
     } catch (IOException e) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "system: has no directory for its state: "
-                  + e.getMessage()
-                  + "; it keeps the state in memory. Choose a directory with --store");
-      return OFF;
+      throw new MeshException(
+          "store: "
+              + e.getMessage()
+              + "; choose a directory with --store, or keep the state in memory with --store off");
     }
   }
 }

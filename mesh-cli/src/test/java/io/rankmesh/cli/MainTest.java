@@ -103,7 +103,6 @@ class MainTest {
         "system --nonsense | Unknown option",
         "system --port x | Invalid value for option '--port'",
         "system --nodes 0 | Invalid value for option '--nodes': must be at least 1, was 0",
-        "system --nodes 3 | --nodes requires --discover",
         "system --discover dns | Invalid value for option '--discover': discovery must be dns:NAME",
         "host --seed a:1 --discover dns:b | Error: --seed=ADDRESS, --discover=SOURCE are mutually",
         "ps --discover dns:a --seed b:1 | Error: --seed=ADDRESS, --discover=SOURCE are mutually",

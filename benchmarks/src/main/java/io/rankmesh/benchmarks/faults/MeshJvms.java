@@ -56,7 +56,8 @@ final class MeshJvms implements AutoCloseable {
   private record SystemNode(int port, Process process) {}
 
   /**
-   * Starts the nodes one after another, so that the control plane runs on the first one.
+   * Starts a majority of the control plane nodes together, and then one node after another. Of nodes
+   * that come up together, the one with the lowest port is the oldest, and runs the control plane.
    *
    * @param options JVM options of all nodes
    */
@@ -66,8 +67,16 @@ final class MeshJvms implements AutoCloseable {
     for (int i = 0; i < systemCount; i++) {
       ports.add(freePort());
     }
+    ports.sort(Comparator.naturalOrder());
     ports.forEach(port -> seeds.add("akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + port));
-    for (int port : ports) {
+    int majority = systemCount / 2 + 1;
+    for (int port : ports.subList(0, majority)) {
+      startSystem(port);
+    }
+    for (SystemNode node : systems) {
+      awaitUp(node.process());
+    }
+    for (int port : ports.subList(majority, systemCount)) {
       addSystem(port);
     }
     client =
@@ -87,7 +96,9 @@ final class MeshJvms implements AutoCloseable {
   void addHosts(int count) throws IOException {
     int known = idle();
     for (int i = 0; i < count; i++) {
-      hosts.add(program("host"));
+      Process host = program("host");
+      hosts.add(host);
+      awaitUp(host);
     }
     while (idle() < known + count) {
       LockSupport.parkNanos(POLL_NS);
@@ -95,7 +106,13 @@ final class MeshJvms implements AutoCloseable {
   }
 
   private void addSystem(int port) throws IOException {
-    systems.add(new SystemNode(port, program("system", "--port", String.valueOf(port))));
+    awaitUp(startSystem(port));
+  }
+
+  private Process startSystem(int port) throws IOException {
+    Process process = program("system", "--port", String.valueOf(port));
+    systems.add(new SystemNode(port, process));
+    return process;
   }
 
   /**
@@ -151,9 +168,7 @@ final class MeshJvms implements AutoCloseable {
             .redirectOutput(Redirect.PIPE)
             .redirectError(Redirect.appendTo(state.resolve("log").toFile()));
     builder.environment().put("XDG_STATE_HOME", state.toString());
-    Process process = builder.start();
-    awaitUp(process);
-    return process;
+    return builder.start();
   }
 
   /** Waits until the program prints that it is up. */

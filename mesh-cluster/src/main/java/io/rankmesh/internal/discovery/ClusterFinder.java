@@ -35,12 +35,13 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Brings a node without seed nodes into a cluster. Looks up the control plane nodes, exchanges its
+ * Brings a node into a cluster. Looks up the control plane nodes, exchanges its
  * status with them, and does what the {@link FounderElection} decides. Logs for whom it waits. When
  * the node is up, it only answers others.
  */
 public final class ClusterFinder {
   private static final String NAME = "mesh-cluster-finder";
+  private static final String TRANSPORT = "akka.remote.artery.transport";
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -54,6 +55,8 @@ public final class ClusterFinder {
 
   private final String name;
   private final DiscoverySettings settings;
+  private final FormerCluster former;
+  private final List<String> leaseHolders;
   private final Function<List<String>, CompletableFuture<Optional<String>>> diagnosis;
   private final CompletableFuture<Done> restart;
   private final ActorContext<Message> context;
@@ -92,13 +95,16 @@ public final class ClusterFinder {
   private ClusterFinder(
       String name,
       DiscoverySettings settings,
-      List<String> known,
+      FormerCluster former,
+      List<String> leaseHolders,
       Function<List<String>, CompletableFuture<Optional<String>>> diagnosis,
       CompletableFuture<Done> restart,
       ActorContext<Message> context,
       TimerScheduler<Message> timers) {
     this.name = name;
     this.settings = settings;
+    this.former = former;
+    this.leaseHolders = leaseHolders;
     this.diagnosis = diagnosis;
     this.restart = restart;
     this.context = context;
@@ -109,14 +115,14 @@ public final class ClusterFinder {
     this.isControlPlane = cluster.selfMember().hasRole(MeshRoles.SYSTEM);
     this.election =
         new FounderElection(
-            self, uid(cluster), isControlPlane, known, settings, new SecureRandom()::nextLong);
+            self, uid(cluster), isControlPlane, former, leaseHolders, settings, new SecureRandom()::nextLong);
   }
 
   /**
    * Starts the finder of a node.
    *
    * @param name name of the node in its log, such as {@code host}
-   * @param known other members of the cluster that this node was in before
+   * @param leaseHolders see {@link ClusterReturn}
    * @param diagnosis finds out why none of some nodes answers; empty if one does
    * @param restart completed if the ActorSystem must be started again, because it is in a cluster
    *     that it has to leave
@@ -125,7 +131,8 @@ public final class ClusterFinder {
       ActorSystem<?> system,
       String name,
       DiscoverySettings settings,
-      List<String> known,
+      FormerCluster former,
+      List<String> leaseHolders,
       Function<List<String>, CompletableFuture<Optional<String>>> diagnosis,
       CompletableFuture<Done> restart) {
     Behavior<Message> behavior =
@@ -134,12 +141,12 @@ public final class ClusterFinder {
                 Behaviors.withTimers(
                     timers ->
                         new ClusterFinder(
-                                name, settings, known, diagnosis, restart, context, timers)
+                                name, settings, former, leaseHolders, diagnosis, restart, context, timers)
                             .looking()));
     system.systemActorOf(behavior, NAME, Props.empty());
   }
 
-  /** Makes a node with seed nodes answer those that look for its cluster. */
+  /** Makes a node without a finder answer those that look for its cluster. */
   public static void answer(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
     String self = cluster.selfMember().address().toString();
@@ -164,15 +171,6 @@ public final class ClusterFinder {
             .onAnyMessage(other -> Behaviors.same())
             .build();
     system.systemActorOf(behavior, NAME, Props.empty());
-  }
-
-  /** Asks a node for its status, for a control plane node that is in no cluster. */
-  public static void ask(ActorSystem<?> system, String node, ActorRef<NodeStatus> replyTo) {
-    Cluster cluster = Cluster.get(system);
-    String self = cluster.selfMember().address().toString();
-    NodeStatus mine =
-        new NodeStatus(self, uid(cluster), true, Stage.LOOKING, false, Optional.empty());
-    finder(system, node).tell(new Query(mine, replyTo));
   }
 
   private Behavior<Message> looking() {
@@ -201,7 +199,10 @@ public final class ClusterFinder {
 
   private Behavior<Message> onLookup() {
     context.pipeToSelf(
-        settings.source().addresses(context.getSystem()),
+        settings
+            .source()
+            .map(source -> source.addresses(context.getSystem()).toCompletableFuture())
+            .orElseGet(() -> CompletableFuture.completedFuture(settings.seeds())),
         (nodes, failure) ->
             failure == null
                 ? new Listed(nodes, Optional.empty())
@@ -282,9 +283,19 @@ public final class ClusterFinder {
       ProcessProbe probe =
           probes.computeIfAbsent(
               node, it -> ProcessProbe.ofMovable(AddressFromURIString.parse(it)));
-      machines.put(node, probe.ask());
+      machines.put(node, ask(node, probe));
     }
     return machines;
+  }
+
+  private Answer ask(String node, ProcessProbe probe) {
+    if (context.getSystem().settings().config().getString(TRANSPORT).equals("aeron-udp")) {
+      return Answer.OPEN; // there is no TCP port to probe
+    }
+    Answer answer = probe.ask();
+    boolean mayHoldLease =
+        answer == Answer.REFUSED && leaseHolders.contains(node) && !probe.hasExited();
+    return mayHoldLease ? Answer.NONE : answer;
   }
 
   private static ActorRef<Message> finder(ActorSystem<?> system, String node) {
@@ -339,7 +350,7 @@ public final class ClusterFinder {
     if (reason.equals(Optional.of(explained.reason())) && stage() != Stage.UP) {
       explained
           .reason()
-          .text(self, isControlPlane, settings, explained.silence())
+          .text(self, isControlPlane, settings, former, leaseHolders, explained.silence())
           .ifPresent(text -> context.getLog().warn("{}: {}", name, text));
     }
     return Behaviors.same();

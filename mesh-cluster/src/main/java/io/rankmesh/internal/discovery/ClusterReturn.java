@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides how a control plane node that is started again enters a cluster. It joins the members
- * that it knew, and creates a new cluster only when none of them can be running.
+ * Decides whether a restarted control plane node returns to the members that it knew, waits for
+ * them, or gives them up and takes part in the {@link FounderElection}.
  */
 public final class ClusterReturn {
   /**
@@ -19,6 +19,8 @@ public final class ClusterReturn {
   private static final int ADMISSION = 5;
 
   private final long silenceNs;
+  private final List<String> leaseHolders;
+  private final long graceNs;
   private final Map<String, Answer> before = new HashMap<>();
   private final Map<String, Long> since = new HashMap<>();
 
@@ -30,18 +32,22 @@ public final class ClusterReturn {
     /** These nodes may be running, although their machines do not answer. */
     record Wait(List<String> silent) implements Step {}
 
-    /** No known node is running. */
+    /** No known node needs to be waited for. */
     record Create() implements Step {}
   }
 
   /**
    * Creates the decision for one start of the node.
    *
-   * @param silence how long a machine must be silent until its nodes have certainly ended
-   *     themselves
+   * @param silence how long to wait for a member whose machine is silent
+   * @param leaseHolders hosts that may be waiting for this node, with ranks that a new cluster would
+   *     start a second time; their answer must be REFUSED only if they have certainly exited
+   * @param grace how long these hosts keep their leases without a control plane
    */
-  public ClusterReturn(Duration silence) {
+  public ClusterReturn(Duration silence, List<String> leaseHolders, Duration grace) {
     this.silenceNs = silence.toNanos();
+    this.leaseHolders = leaseHolders;
+    this.graceNs = grace.toNanos();
   }
 
   /** Returns the next step, given the current answer of each known member's machine. */
@@ -53,6 +59,9 @@ public final class ClusterReturn {
             since.put(node, nowNs);
           }
           long limitNs = answer == Answer.OPEN ? ADMISSION * silenceNs : silenceNs;
+          if (leaseHolders.contains(node)) {
+            limitNs = Math.max(limitNs, graceNs);
+          }
           if (answer != Answer.REFUSED && nowNs - since.get(node) < limitNs) {
             running.put(node, answer);
           }

@@ -1,41 +1,76 @@
 package io.rankmesh.internal.discovery;
 
 import com.typesafe.config.Config;
+import io.rankmesh.NodeConfig;
 import io.rankmesh.protocol.settings.Settings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Settings under {@code mesh.discovery}.
+ * The settings with which a node enters a cluster.
  *
+ * @param source lists the control plane nodes; empty if the seeds do
  * @param nodes number of control plane nodes of the complete mesh
  * @param answer how long to wait for the answer of a listed node
- * @param silence how long a machine must be silent until its nodes have certainly ended themselves
+ * @param silence how long to wait for a former member whose machine is silent
+ * @param grace how long hosts keep their leases without a control plane
  */
 public record DiscoverySettings(
-    AddressSource source, int nodes, Duration answer, Duration silence) {
+    Optional<AddressSource> source,
+    List<String> seeds,
+    int nodes,
+    Duration answer,
+    Duration silence,
+    Duration grace) {
+  public static final String SEEDS = "akka.cluster.seed-nodes";
+  public static final String NODES = "mesh.control-plane-nodes";
+
+  private static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
+  private static final String PORT = "akka.remote.artery.canonical.port";
   private static final int MOST_NODES = 99;
 
   /**
-   * Reads the settings; empty if discovery is off.
+   * Reads the settings.
    *
    * @throws IllegalArgumentException if a value is invalid; names its path
    */
-  public static Optional<DiscoverySettings> from(Config config) {
+  public static DiscoverySettings from(Config config) {
     Settings settings = Settings.at(config, "mesh.discovery");
-    String source = settings.text("source");
-    return source.equals("off")
-        ? Optional.empty()
-        : Optional.of(
-            new DiscoverySettings(
-                AddressSource.parse(source),
-                settings.integer("nodes", 1, MOST_NODES),
-                settings.positiveDuration("answer-timeout"),
-                silence(config)));
+    return new DiscoverySettings(
+        Optional.of(settings.text("source"))
+            .filter(source -> !source.equals("off"))
+            .map(AddressSource::parse),
+        config.getStringList(SEEDS),
+        nodes(config),
+        settings.positiveDuration("answer-timeout"),
+        silence(config),
+        config.getDuration("mesh.host.control-plane-grace"));
   }
 
-  /** Returns how long a machine must be silent until its nodes have certainly ended themselves. */
-  public static Duration silence(Config config) {
+  /** Returns the number of control plane nodes of the complete mesh. */
+  public static int nodes(Config config) {
+    return Settings.at(config, "mesh").integer("control-plane-nodes", 1, MOST_NODES);
+  }
+
+  /** Returns the index of the node in its own seeds, as {@link List#indexOf} does. */
+  public static int seedIndex(Config config) {
+    if (!config.hasPath(SEEDS) || !config.hasPath(HOSTNAME) || !config.hasPath(PORT)) {
+      return -1;
+    }
+    return config.getStringList(SEEDS).stream()
+        .map(seed -> seed.substring(seed.indexOf('@') + 1))
+        .toList()
+        .indexOf(config.getString(HOSTNAME) + ":" + config.getInt(PORT));
+  }
+
+  /** Returns false if the seeds are nodes of an application's cluster. */
+  public static boolean isStandalone(Config config) {
+    return config.getStringList(SEEDS).stream()
+        .allMatch(seed -> seed.startsWith("akka://" + NodeConfig.SYSTEM_NAME + "@"));
+  }
+
+  private static Duration silence(Config config) {
     Config cluster = config.getConfig("akka.cluster");
     return cluster
         .getDuration("failure-detector.acceptable-heartbeat-pause")

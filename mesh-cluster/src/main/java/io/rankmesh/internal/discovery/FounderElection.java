@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides how a node without seed nodes enters a cluster. Every node joins a cluster that exists.
+ * Decides how a node enters a cluster. Every node joins a cluster that exists.
  * If there is none, the control plane nodes elect the one that creates it.
  *
  * <p>A candidate needs the votes of a majority of all control plane nodes. A node votes for one
@@ -42,6 +42,8 @@ public final class FounderElection {
   private final LongSupplier ids;
 
   private final ClusterReturn comeback;
+  private final FormerCluster former;
+  private final int mostNodes;
   private List<String> known;
   private Optional<Set<String>> listed = Optional.empty();
   private final Map<String, Heard> heard = new HashMap<>();
@@ -88,23 +90,26 @@ public final class FounderElection {
    *
    * @param self address of this node
    * @param uid number of its ActorSystem
-   * @param known the other members of the cluster that this control plane node was in before it was
-   *     started again; it returns to them if one of them is running
+   * @param former the cluster to which this control plane node returns if a member is running
+   * @param leaseHolders see {@link ClusterReturn}
    * @param ids supplies a new number for each candidate
    */
   public FounderElection(
       String self,
       long uid,
       boolean isControlPlane,
-      List<String> known,
+      FormerCluster former,
+      List<String> leaseHolders,
       DiscoverySettings settings,
       LongSupplier ids) {
     this.self = self;
     this.uid = uid;
     this.isControlPlane = isControlPlane;
-    this.known = known;
-    this.comeback = new ClusterReturn(settings.silence());
+    this.former = former;
+    this.known = former.with(leaseHolders).members();
+    this.comeback = new ClusterReturn(settings.silence(), leaseHolders, settings.grace());
     this.nodes = settings.nodes();
+    this.mostNodes = settings.source().isPresent() ? nodes : Integer.MAX_VALUE;
     this.answerNs = settings.answer().toNanos();
     this.silenceNs = settings.silence().toNanos();
     this.ids = ids;
@@ -129,6 +134,7 @@ public final class FounderElection {
   public Set<String> contacts() {
     Set<String> contacts = new TreeSet<>(listed.orElse(Set.of()));
     contacts.addAll(known);
+    contacts.addAll(former.controlPlane());
     heard.values().stream()
         .map(Heard::status)
         .filter(NodeStatus::isControlPlane)
@@ -243,13 +249,15 @@ public final class FounderElection {
     Map<String, Answer> answers = new HashMap<>();
     for (String node : known) {
       Heard last = heard.get(node);
-      boolean isNew = last != null && last.status().stage() == Stage.LOOKING;
+      boolean isNew =
+          last != null && Set.of(Stage.LOOKING, Stage.RETURNING).contains(last.status().stage());
       answers.put(node, isNew ? Answer.REFUSED : machines.getOrDefault(node, Answer.NONE));
     }
     ClusterReturn.Step step = comeback.next(answers, nowNs);
     if (step instanceof ClusterReturn.Step.Join join) {
+      boolean isSole = nodes == 1 && former.controlPlane().isEmpty();
       boolean isNewPossible =
-          !hasEachAnswered(machines, nowNs)
+          !isSole && !hasEachAnswered(machines, nowNs)
               || !controlPlane(Set.of(Stage.JOINING), nowNs).isEmpty() && !hasWaited(nowNs);
       return Optional.of(isNewPossible ? waiting(nowNs) : new Step.Join(join.members()));
     }
@@ -282,8 +290,8 @@ public final class FounderElection {
     List<NodeStatus> others = looking(nowNs);
     isReady =
         listed.isPresent()
-            && others.size() + 1 >= majority(nodes)
-            && others.size() + 1 <= nodes
+            && isMajority(others)
+            && others.size() + 1 <= mostNodes
             && hasEachAnswered(machines, nowNs);
     vote = vote.filter(candidate -> isBinding(candidate, machines, nowNs));
     Optional<Candidate> lowest =
@@ -300,12 +308,17 @@ public final class FounderElection {
     } else if (isCandidate() && lowest.filter(it -> it.node().compareTo(self) < 0).isPresent()) {
       vote = lowest;
     }
-    long votes = others.stream().filter(other -> other.vote().equals(vote)).count() + 1;
-    if (isCandidate() && votes >= majority(nodes)) {
+    List<NodeStatus> voters = others.stream().filter(other -> other.vote().equals(vote)).toList();
+    if (isCandidate() && isMajority(voters)) {
       hasCreated = true;
       return new Step.Create();
     }
     return waiting(nowNs);
+  }
+
+  private boolean isMajority(List<NodeStatus> others) {
+    return others.size() + 1 >= majority(nodes)
+        && former.missing(others.stream().map(NodeStatus::node).toList(), nodes).isEmpty();
   }
 
   private Candidate newCandidate() {

@@ -1,115 +1,91 @@
 package io.rankmesh.internal.node;
 
 import akka.Done;
-import akka.actor.Address;
-import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
-import akka.actor.typed.eventstream.EventStream;
-import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
-import akka.cluster.ClusterEvent.ClusterDomainEvent;
-import akka.cluster.ClusterEvent.MemberEvent;
-import akka.cluster.Member;
-import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
-import akka.cluster.typed.JoinSeedNodes;
-import akka.cluster.typed.Subscribe;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.ClusterFinder;
-import io.rankmesh.internal.discovery.ClusterReturn;
-import io.rankmesh.internal.discovery.ClusterReturn.Step;
 import io.rankmesh.internal.discovery.DiscoverySettings;
-import io.rankmesh.internal.discovery.NodeStatus;
-import io.rankmesh.internal.downing.ProcessProbe;
-import io.rankmesh.internal.downing.ProcessProbe.Answer;
-import io.rankmesh.internal.downing.WaitingNode;
+import io.rankmesh.internal.discovery.FormerCluster;
+import io.rankmesh.internal.discovery.FounderElection;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.StreamSupport;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * How a node enters a cluster if Akka can't do that alone, because the node has a store or no seed
- * nodes. When a control plane node with a store is started again, the hosts of its mesh may still
- * be running. It then returns to their cluster. While it is a member, it stores the addresses of
- * the others for the next start.
+ * How a node enters a cluster. Akka's first seed creates a cluster if the others are silent, also
+ * during a partition. So the control plane nodes of a standalone mesh use the {@link ClusterFinder},
+ * as do all nodes with discovery. Other nodes join their seeds.
  */
 public final class ClusterEntry {
-  private static final String SEEDS = "akka.cluster.seed-nodes";
-  private static final Duration INTERVAL = Duration.ofMillis(100);
-
-  /** Delay until members are stored again that could not be stored. */
-  private static final Duration RETRY = Duration.ofSeconds(5);
-
-  private static final Set<MemberStatus> PRESENT =
-      Set.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up());
-
-  private enum Retry {
-    NOW
-  }
+  private static final String FORCE = "mesh.force-new-cluster";
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
 
   private final Config config;
-  private final Optional<DiscoverySettings> discovery;
+  private final DiscoverySettings settings;
+  private final boolean isForced;
   private final Optional<Path> store;
   private final Optional<LastMembers> file;
-  private final List<String> known;
+  private final FormerCluster former;
   private final boolean isNew;
+  private final boolean joinsOthers;
+  private final boolean usesFinder;
   private final CompletableFuture<Done> restart = new CompletableFuture<>();
 
-  private ClusterEntry(Config config, Optional<DiscoverySettings> discovery, Optional<Path> store) {
-    this.config = config;
-    this.discovery = discovery;
-    this.store = store;
-    this.file = store.map(LastMembers::in);
-    this.known = file.map(LastMembers::read).orElse(List.of());
-    this.isNew = store.filter(StoreDirectory::exists).isEmpty();
-  }
-
   /**
-   * Returns the entry of a node with this configuration; empty if the node has seeds and no store.
+   * Prepares the entry of a node with this configuration.
    *
    * @throws IllegalArgumentException if a setting is invalid; names its path
+   * @throws io.rankmesh.MeshException if the stored members can't be read
    */
-  public static Optional<ClusterEntry> of(Config config) {
-    Optional<DiscoverySettings> discovery = DiscoverySettings.from(config);
-    Optional<Path> store =
-        StoreSettings.from(config)
-            .directory()
-            .filter(its -> config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM));
-    return discovery.isEmpty() && store.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new ClusterEntry(config, discovery, store));
+  public ClusterEntry(Config config) {
+    boolean isControlPlane = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
+    this.config = config;
+    this.settings = DiscoverySettings.from(config);
+    this.isForced = isControlPlane && config.getBoolean(FORCE);
+    this.store = StoreSettings.from(config).directory().filter(its -> isControlPlane);
+    this.file = store.map(LastMembers::in);
+    this.former = file.filter(its -> !isForced).map(LastMembers::read).orElse(FormerCluster.NONE);
+    this.isNew = store.filter(StoreDirectory::exists).isEmpty();
+    this.joinsOthers = !settings.seeds().isEmpty() && DiscoverySettings.seedIndex(config) < 0;
+    boolean isVoter =
+        isControlPlane
+            && DiscoverySettings.isStandalone(config)
+            && (settings.nodes() > 1 || !isNew || !former.members().isEmpty());
+    this.usesFinder = !isForced && (isVoter || settings.source().isPresent());
   }
 
-  /**
-   * Returns the configuration to start the node with. Akka would join the seed nodes before the
-   * node has looked for its old cluster.
-   */
+  /** Returns the configuration for a restart in this JVM, which must not force another cluster. */
+  public static Config forRestart(Config config) {
+    return config.withValue(FORCE, ConfigValueFactory.fromAnyRef(false));
+  }
+
+  /** Returns the configuration to start the node with. */
   public Config config() {
-    return known.isEmpty()
-        ? config
-        : config.withValue(SEEDS, ConfigValueFactory.fromIterable(List.of()));
+    return config.withValue(
+        DiscoverySettings.SEEDS,
+        ConfigValueFactory.fromIterable(usesFinder && !joinsOthers ? List.of() : seeds()));
   }
 
-  /**
-   * Returns the addresses that this node tries to join first: those of the members that it knew, or
-   * the configured seeds.
-   */
+  /** Returns the nodes that this node tries to join: its seeds, and the members that it knew. */
   public List<String> seeds() {
-    return known.isEmpty() ? config.getStringList(SEEDS) : known;
+    return isForced
+        ? List.of()
+        : Stream.concat(settings.seeds().stream(), former.members().stream()).distinct().toList();
+  }
+
+  /** Returns whether the {@link ClusterFinder} enters the cluster, and reports why it waits. */
+  public boolean usesFinder() {
+    return usesFinder;
   }
 
   /**
@@ -143,162 +119,71 @@ public final class ClusterEntry {
    * ended.
    */
   public void forgetMembers() {
-    file.ifPresent(its -> its.write(List.of()));
+    try {
+      if (file.isPresent()) {
+        Files.deleteIfExists(file.get().file());
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "store {}: can't be deleted: {}; the next start may wait for the members in it",
+          file.get().file(),
+          StoreDirectory.reason(e));
+    }
   }
 
   /**
-   * Enters a cluster, unless Akka does that, and stores its members from then on.
+   * Enters a cluster, unless Akka does that, and stores its members from then on. Blocks until the
+   * store has been read.
    *
    * @param name name of the node in its log, such as {@code host}
    */
   public void start(ActorSystem<?> system, String name) {
-    discovery.ifPresent(
-        its ->
-            ClusterFinder.start(
-                system, name, its, known, nodes -> SeedDiagnosis.of(system, nodes), restart));
-    file.ifPresent(
-        its ->
-            system.systemActorOf(
-                Behaviors.<Object>setup(
-                    context ->
-                        Behaviors.withTimers(
-                            timers ->
-                                known.isEmpty() || discovery.isPresent()
-                                    ? member(context, its)
-                                    : new Entering(context, timers, its).look())),
-                "mesh-cluster-entry",
-                Props.empty()));
-  }
-
-  /** Looks for the old cluster until this node is a member of it, or of a new one. */
-  private final class Entering {
-    private final ActorContext<Object> context;
-    private final Cluster cluster;
-    private final LastMembers file;
-    private final Map<String, ProcessProbe> probes = new HashMap<>();
-    private final ClusterReturn decision;
-
-    /** Known nodes that have been started again, too, and are in no cluster. */
-    private final Set<String> looking = new HashSet<>();
-
-    private Optional<Step> last = Optional.empty();
-
-    Entering(ActorContext<Object> context, TimerScheduler<Object> timers, LastMembers file) {
-      this.context = context;
-      context.setLoggerName(ClusterEntry.class); // Akka's own loggers report only errors
-      this.file = file;
-      this.cluster = Cluster.get(context.getSystem());
-      String self = cluster.selfMember().address().toString();
-      known.stream()
-          .filter(node -> !node.equals(self))
-          .forEach(node -> probes.put(node, ProcessProbe.of(AddressFromURIString.parse(node))));
-      this.decision = new ClusterReturn(DiscoverySettings.silence(config));
-      timers.startTimerWithFixedDelay("look", "look", INTERVAL);
+    file.ifPresent(its -> MemberRecorder.start(system, its, former, restart));
+    if (usesFinder) {
+      ClusterFinder.start(
+          system,
+          name,
+          settings,
+          voters(),
+          leaseHolders(system),
+          nodes -> SeedDiagnosis.of(system, nodes),
+          restart);
+      return;
     }
-
-    Behavior<Object> look() {
-      return Behaviors.receiveMessage(
-          message -> {
-            if (cluster.selfMember().status() != MemberStatus.removed()) {
-              return member(context, file);
-            }
-            if (message instanceof NodeStatus status) {
-              if (status.stage() == NodeStatus.Stage.LOOKING) {
-                looking.add(status.node());
-              } else {
-                looking.remove(status.node());
-              }
-              return Behaviors.same();
-            }
-            Map<String, Answer> answers = new HashMap<>();
-            probes.forEach((node, probe) -> answers.put(node, ask(node, probe)));
-            Step next = decision.next(answers, System.nanoTime());
-            if (!last.equals(Optional.of(next))) {
-              last = Optional.of(next);
-              take(next);
-            }
-            return Behaviors.same();
-          });
+    ClusterFinder.answer(system);
+    if (isForced) {
+      LOG.warn(
+          "{}: creates a new cluster, which works when {} of {} control plane nodes have joined it"
+              + " (--nodes). Remove --force-new-cluster before the next start",
+          name,
+          FounderElection.majority(settings.nodes()),
+          settings.nodes());
     }
-
-    private Answer ask(String node, ProcessProbe probe) {
-      Answer answer = probe.ask();
-      if (answer == Answer.OPEN) {
-        ClusterFinder.ask(context.getSystem(), node, context.getSelf().narrow());
-      }
-      return looking.contains(node) ? Answer.REFUSED : answer;
-    }
-
-    private void take(Step next) {
-      if (next instanceof Step.Join join) {
-        context.getLog().info("system: returns to the cluster of {}", join.members());
-        join(join.members());
-      } else if (next instanceof Step.Wait wait) {
-        context
-            .getLog()
-            .warn(
-                "system: waits for {}, which may still be running; its machine does not answer. To"
-                    + " create a new cluster at once, delete {}",
-                wait.silent(),
-                file.file());
-      } else {
-        join(config.getStringList(SEEDS));
-      }
-    }
-
-    private void join(List<String> seeds) {
-      if (seeds.isEmpty()) {
-        cluster.manager().tell(Join.create(cluster.selfMember().address()));
-      } else {
-        List<Address> addresses = seeds.stream().map(AddressFromURIString::parse).toList();
-        cluster.manager().tell(new JoinSeedNodes(addresses));
-      }
+    if (seeds().isEmpty()) {
+      Cluster cluster = Cluster.get(system);
+      cluster.manager().tell(Join.create(cluster.selfMember().address()));
     }
   }
 
-  /** Stores the other members whenever they change. */
-  private Behavior<Object> member(ActorContext<Object> context, LastMembers file) {
-    Cluster cluster = Cluster.get(context.getSystem());
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.getSelf().<ClusterDomainEvent>unsafeUpcast().narrow(), MemberEvent.class));
-    context
-        .getSystem()
-        .eventStream()
-        .tell(new EventStream.Subscribe<>(WaitingNode.class, context.getSelf().narrow()));
-    return Behaviors.receive(Object.class)
-        .onMessage(
-            WaitingNode.class,
-            node -> {
-              if (!file.write(List.of(node.address()))) {
-                return Behaviors.same();
-              }
-              context.getLog().warn("system: joins {}, which waits for it", node.address());
-              restart.complete(Done.getInstance());
-              return Behaviors.stopped();
-            })
-        .onMessage(MemberEvent.class, event -> store(context, cluster, file))
-        .onMessage(Retry.class, retry -> store(context, cluster, file))
-        .onAnyMessage(other -> Behaviors.same())
-        .build();
+  /** A node that was told to join others never creates a cluster alone. */
+  private FormerCluster voters() {
+    return joinsOthers && isSole() ? new FormerCluster(settings.seeds(), former.others()) : former;
   }
 
-  private static Behavior<Object> store(
-      ActorContext<Object> context, Cluster cluster, LastMembers file) {
-    if (PRESENT.contains(cluster.selfMember().status()) && !file.write(others(cluster))) {
-      context.scheduleOnce(RETRY, context.getSelf(), Retry.NOW);
-    }
-    return Behaviors.same();
+  private boolean isSole() {
+    return settings.nodes() == 1 && former.controlPlane().isEmpty();
   }
 
-  private static List<String> others(Cluster cluster) {
-    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-        .filter(member -> member.status() != MemberStatus.down())
-        .map(Member::address)
-        .filter(address -> !address.equals(cluster.selfMember().address()))
-        .map(Address::toString)
+  /**
+   * Hosts keep their leases while they wait for a sole control plane. They are read from the worlds,
+   * which are stored before a rank starts, unlike the members.
+   */
+  private List<String> leaseHolders(ActorSystem<?> system) {
+    MeshNode self = MeshNode.get(system);
+    return self.controlPlaneNode().filter(node -> isSole()).stream()
+        .flatMap(node -> node.store().leaseHolders().toCompletableFuture().join().stream())
+        .filter(host -> !host.equals(self.address()))
+        .distinct()
         .toList();
   }
 }

@@ -6,6 +6,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.discovery.DiscoverySettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,12 +21,15 @@ final class ControlPlaneMembers {
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final Duration interval;
+  private final int nodes;
+  private volatile List<String> awaited = List.of();
   private volatile Instant nextWarning = Instant.MIN;
 
   ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
     this.system = system;
     this.cluster = Cluster.get(system);
     this.interval = interval;
+    this.nodes = DiscoverySettings.nodes(system.settings().config());
   }
 
   /** Returns the number of nodes that are up. */
@@ -34,11 +38,27 @@ final class ControlPlaneMembers {
         controlPlane().stream().filter(member -> member.status() == MemberStatus.up()).count();
   }
 
-  /** Returns the majority that reads and writes need. */
-  Quorum quorum() {
-    List<Member> all = controlPlane();
-    long leaving = all.stream().filter(member -> member.status() == MemberStatus.exiting()).count();
-    return new Quorum(all.size(), (int) leaving);
+  /**
+   * Returns how many nodes a read or write needs: a majority of the members, and of the configured
+   * number of nodes. So a minority gains nothing by removing the others.
+   */
+  int quorum() {
+    long admitted =
+        controlPlane().stream()
+            .map(Member::status)
+            .filter(status -> status != MemberStatus.joining() && status != MemberStatus.weaklyUp())
+            .count();
+    return Math.max(nodes, (int) admitted) / 2 + 1;
+  }
+
+  /** Sets the former members for whose state a take-over has to wait. */
+  void await(List<String> formerMembers) {
+    awaited = formerMembers;
+  }
+
+  /** Returns whether a take-over may begin if the replicator knows this number of nodes. */
+  boolean isComplete(int replicas) {
+    return awaited.isEmpty() && replicas >= upNodes();
   }
 
   /** Returns whether another node of the control plane exists and is reachable. */
@@ -60,8 +80,9 @@ final class ControlPlaneMembers {
       system
           .log()
           .warn(
-              "system: waits for a majority of the nodes with role {}, {}; unreachable: {}",
-              MeshRoles.SYSTEM,
+              "system: waits until a majority of the control plane nodes is up and can write to its"
+                  + " disks; needed: {}; members: {}; unreachable: {}",
+              awaited.isEmpty() ? quorum() : "more of " + awaited,
               all.stream().map(ControlPlaneMembers::text).toList(),
               all.stream().filter(unreachable::contains).map(ControlPlaneMembers::text).toList());
     }

@@ -58,7 +58,15 @@ final class ControlPlaneNode {
     ActorRef<Replicator.SubscribeResponse<Bucket>> code =
         system.systemActorOf(WorldCode.create(codeAgent), "mesh-world-code", ProcAgent.DISPATCHER);
     Bucket.NAMES.forEach(name -> replicas.subscribe(name, code));
-    rehearseLater();
+    Cluster.get(system).registerOnMemberUp(this::rehearseLater);
+  }
+
+  ControlPlaneMembers members() {
+    return members;
+  }
+
+  DistributedWorldStore store() {
+    return store;
   }
 
   /** Prepares a fast take-over, when the start of the mesh no longer needs the CPU time. */

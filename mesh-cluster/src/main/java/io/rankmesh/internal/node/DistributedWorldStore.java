@@ -10,6 +10,7 @@ import io.rankmesh.internal.controlplane.WorldStore.Superseded;
 import io.rankmesh.internal.controlplane.core.NewerRecords;
 import io.rankmesh.internal.node.RecordCollector.Found;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRecord;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -85,6 +86,18 @@ record DistributedWorldStore(
     return replicas
         .read(name)
         .thenCompose(read -> replicas.write(name, Bucket.empty(), UnaryOperator.identity()));
+  }
+
+  /** Returns the hosts of respawning worlds, according to the records on this node. */
+  CompletionStage<List<String>> leaseHolders() {
+    return Source.from(Bucket.NAMES)
+        .mapAsync(READS, replicas::readHere)
+        .mapConcat(bucket -> bucket.map(Bucket::worlds).orElse(List.of()))
+        .collectType(WorldRecord.Created.class)
+        .filter(world -> world.request().recovery() instanceof Recovery.Respawn)
+        .mapConcat(WorldRecord.Created::hosts)
+        .map(host -> host.host().node())
+        .runWith(Sink.seq(), replicas.system());
   }
 
   private CompletionStage<Optional<LeadershipTerm>> readTerm() {

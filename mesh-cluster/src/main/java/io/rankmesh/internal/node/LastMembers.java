@@ -1,55 +1,62 @@
 package io.rankmesh.internal.node;
 
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.discovery.FormerCluster;
 import io.rankmesh.internal.process.PrivateDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The addresses of the other members of a control plane node's cluster, in a file beside its store.
- * A node that is started again finds its cluster there. Without the file, it creates a new cluster.
+ * A restarted node finds its cluster there. Each line has an address, followed by the role if it is
+ * that of a control plane node.
  */
 record LastMembers(Path file) {
-  private static final Logger LOG = LoggerFactory.getLogger(LastMembers.class);
+  private static final String ROLE = " " + MeshRoles.SYSTEM;
+  private static final Pattern LINE = Pattern.compile("(akka://\\S+@\\S+:\\d+)(" + ROLE + ")?");
 
   static LastMembers in(Path directory) {
     return new LastMembers(directory.resolve("members"));
   }
 
-  /** Returns the addresses, {@code akka://mesh@10.0.0.3:41234}; empty if none are known. */
-  List<String> read() {
+  /**
+   * Returns the members; none if the file does not exist.
+   *
+   * @throws io.rankmesh.MeshException if the file can't be read or is damaged
+   */
+  FormerCluster read() {
+    List<String> controlPlane = new ArrayList<>();
+    List<String> others = new ArrayList<>();
     try {
-      return Files.exists(file) ? Files.readAllLines(file) : List.of();
+      for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+        Matcher member = LINE.matcher(line);
+        if (!member.matches()) {
+          throw new IOException("the file is damaged");
+        }
+        (member.group(2) == null ? others : controlPlane).add(member.group(1));
+      }
     } catch (IOException e) {
-      LOG.warn("{} can't be read: {}; the node may create a new cluster", file, e.toString());
-      return List.of();
+      throw StoreDirectory.refusal(
+          file,
+          "can't be read: " + StoreDirectory.reason(e),
+          "repair it, or stop all nodes and start this one with --force-new-cluster");
     }
+    return new FormerCluster(controlPlane, others);
   }
 
-  /**
-   * Replaces the addresses.
-   *
-   * @return false if that has failed; the reason is logged, because the cluster works without the
-   *     file
-   */
-  boolean write(List<String> addresses) {
-    Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-    try {
-      PrivateDirectory.create(Optional.ofNullable(file.getParent()).orElse(Path.of(".")));
-      Files.write(temporary, addresses);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      return true;
-    } catch (IOException e) {
-      LOG.warn(
-          "{} can't be written: {}; after a restart, this node may create a new cluster",
-          file,
-          e.toString());
-      return false;
-    }
+  /** Replaces the members. A failure or a crash leaves the old ones or the new ones. */
+  void write(FormerCluster members) throws IOException {
+    List<String> lines = new ArrayList<>(members.others());
+    members.controlPlane().forEach(node -> lines.add(node + ROLE));
+    Path directory = file.toAbsolutePath().getParent();
+    PrivateDirectory.create(directory);
+    StoreDirectory.replace(file, StandardCharsets.UTF_8.encode(String.join("\n", lines)));
+    StoreDirectory.force(directory);
   }
 }

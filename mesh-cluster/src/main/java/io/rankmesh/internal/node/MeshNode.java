@@ -41,6 +41,7 @@ import io.rankmesh.topology.Incarnation;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
@@ -61,6 +62,7 @@ public final class MeshNode implements Extension {
   private final ActorSystem<?> system;
   private final ActorTypes actorTypes;
   private final Member self;
+  private final Optional<ControlPlaneNode> controlPlaneNode;
   private final ActorRef<SystemMessage> controlPlane;
   private final ActorRef<Object> codeAgent;
   private final CompletableFuture<Done> ended = new CompletableFuture<>();
@@ -77,12 +79,13 @@ public final class MeshNode implements Extension {
                 () -> codeKeepers(system)),
             CODE_AGENT,
             CodeAgent.DISPATCHER);
-    Behavior<SystemMessage> whenElected = Behaviors.empty();
-    if (self.hasRole(MeshRoles.SYSTEM)) {
-      ControlPlaneNode node = new ControlPlaneNode(system, codeAgent.narrow());
-      node.whenEnded().thenAccept(ended::complete);
-      whenElected = node.whenElected();
-    }
+    this.controlPlaneNode =
+        self.hasRole(MeshRoles.SYSTEM)
+            ? Optional.of(new ControlPlaneNode(system, codeAgent.narrow()))
+            : Optional.empty();
+    controlPlaneNode.ifPresent(node -> node.whenEnded().thenAccept(ended::complete));
+    Behavior<SystemMessage> whenElected =
+        controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
     DowningCheck.warn(system);
     if (self.hasRole(MeshRoles.SYSTEM) || self.hasRole(MeshRoles.HOST)) {
@@ -197,6 +200,10 @@ public final class MeshNode implements Extension {
   /** Completes when the control plane has requested the end of the components on this node. */
   public CompletableFuture<Done> whenEnded() {
     return ended;
+  }
+
+  Optional<ControlPlaneNode> controlPlaneNode() {
+    return controlPlaneNode;
   }
 
   /** Returns whether this node has role {@code mesh-system}. */

@@ -87,12 +87,12 @@ final class Replicas {
     return untilMajority(
         timeout ->
             ask(Replicator.GetReplicaCount::new)
-                .thenCompose(count -> doneIf(count.n() >= members.upNodes())));
+                .thenCompose(count -> doneIf(members.isComplete(count.n()))));
   }
 
   /** Reads the merged value of a majority; empty if no value exists. */
   <T extends StoredData> CompletionStage<Optional<T>> read(StoredData.Name<T> name) {
-    return untilMajority(timeout -> get(name, members.quorum().read(timeout)));
+    return untilMajority(timeout -> get(name, readFrom(members.quorum(), timeout)));
   }
 
   /** Reads the value that this node has. */
@@ -101,14 +101,45 @@ final class Replicas {
   }
 
   /**
-   * Applies the change to the local value at once and only once. Completes when a majority has the
-   * result. If {@code change} throws, the stage fails with that exception and the value stays
-   * unchanged.
+   * Applies the change to the local value at once and only once. Completes when a majority has
+   * stored the result. If {@code change} throws, the stage fails with that exception and the value
+   * stays unchanged.
+   *
+   * <p>Akka counts this node even if its disk has failed or does not reply. So a local write checks
+   * the disk, and if that fails, one more of the other nodes must store the result.
    */
   <T extends StoredData> CompletionStage<Done> write(
       StoredData.Name<T> name, T initial, UnaryOperator<T> change) {
     UnaryOperator<T> once = once(change);
-    return untilMajority(timeout -> update(name, initial, once, members.quorum().write(timeout)));
+    Function<Replicator.WriteConsistency, CompletionStage<Done>> write =
+        consistency -> update(name, initial, once, consistency);
+    return untilMajority(
+        timeout -> {
+          int quorum = members.quorum();
+          return write
+              .apply(writeTo(quorum, timeout))
+              .thenCompose(
+                  onOthers ->
+                      write
+                          .apply(Replicator.writeLocal())
+                          .exceptionallyCompose(
+                              notHere -> write.apply(writeTo(quorum + 1, timeout))));
+        });
+  }
+
+  // Akka's majorities shrink with the cluster, even below their minimum. Its fixed numbers do not,
+  // but must be at least 2.
+
+  private static Replicator.ReadConsistency readFrom(int nodes, Duration timeout) {
+    return nodes > 1
+        ? new Replicator.ReadFrom(nodes, timeout)
+        : new Replicator.ReadMajority(timeout);
+  }
+
+  private static Replicator.WriteConsistency writeTo(int nodes, Duration timeout) {
+    return nodes > 1
+        ? new Replicator.WriteTo(nodes, timeout)
+        : new Replicator.WriteMajority(timeout);
   }
 
   /**

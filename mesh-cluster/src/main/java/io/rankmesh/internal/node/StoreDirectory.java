@@ -224,7 +224,12 @@ final class StoreDirectory implements AutoCloseable {
     ByteBuffer all = ByteBuffer.allocate(HEADER + content.length);
     all.putLong(MAGIC).putInt(version.protocol()).putInt(content.length).putInt(checksum(content));
     all.put(content).flip();
-    Path temporary = directory.resolve(name + TEMPORARY);
+    replace(directory.resolve(name), all);
+  }
+
+  /** Replaces the content of a file atomically. */
+  static void replace(Path target, ByteBuffer all) throws IOException {
+    Path temporary = target.resolveSibling(target.getFileName() + TEMPORARY);
     try (FileChannel file =
         FileChannel.open(
             temporary,
@@ -236,11 +241,11 @@ final class StoreDirectory implements AutoCloseable {
       }
       file.force(true);
     }
-    Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Makes renamed files survive a power failure. */
-  private static void force(Path directory) throws IOException {
+  static void force(Path directory) throws IOException {
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
         entries.force(true);

@@ -9,9 +9,23 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ClusterReturnTest {
-  private final ClusterReturn decision = new ClusterReturn(Duration.ofNanos(10));
+  private final ClusterReturn decision =
+      new ClusterReturn(Duration.ofNanos(10), List.of("holder"), Duration.ofNanos(600));
+
+  @ParameterizedTest
+  @DisplayName("SA-25: it gives up a host that may hold a lease only after the grace period")
+  @EnumSource(names = {"NONE", "OPEN"})
+  void waitsForLeases(Answer answer) {
+    Map<String, Answer> host = Map.of("holder", answer);
+
+    assertThat(decision.next(host, 0)).isNotEqualTo(new Step.Create());
+    assertThat(decision.next(host, 599)).isNotEqualTo(new Step.Create());
+    assertThat(decision.next(host, 600)).isEqualTo(new Step.Create());
+  }
 
   @Test
   @DisplayName("SA-25: a control plane that is started again joins the surviving members")
@@ -24,11 +38,10 @@ class ClusterReturnTest {
   @Test
   @DisplayName("SA-25: it creates a new cluster at once if all known members have ended")
   void createsAClusterWhenNobodyIsLeft() {
-    Map<String, Answer> none = Map.of("h1", Answer.REFUSED, "h2", Answer.REFUSED);
+    Map<String, Answer> none = Map.of("h1", Answer.REFUSED, "holder", Answer.REFUSED);
 
     assertThat(decision.next(none, 0)).isEqualTo(new Step.Create());
-    assertThat(new ClusterReturn(Duration.ofNanos(10)).next(Map.of(), 0))
-        .isEqualTo(new Step.Create());
+    assertThat(decision.next(Map.of(), 0)).isEqualTo(new Step.Create());
   }
 
   @Test

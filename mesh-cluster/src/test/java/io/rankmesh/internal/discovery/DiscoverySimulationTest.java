@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * of the control plane nodes has joined it, even if some of them have ended since. Members that
  * can't reach the majority of their cluster end themselves, and so do hosts that wait for their old
  * control plane and find a new one ({@code DowningActor}). The network is never cut while the
- * majority of a control plane has ended, because the rest would continue (docs/adr/0023).
+ * majority of a control plane has ended, because the model has no store that would stop the rest.
  */
 class DiscoverySimulationTest {
   private static final int ANSWER = 25;
@@ -150,12 +151,13 @@ class DiscoverySimulationTest {
                 node,
                 now,
                 node.startsWith("s"),
-                stores.getOrDefault(node, List.of()),
+                FormerCluster.NONE.with(stores.getOrDefault(node, List.of())),
+                List.of(),
                 new DiscoverySettings(
-                    AddressSource.parse("dns:mesh"),
+                    Optional.of(AddressSource.parse("dns:mesh")), List.of(),
                     nodes,
                     Duration.ofNanos(ANSWER),
-                    Duration.ofNanos(SILENCE)),
+                    Duration.ofNanos(SILENCE), Duration.ZERO),
                 random::nextLong);
         lookUp(election, 0.75);
         running.put(node, new Process(node, election));

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class FounderElectionTest {
   private static final int ANSWER = 10;
@@ -24,17 +26,17 @@ class FounderElectionTest {
 
   private FounderElection controlPlane(String self, int nodes) {
     FounderElection election =
-        new FounderElection(self, 0, true, List.of(), settings(nodes), () -> ids++);
+        new FounderElection(self, 0, true, FormerCluster.NONE, List.of(), settings(nodes), () -> ids++);
     election.listed(List.of());
     return election;
   }
 
   private static DiscoverySettings settings(int nodes) {
     return new DiscoverySettings(
-        AddressSource.parse("dns:mesh"),
+        Optional.of(AddressSource.parse("dns:mesh")), List.of(),
         nodes,
         Duration.ofNanos(ANSWER),
-        Duration.ofNanos(SILENCE));
+        Duration.ofNanos(SILENCE), Duration.ZERO);
   }
 
   private Step next(FounderElection election, long now) {
@@ -60,7 +62,7 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-8: no node creates a cluster before it knows the others")
   void waitsForTheList() {
-    FounderElection a = new FounderElection("a", 0, true, List.of(), settings(1), () -> 0);
+    FounderElection a = new FounderElection("a", 0, true, FormerCluster.NONE, List.of(), settings(1), () -> 0);
 
     assertThat(next(a, 0)).isEqualTo(new Step.Wait(List.of("a")));
     a.listed(List.of());
@@ -70,7 +72,7 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-8: a node that is started again returns to the hosts that it knew")
   void returnsToItsCluster() {
-    FounderElection a = new FounderElection("a", 0, true, List.of("b", "h"), settings(3), () -> 0);
+    FounderElection a = new FounderElection("a", 0, true, new FormerCluster(List.of("b"), List.of("h")), List.of(), settings(3), () -> 0);
     a.listed(List.of());
     machines.putAll(Map.of("b", Answer.OPEN, "h", Answer.OPEN));
 
@@ -87,7 +89,7 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-8: a node does not return to hosts if the others have created a new cluster")
   void prefersTheNewCluster() {
-    FounderElection a = new FounderElection("a", 0, true, List.of("h"), settings(3), () -> 0);
+    FounderElection a = new FounderElection("a", 0, true, new FormerCluster(List.of(), List.of("h")), List.of(), settings(3), () -> 0);
     a.listed(List.of("b"));
     machines.putAll(Map.of("b", Answer.OPEN, "h", Answer.OPEN));
     a.heard(new NodeStatus("h", 0, false, Stage.UP, false, Optional.empty()), 0);
@@ -109,6 +111,52 @@ class FounderElectionTest {
     machines.put("b", Answer.OPEN);
     a.heard(looking("b", false, Optional.empty()), 1_000);
     assertThat(next(a, 1_000)).isEqualTo(new Step.Wait(List.of("a", "b")));
+  }
+
+  /** Returns node a of a mesh that has grown from one control plane node to a, b and c. */
+  private static FounderElection ofGrownMesh() {
+    DiscoverySettings seeds =
+        new DiscoverySettings(
+            Optional.empty(),
+            List.of(),
+            1,
+            Duration.ofNanos(ANSWER),
+            Duration.ofNanos(SILENCE),
+            Duration.ZERO);
+    FormerCluster former = new FormerCluster(List.of("b", "c"), List.of());
+    FounderElection a = new FounderElection("a", 0, true, former, List.of(), seeds, () -> 0);
+    a.listed(List.of());
+    return a;
+  }
+
+  @ParameterizedTest
+  @DisplayName("SA-25: only votes of its former control plane nodes let a node create a cluster")
+  @EnumSource
+  void needsAMajorityOfItsFormerCluster(Answer answer) {
+    FounderElection a = ofGrownMesh();
+    Optional<Candidate> vote = Optional.of(new Candidate("a", 0));
+    machines.putAll(Map.of("b", answer, "c", answer));
+
+    assertThat(next(a, 0)).isNotEqualTo(new Step.Create());
+    a.heard(looking("stranger", true, vote), 1_000);
+    assertThat(next(a, 1_000)).isInstanceOf(Step.Wait.class);
+    assertThat(a.contacts()).contains("b", "c");
+
+    machines.put("b", Answer.OPEN);
+    a.heard(looking("b", true, vote), 1_001);
+    assertThat(next(a, 1_001)).isEqualTo(new Step.Create());
+  }
+
+  @Test
+  @DisplayName("SA-25: two restarted nodes do not take each other for their former cluster")
+  void doesNotReturnToAReturningNode() {
+    FounderElection a = ofGrownMesh();
+    machines.putAll(Map.of("b", Answer.OPEN, "c", Answer.REFUSED));
+    a.heard(in("b", Stage.RETURNING), 0);
+
+    next(a, 0);
+
+    assertThat(a.status(Stage.LOOKING).stage()).isEqualTo(Stage.LOOKING);
   }
 
   @Test
@@ -177,7 +225,7 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-8: hosts join a cluster only when it works, control plane nodes before")
   void joinsAnExistingCluster() {
-    FounderElection host = new FounderElection("h", 0, false, List.of(), settings(3), () -> 0);
+    FounderElection host = new FounderElection("h", 0, false, FormerCluster.NONE, List.of(), settings(3), () -> 0);
     FounderElection c = controlPlane("c", 3);
     for (FounderElection node : List.of(host, c)) {
       node.heard(in("a", Stage.JOINING), 0);
@@ -219,7 +267,7 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-7: a host asks one control plane node, and the next if that does not help")
   void aHostAsksOneNodeAtATime() {
-    FounderElection host = new FounderElection("h", 0, false, List.of(), settings(3), () -> 0);
+    FounderElection host = new FounderElection("h", 0, false, FormerCluster.NONE, List.of(), settings(3), () -> 0);
     machines.putAll(Map.of("a", Answer.OPEN, "b", Answer.OPEN, "c", Answer.REFUSED));
 
     assertThat(host.asks(machines, 0)).containsExactly("a");

@@ -56,13 +56,29 @@ class NodeConfigTest {
   @DisplayName("SY-8: a cluster without seeds works with a majority of the control plane nodes")
   void aClusterWithoutSeedsNeedsAMajority() {
     String needed = "akka.cluster.role.mesh-system.min-nr-of-members";
-    Config five = ConfigFactory.parseString("mesh.discovery.nodes = 5");
+    Config five = ConfigFactory.parseString("mesh.control-plane-nodes = 5");
     NodeConfig system = NodeConfig.withRoles(MeshRoles.SYSTEM);
 
     assertThat(system.load().hasPath(needed)).isFalse();
     assertThat(system.discover("dns:mesh").load().getInt(needed)).isEqualTo(2);
     assertThat(system.over(five).getInt(needed)).isEqualTo(3);
-    assertThat(system.seeds(List.of()).over(five).hasPath(needed)).isFalse();
+    assertThat(system.seeds(List.of()).over(five).getInt(needed)).isEqualTo(3);
+  }
+
+  @Test
+  @DisplayName("SY-8: the seeds of a standalone mesh are its control plane nodes")
+  void theSeedsAreTheControlPlaneNodes() {
+    assertThat(nodes("akka://mesh@a:1", "akka://mesh@self:1", "akka://mesh@c:1")).isEqualTo(3);
+    assertThat(nodes("akka://mesh@a:1", "akka://mesh@c:1")).isEqualTo(1);
+    assertThat(nodes("akka://shop@a:1", "akka://shop@self:1")).isEqualTo(1);
+  }
+
+  private static int nodes(String... seeds) {
+    return NodeConfig.withRoles(MeshRoles.SYSTEM)
+        .address("self", 1)
+        .seeds(List.of(seeds))
+        .load()
+        .getInt("mesh.control-plane-nodes");
   }
 
   @Test

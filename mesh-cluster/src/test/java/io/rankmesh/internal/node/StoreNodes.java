@@ -6,6 +6,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
+import akka.cluster.typed.Leave;
 import akka.remote.RARP;
 import akka.remote.testkit.Blackhole$;
 import akka.remote.testkit.Direction;
@@ -21,7 +22,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.function.IntFunction;
 
 /**
  * Control-plane nodes, each with its own ActorSystem in this JVM, whose network can be cut. Lost
@@ -35,14 +38,23 @@ final class StoreNodes implements AutoCloseable {
           akka.remote.artery.advanced.test-mode = on
           mesh.store.answer-timeout = 500ms
           mesh.store.host-copies = 0
+          akka.cluster.role.mesh-system.min-nr-of-members = 1
           """)
           .withFallback(ConfigFactory.defaultApplication());
 
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
   private final List<Replicas> replicas = new ArrayList<>();
 
+  private final IntFunction<Map<String, ?>> settings;
+
   /** Starts this number of nodes. Returns when they have joined. */
   StoreNodes(int count) {
+    this(count, node -> Map.of());
+  }
+
+  /** Starts nodes with additional settings for each number. */
+  StoreNodes(int count, IntFunction<Map<String, ?>> settings) {
+    this.settings = settings;
     for (int i = 0; i < count; i++) {
       add();
     }
@@ -50,7 +62,8 @@ final class StoreNodes implements AutoCloseable {
 
   /** Starts another node. Returns its number when it has joined. */
   int add() {
-    Config config = NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).over(SETTINGS);
+    Config own = ConfigFactory.parseMap(settings.apply(systems.size())).withFallback(SETTINGS);
+    Config config = NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).over(own);
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);
     systems.add(system);
@@ -58,7 +71,7 @@ final class StoreNodes implements AutoCloseable {
         new Replicas(
             system,
             StoreSettings.from(config),
-            new ControlPlaneMembers(system, Duration.ofDays(1))));
+            new ControlPlaneMembers(system, Duration.ZERO)));
     Cluster.get(system).manager().tell(Join.create(address(0)));
     Waiting.untilAsserted(
         () -> {
@@ -89,6 +102,17 @@ final class StoreNodes implements AutoCloseable {
 
   Replicas replicas(int node) {
     return replicas.get(node);
+  }
+
+  /** Makes a node remove all others from its cluster. */
+  void removeOthers(int node) {
+    Cluster cluster = Cluster.get(systems.get(node));
+    for (int other = 0; other < systems.size(); other++) {
+      if (other != node) {
+        cluster.manager().tell(new Leave(address(other)));
+      }
+    }
+    Waiting.until("the removal", () -> cluster.state().members().size() == 1);
   }
 
   /** Cuts the connections between this node and the others. */
