@@ -388,6 +388,6 @@ public final class ControlPlaneClient {
         + " (sent at "
         + LocalTime.ofInstant(since, ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS)
         + "); is a node with role mesh-system running? If it was just lost, try again when"
-        + " another one has taken over";
+        + " another one has taken over. Its log shows if it waits for a majority or a disk";
   }
 }

@@ -163,7 +163,7 @@ class RepeatedRequestsTest {
         .hasMessageMatching(
             "system: the control plane did not answer the request for a snapshot within 200 ms \\(sent at [0-9:]{5,8}\\);"
                 + " is a node with role mesh-system running\\? If it was just lost, try again when"
-                + " another one has taken over");
+                + " another one has taken over. Its log shows if it waits for a majority or a disk");
     hasty.shutdownTestKit();
   }
 
