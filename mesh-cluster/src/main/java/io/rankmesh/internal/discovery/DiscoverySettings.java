@@ -2,6 +2,7 @@ package io.rankmesh.internal.discovery;
 
 import com.typesafe.config.Config;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.downing.MeshDowning;
 import io.rankmesh.protocol.settings.Settings;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ public record DiscoverySettings(
   public static final String SEEDS = "akka.cluster.seed-nodes";
   public static final String NODES = "mesh.control-plane-nodes";
 
+  private static final String DOWNING = "akka.cluster.downing-provider-class";
   private static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
   private static final String PORT = "akka.remote.artery.canonical.port";
   private static final int MOST_NODES = 99;
@@ -64,10 +66,14 @@ public record DiscoverySettings(
         .indexOf(config.getString(HOSTNAME) + ":" + config.getInt(PORT));
   }
 
-  /** Returns false if the seeds are nodes of an application's cluster. */
+  /** The cluster of an application has another downing provider, or another name. */
   public static boolean isStandalone(Config config) {
-    return config.getStringList(SEEDS).stream()
-        .allMatch(seed -> seed.startsWith("akka://" + NodeConfig.SYSTEM_NAME + "@"));
+    if (config.hasPath(DOWNING) && !config.getString(DOWNING).isEmpty()) {
+      return config.getString(DOWNING).equals(MeshDowning.class.getName());
+    }
+    return !config.hasPath(SEEDS)
+        || config.getStringList(SEEDS).stream()
+            .allMatch(seed -> seed.startsWith("akka://" + NodeConfig.SYSTEM_NAME + "@"));
   }
 
   private static Duration silence(Config config) {
