@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.internal.discovery.AddressSource;
+import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FounderElection;
 import io.rankmesh.internal.downing.MeshDowning;
 import java.nio.file.Path;
@@ -31,8 +32,8 @@ public final class NodeConfig {
   static final String DISCOVERY = "mesh.discovery.source";
   static final String OFF = "off";
 
-  private static final String SEEDS = "akka.cluster.seed-nodes";
-  private static final String DOWNING = "akka.cluster.downing-provider-class";
+  private static final int DISCOVERED_NODES = 3;
+
   private static final String DETECTION = "mesh.detection";
   private static final List<String> DETECTIONS = List.of("normal", "fast", "patient");
 
@@ -104,7 +105,7 @@ public final class NodeConfig {
    * uses Akka's split brain resolver and cluster settings ({@code mesh-embedded.conf}).
    */
   public NodeConfig seeds(List<String> seeds) {
-    values.put(SEEDS, seeds);
+    values.put(DiscoverySettings.SEEDS, seeds);
     values.put(DISCOVERY, OFF);
     return this;
   }
@@ -166,13 +167,15 @@ public final class NodeConfig {
     }
     Config chosen = own.withFallback(ConfigFactory.defaultOverrides()).withFallback(application);
     Config known = chosen.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-    if (isFirstSeed(known)) {
+    if (DiscoverySettings.seedIndex(known) == 0) {
       chosen = chosen.withFallback(FIRST_SEED);
     }
     if (known.hasPath(TRANSPORT) && known.getString(TRANSPORT).equals("aeron-udp")) {
       chosen = chosen.withFallback(WITHOUT_PORTS);
     }
     chosen = chosen.withFallback(detection(known));
+    chosen =
+        chosen.withFallback(ConfigFactory.parseMap(Map.of(DiscoverySettings.NODES, nodes(known))));
     if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {
       chosen = chosen.withFallback(DISCOVERED);
     }
@@ -214,30 +217,20 @@ public final class NodeConfig {
    * nodes, so two of them can't work at the same time.
    */
   private Config admission(Config all) {
-    return all.getString(DISCOVERY).equals(OFF) || !roles.contains(MeshRoles.SYSTEM)
+    int nodes = DiscoverySettings.nodes(all);
+    return nodes == 1 || !roles.contains(MeshRoles.SYSTEM)
         ? ConfigFactory.empty()
         : ConfigFactory.parseMap(
             Map.of(
                 "akka.cluster.role." + MeshRoles.SYSTEM + ".min-nr-of-members",
-                FounderElection.majority(all.getInt("mesh.discovery.nodes"))));
+                FounderElection.majority(nodes)));
   }
 
   private static Config program(Config known) {
     Config program = ConfigFactory.parseResources("mesh-program.conf");
-    return joinsApplication(known)
-        ? ConfigFactory.parseResources("mesh-embedded.conf")
-            .withFallback(program.withoutPath("akka.cluster"))
-        : program;
-  }
-
-  /** The cluster of an application has another downing provider, or another name. */
-  private static boolean joinsApplication(Config known) {
-    if (known.hasPath(DOWNING) && !known.getString(DOWNING).isEmpty()) {
-      return !known.getString(DOWNING).equals(MeshDowning.class.getName());
-    }
-    return known.hasPath(SEEDS)
-        && known.getStringList(SEEDS).stream()
-            .anyMatch(seed -> !seed.startsWith("akka://" + SYSTEM_NAME + "@"));
+    return DiscoverySettings.isStandalone(known)
+        ? program
+        : ConfigFactory.parseResources("mesh-embedded.conf").withFallback(program.withoutPath("akka.cluster"));
   }
 
   private static Config detection(Config known) {
@@ -251,19 +244,14 @@ public final class NodeConfig {
         : ConfigFactory.parseResources("mesh-" + detection + ".conf");
   }
 
-  private static boolean isFirstSeed(Config known) {
-    if (!known.hasPath(SEEDS)
-        || !known.hasPath("akka.remote.artery.canonical.hostname")
-        || !known.hasPath("akka.remote.artery.canonical.port")) {
-      return false;
+  /** Returns the default number of control plane nodes. */
+  private static int nodes(Config known) {
+    if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {
+      return DISCOVERED_NODES;
     }
-    String self =
-        "@%s:%s"
-            .formatted(
-                known.getString("akka.remote.artery.canonical.hostname"),
-                known.getInt("akka.remote.artery.canonical.port"));
-    return known.getStringList(SEEDS).stream().findFirst().stream()
-        .anyMatch(seed -> seed.endsWith(self));
+    return DiscoverySettings.seedIndex(known) >= 0 && DiscoverySettings.isStandalone(known)
+        ? (int) known.getStringList(DiscoverySettings.SEEDS).stream().distinct().count()
+        : 1;
   }
 
   /**
