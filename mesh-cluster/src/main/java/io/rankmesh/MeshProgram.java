@@ -126,12 +126,7 @@ public final class MeshProgram {
     AtomicBoolean wasUp = new AtomicBoolean();
     Behavior<SelfUp> announcer = announcer(name, wasUp);
     ActorSystem<SelfUp> system =
-        start(
-            name,
-            announcer,
-            systemName(config),
-            entry.config(),
-            Instant.now().plus(portTimeout));
+        start(name, announcer, systemName(config), entry.config(), Instant.now().plus(portTimeout));
     NodeEnd end = NodeEnd.of(system, NodeEnd.phaseTimeout(system));
     Mesh mesh = mesh(system, parts);
     warnIfInit(name, config);

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FounderElection;
-import io.rankmesh.internal.downing.MeshDowning;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -230,7 +229,8 @@ public final class NodeConfig {
     Config program = ConfigFactory.parseResources("mesh-program.conf");
     return DiscoverySettings.isStandalone(known)
         ? program
-        : ConfigFactory.parseResources("mesh-embedded.conf").withFallback(program.withoutPath("akka.cluster"));
+        : ConfigFactory.parseResources("mesh-embedded.conf")
+            .withFallback(program.withoutPath("akka.cluster"));
   }
 
   private static Config detection(Config known) {

@@ -27,7 +27,7 @@ class TlsKeysTest {
   @TempDir Path directory;
 
   @Test
-  @DisplayName("SY-20: concurrent first commands get the same private keys")
+  @DisplayName("SY-9: concurrent first commands get the same private keys")
   void createsTheKeysOnce() throws Exception {
     Map<String, String> environment = Map.of("HOME", directory.toString());
     Callable<byte[]> command =
@@ -55,7 +55,7 @@ class TlsKeysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"rwxr-x---", "rwx-----x", "rwxrwxrwx"})
-  @DisplayName("SY-20: keys in a directory that is open to others are refused")
+  @DisplayName("SY-9: keys in a directory that is open to others are refused")
   void refusesAnOpenDirectory(String permissions) throws IOException {
     Files.copy(KEYS.directory().resolve(FILE), directory.resolve(FILE));
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(permissions));
@@ -85,7 +85,7 @@ class TlsKeysTest {
   }
 
   @Test
-  @DisplayName("SY-20: no setting overrides the selected keys")
+  @DisplayName("SY-9: no setting overrides the selected keys")
   void selectedKeysOverrideAllSettings() {
     Config other =
         ConfigFactory.parseString(

@@ -46,7 +46,7 @@ class DownCommandTest {
   }
 
   @Test
-  @DisplayName("SY-31: a host without a control plane downs nodes only if all are unreachable")
+  @DisplayName("SY-12: a host without a control plane downs nodes only if all are unreachable")
   void downsOnlyUnreachableMembers() {
     String host = start(MeshRoles.HOST);
     String control = start(MeshRoles.SYSTEM);
@@ -69,7 +69,8 @@ class DownCommandTest {
         .contains("node 10.0.0.1:1 is not in the cluster", control, other);
 
     assertThat(RunningMesh.runAt(host, "down", other, "--json").succeeds().stdout())
-        .containsExactly("{\"downed\":[\"%s\"],\"unreachable\":[\"%s\"]}".formatted(other, control));
+        .containsExactly(
+            "{\"downed\":[\"%s\"],\"unreachable\":[\"%s\"]}".formatted(other, control));
     String hostAndPort = control.substring(control.indexOf('@') + 1);
     assertThat(RunningMesh.runAt(host, "down", hostAndPort, "--seed", control).succeeds().stdout())
         .startsWith("downed " + hostAndPort);

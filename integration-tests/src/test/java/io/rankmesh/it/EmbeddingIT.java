@@ -68,7 +68,7 @@ class EmbeddingIT {
   }
 
   @Test
-  @DisplayName("SY-30: a rolling update adds a mesh to an application with Akka's resolver")
+  @DisplayName("SY-11: a rolling update adds a mesh to an application with Akka's resolver")
   void addsAMeshByARollingUpdate() throws IOException {
     Documentation.assertJavaIsPartOf(
         PAGE, Path.of("src/test/java/io/rankmesh/it/consumer/Shop.java"));
@@ -132,7 +132,8 @@ class EmbeddingIT {
     String abruptExit = "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
     Config config =
         ConfigFactory.parseString(String.join("\n", SHOP, BLOCKS.get(0), seeds(seed), abruptExit));
-    ActorSystem<Void> node = PlainShop.start(config.withFallback(ConfigFactory.load()), onSingleton);
+    ActorSystem<Void> node =
+        PlainShop.start(config.withFallback(ConfigFactory.load()), onSingleton);
     nodes.add(node);
     return node;
   }
@@ -140,7 +141,8 @@ class EmbeddingIT {
   private Program meshNode(String command, String seed, String settings) throws IOException {
     Path file = Files.createTempFile(directory, command, ".conf");
     Files.writeString(
-        file, settings + "\nakka.cluster { gossip-interval = 200ms, leader-actions-interval = 200ms }");
+        file,
+        settings + "\nakka.cluster { gossip-interval = 200ms, leader-actions-interval = 200ms }");
     return closeLater(Program.mesh(command, "--port=0", "--seed", seed, "--config=" + file));
   }
 

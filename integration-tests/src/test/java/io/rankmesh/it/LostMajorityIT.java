@@ -52,7 +52,8 @@ class LostMajorityIT {
     createWorld();
     crash();
 
-    assertThat(start(1).stderr().awaitLine("waits for 1 more of 3")).contains("--force-new-cluster");
+    assertThat(start(1).stderr().awaitLine("waits for 1 more of 3"))
+        .contains("--force-new-cluster");
     start(2);
     assertHasWorld(2);
     crash();
@@ -64,7 +65,8 @@ class LostMajorityIT {
   }
 
   @Test
-  @DisplayName("SA-25: the first node of a mesh that has grown waits for the others and their state")
+  @DisplayName(
+      "SA-25: the first node of a mesh that has grown waits for the others and their state")
   void aGrownMeshNeedsItsMajority() throws IOException {
     seeds = List.of(0);
     start(0);

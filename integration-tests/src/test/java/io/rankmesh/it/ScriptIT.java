@@ -423,7 +423,7 @@ class ScriptIT {
   }
 
   @Test
-  @DisplayName("SY-21: the script refuses a cache that another user can have filled")
+  @DisplayName("SY-10: the script refuses a cache that another user can have filled")
   void refusesACacheThatOthersControl() throws Exception {
     Sandbox sandbox = Sandbox.in(directory);
     sandbox.built(0);
@@ -450,7 +450,7 @@ class ScriptIT {
   }
 
   @Test
-  @DisplayName("SY-21: a checkout does not run a mesh.jar of its parent directory")
+  @DisplayName("SY-10: a checkout does not run a mesh.jar of its parent directory")
   void ignoresAJarBesideTheCheckout() throws Exception {
     Sandbox sandbox = Sandbox.in(Files.createDirectory(directory.resolve("checkout")));
     sandbox.built(0);

@@ -39,7 +39,7 @@ class TlsIT {
   private static final char[] PASSWORD = "rankmesh".toCharArray();
 
   @Test
-  @DisplayName("SY-20: by default, a node accepts only peers with the user's keys")
+  @DisplayName("SY-9: by default, a node accepts only peers with the user's keys")
   void acceptsOnlyTheKeysOfTheUser() throws Exception {
     try (Program system = DEFAULT.start("system", "--port=0")) {
       KeyManagerFactory stranger = KeyManagerFactory.getInstance("PKIX");
@@ -89,7 +89,7 @@ class TlsIT {
         "run TLS --port=0 -- true",
         "run TLS --seed=127.0.0.1:1 -- true"
       })
-  @DisplayName("SY-20: no command ignores --tls")
+  @DisplayName("SY-9: no command ignores --tls")
   void failsWithoutTheSelectedKeys(String command, @TempDir Path empty) {
     MainInThisJvm.Ran missing = run(command.replace("TLS", "--tls=" + empty));
     assertThat(missing.exitCode()).isEqualTo(1);
@@ -131,7 +131,7 @@ class TlsIT {
   }
 
   @Test
-  @DisplayName("SY-20: --insecure warns")
+  @DisplayName("SY-9: --insecure warns")
   void warnsWithoutTls() {
     assertThat(run("ps --insecure --seed=127.0.0.1:1").stderr())
         .anyMatch(line -> line.startsWith("warning: --insecure turns TLS off"));
@@ -143,7 +143,7 @@ class TlsIT {
 
   @Test
   @Tag("faults")
-  @DisplayName("SY-20: the selected keys reach nodes, procs and the program in any environment")
+  @DisplayName("SY-9: the selected keys reach nodes, procs and the program in any environment")
   void passesTheKeysToAllProcesses(@TempDir Path state) {
     Map<String, String> environment =
         Map.of(

@@ -113,8 +113,8 @@ final class MeshProcesses implements AutoCloseable {
   }
 
   /**
-   * Returns a builder for a JVM. The JVM reads its arguments from a file if one of them may be
-   * too long for the system, such as a class path with a thousand jars.
+   * Returns a builder for a JVM. The JVM reads its arguments from a file if one of them may be too
+   * long for the system, such as a class path with a thousand jars.
    */
   private static ProcessBuilder builder(List<String> java) throws IOException {
     if (java.stream().allMatch(argument -> argument.length() < LONG_ARGUMENT)) {

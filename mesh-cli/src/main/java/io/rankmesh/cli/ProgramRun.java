@@ -29,7 +29,8 @@ final class ProgramRun {
 
   /** A line that a node prints about itself when it starts. */
   private static final Pattern OF_NODE =
-      Pattern.compile("(host|system) (listens|is up) at akka:.*|" + Pattern.quote(TlsOptions.WARNING));
+      Pattern.compile(
+          "(host|system) (listens|is up) at akka:.*|" + Pattern.quote(TlsOptions.WARNING));
 
   /** Label of the worlds that a program creates on a running mesh. */
   private static final String PROGRAM = "program";
@@ -171,10 +172,7 @@ final class ProgramRun {
     CompletableFuture<Void> up = new CompletableFuture<>();
     CompletableFuture<Void> end =
         processes.start(
-            "system",
-            line -> up.complete(null),
-            line -> print("system", line, System.err),
-            system);
+            "system", line -> up.complete(null), line -> print("system", line, System.err), system);
     try {
       Await.value(CompletableFuture.anyOf(up, end));
     } catch (RuntimeException e) {

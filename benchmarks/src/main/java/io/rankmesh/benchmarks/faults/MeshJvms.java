@@ -57,8 +57,9 @@ final class MeshJvms implements AutoCloseable {
   private record SystemNode(int port, Process process) {}
 
   /**
-   * Starts a majority of the control plane nodes together, and then one node after another. Of nodes
-   * that come up together, the one with the lowest port is the oldest, and runs the control plane.
+   * Starts a majority of the control plane nodes together, and then one node after another. Of
+   * nodes that come up together, the one with the lowest port is the oldest, and runs the control
+   * plane.
    *
    * @param options JVM options of all nodes
    */

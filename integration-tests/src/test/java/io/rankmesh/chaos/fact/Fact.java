@@ -30,8 +30,8 @@ public sealed interface Fact {
   record Decided(long epoch, String text) implements Fact {}
 
   /**
-   * A process resumes from a pause in which nothing could stop it: it is the JVM of a
-   * node, or its guard was paused, too.
+   * A process resumes from a pause in which nothing could stop it: it is the JVM of a node, or its
+   * guard was paused, too.
    */
   record Resumed(long pid) implements Fact {}
 

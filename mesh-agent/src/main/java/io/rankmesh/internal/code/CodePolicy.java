@@ -6,7 +6,6 @@ import com.typesafe.config.Config;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.process.ManifestClassPath;
-import io.rankmesh.protocol.settings.Settings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

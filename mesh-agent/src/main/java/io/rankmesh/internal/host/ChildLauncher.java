@@ -337,7 +337,8 @@ final class ChildLauncher {
             launch
                 .rendezvous()
                 .map(at -> new ProgramEnvironment(proc.rank(), launch.shape(), localRank, at));
-        return programs.launch(proc, program, directory, group, identity(launch, localRank), log, term);
+        return programs.launch(
+            proc, program, directory, group, identity(launch, localRank), log, term);
       }
       if (launch.environment() instanceof Environment.Jvm world) {
         command = jvm(new SpareProcs.Template(world, jars), variables);

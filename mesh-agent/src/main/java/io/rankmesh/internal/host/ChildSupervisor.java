@@ -426,7 +426,10 @@ final class ChildSupervisor {
 
   /** Releases the lease after the last proc, unless an abandoned actor may still be running. */
   private void completeShutdown() {
-    if (processEnds && !shutDown.isDone() && running.isEmpty() && abandoned.containsAll(localAgents)) {
+    if (processEnds
+        && !shutDown.isDone()
+        && running.isEmpty()
+        && abandoned.containsAll(localAgents)) {
       if (abandoned.isEmpty()) {
         setup.lease().release();
       }

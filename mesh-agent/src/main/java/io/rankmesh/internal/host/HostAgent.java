@@ -135,9 +135,8 @@ public final class HostAgent {
   }
 
   /**
-   * Lets the actors in the host's procs stop before the host's ActorSystem does (HA-5). The
-   * procs of a host that was removed from the cluster may already run elsewhere, so they end
-   * immediately.
+   * Lets the actors in the host's procs stop before the host's ActorSystem does (HA-5). The procs
+   * of a host that was removed from the cluster may already run elsewhere, so they end immediately.
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<Command> self) {
     shutdown.addTask(

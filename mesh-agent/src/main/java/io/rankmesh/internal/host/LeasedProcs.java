@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * The procs that run only under the {@link HostLease}. They wait until the host holds the lease,
  * and are killed when it expires. The lease is checked only while there are such procs.
  *
- * <p>Any thread may call {@link #admit} and {@link #term}. The other methods are for the host's agent.
+ * <p>Any thread may call {@link #admit} and {@link #term}. The other methods are for the host's
+ * agent.
  */
 final class LeasedProcs {
   static final Outcome STOPPED_WAITING =

@@ -181,7 +181,11 @@ record ActorRequests(
         type.messages(),
         ports ->
             CurrentHeaders.startWith(
-                headers, () -> type.create(new SpawnContext(ports.id(), shape, setup.incarnation().start(), ports), params)));
+                headers,
+                () ->
+                    type.create(
+                        new SpawnContext(ports.id(), shape, setup.incarnation().start(), ports),
+                        params)));
   }
 
   private ActorId actor(ResourceName name) {

@@ -78,7 +78,11 @@ public final class ProcAgent {
   private Epoch newestJoin = new Epoch(0); // of a request to join, or of its reply
 
   private ProcAgent(
-      ActorContext<Object> context, TimerScheduler<Object> timers, ProcSetup setup, Epoch known, BooleanSupplier mayRun) {
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      ProcSetup setup,
+      Epoch known,
+      BooleanSupplier mayRun) {
     context.setLoggerName(ProcAgent.class);
     this.context = context;
     this.setup = setup;

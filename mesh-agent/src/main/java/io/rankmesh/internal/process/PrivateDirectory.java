@@ -18,9 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.StreamSupport;
 
-/**
- * Directories for keys, state and code. Only the user of this process has access to them.
- */
+/** Directories for keys, state and code. Only the user of this process has access to them. */
 public final class PrivateDirectory {
   /**
    * The lock files that this JVM has locked. File locks exclude only other processes, and closing a

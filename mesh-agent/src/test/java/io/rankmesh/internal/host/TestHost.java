@@ -213,7 +213,8 @@ final class TestHost implements AutoCloseable {
     TestProbe<SpawnProcReply> caller = probe(SpawnProcReply.class);
     ProcStarts starts = ProcStarts.of(procs).get(0);
     agent.tell(
-        new HostMessage.SpawnProc(epoch, environment, starts, SHAPE, rendezvous, isLeased, caller.getRef()));
+        new HostMessage.SpawnProc(
+            epoch, environment, starts, SHAPE, rendezvous, isLeased, caller.getRef()));
     return caller.receiveMessage();
   }
 

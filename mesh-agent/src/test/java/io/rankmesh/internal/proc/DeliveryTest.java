@@ -65,7 +65,8 @@ class DeliveryTest {
     actor =
         kit.spawn(
             Behaviors.intercept(
-                () -> new ActorGuard<String>(ActorId.parse("train[0].receiver[0]"), () -> true), behavior));
+                () -> new ActorGuard<String>(ActorId.parse("train[0].receiver[0]"), () -> true),
+                behavior));
   }
 
   @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PrivateDirectoryTest {
   @Test
-  @DisplayName("SY-21: an existing directory for state or code is closed to other users")
+  @DisplayName("SY-10: an existing directory for state or code is closed to other users")
   void closesAnExistingDirectory(@TempDir Path directory) throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
 

@@ -105,7 +105,7 @@ class ProcConfigTest {
   }
 
   @Test
-  @DisplayName("SY-21: a host neither uses nor deletes settings that replace its deleted directory")
+  @DisplayName("SY-10: a host neither uses nor deletes settings that replace its deleted directory")
   void ignoresADirectoryThatAnotherUserHasPlanted(@TempDir Path planted) throws IOException {
     Path file = config.file();
     Files.move(file, planted.resolve("host.conf"));

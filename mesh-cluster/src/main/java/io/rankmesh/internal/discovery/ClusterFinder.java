@@ -35,9 +35,9 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Brings a node into a cluster. Looks up the control plane nodes, exchanges its
- * status with them, and does what the {@link FounderElection} decides. Logs for whom it waits. When
- * the node is up, it only answers others.
+ * Brings a node into a cluster. Looks up the control plane nodes, exchanges its status with them,
+ * and does what the {@link FounderElection} decides. Logs for whom it waits. When the node is up,
+ * it only answers others.
  */
 public final class ClusterFinder {
   private static final String NAME = "mesh-cluster-finder";
@@ -115,7 +115,13 @@ public final class ClusterFinder {
     this.isControlPlane = cluster.selfMember().hasRole(MeshRoles.SYSTEM);
     this.election =
         new FounderElection(
-            self, uid(cluster), isControlPlane, former, leaseHolders, settings, new SecureRandom()::nextLong);
+            self,
+            uid(cluster),
+            isControlPlane,
+            former,
+            leaseHolders,
+            settings,
+            new SecureRandom()::nextLong);
   }
 
   /**
@@ -141,7 +147,14 @@ public final class ClusterFinder {
                 Behaviors.withTimers(
                     timers ->
                         new ClusterFinder(
-                                name, settings, former, leaseHolders, diagnosis, restart, context, timers)
+                                name,
+                                settings,
+                                former,
+                                leaseHolders,
+                                diagnosis,
+                                restart,
+                                context,
+                                timers)
                             .looking()));
     system.systemActorOf(behavior, NAME, Props.empty());
   }

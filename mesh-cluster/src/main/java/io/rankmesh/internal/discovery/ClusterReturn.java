@@ -40,8 +40,8 @@ public final class ClusterReturn {
    * Creates the decision for one start of the node.
    *
    * @param silence how long to wait for a member whose machine is silent
-   * @param leaseHolders hosts that may be waiting for this node, with ranks that a new cluster would
-   *     start a second time; their answer must be REFUSED only if they have certainly exited
+   * @param leaseHolders hosts that may be waiting for this node, with ranks that a new cluster
+   *     would start a second time; their answer must be REFUSED only if they have certainly exited
    * @param grace how long these hosts keep their leases without a control plane
    */
   public ClusterReturn(Duration silence, List<String> leaseHolders, Duration grace) {

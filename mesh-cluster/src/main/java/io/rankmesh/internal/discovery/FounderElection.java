@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides how a node enters a cluster. Every node joins a cluster that exists.
- * If there is none, the control plane nodes elect the one that creates it.
+ * Decides how a node enters a cluster. Every node joins a cluster that exists. If there is none,
+ * the control plane nodes elect the one that creates it.
  *
  * <p>A candidate needs the votes of a majority of all control plane nodes. A node votes for one
  * candidate, and for another one only when the first has withdrawn or has ended. So no two

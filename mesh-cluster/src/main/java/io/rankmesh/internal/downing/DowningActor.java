@@ -156,7 +156,7 @@ final class DowningActor extends AbstractActorWithTimers {
     if (waitsFor == Wait.CONTROL_PLANE) {
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
       log.warning(
-          "this node waits for the control plane {} for up to {} s; its procs keep running. Restart"
+          "this node waits for the control plane {} for up to {} s. Restart"
               + " `mesh system` at the same address, or declare lost nodes stopped with `mesh down NODE`",
           lastVoters,
           grace.toSeconds());

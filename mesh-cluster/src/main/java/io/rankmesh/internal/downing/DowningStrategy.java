@@ -62,7 +62,7 @@ final class DowningStrategy {
 
   Verdict at(Observation seen, long nowNs) {
     Roster roster = seen.roster();
-    hadControlPlane |= !roster.voters().isEmpty();
+    hadControlPlane |= roster.voters().size() >= leases.majority();
     Set<String> running = new TreeSet<>(seen.members());
     running.removeAll(seen.exited());
     Set<String> reached = new TreeSet<>(running);
@@ -89,8 +89,9 @@ final class DowningStrategy {
     return new Verdict(down, wait, exit(roster, nowNs));
   }
 
-  private static boolean hasControlPlane(Roster roster, Set<String> reached) {
-    return 2 * roster.voters().stream().filter(reached::contains).count() > roster.voters().size();
+  private boolean hasControlPlane(Roster roster, Set<String> reached) {
+    long voters = roster.voters().stream().filter(reached::contains).count();
+    return 2 * voters > roster.voters().size() && voters >= leases.majority();
   }
 
   private Set<String> down(Observation seen, Set<String> side, long nowNs) {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.downing;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -10,8 +11,9 @@ import java.util.Set;
  * confirm that they have not seen the host downed. A renewal counts from the time when the host
  * sent its request, so delays only shorten it.
  *
- * <p>Most voters grant a lease. Any nodes with a {@linkplain Roster#hasVeto veto} extend one that
- * has not expired, until the grace period after the last grant is over. Not thread-safe.
+ * <p>Most voters grant a lease. If the control plane is a single node, any nodes with a {@linkplain
+ * Roster#hasVeto veto} extend one that has not expired, until the grace period after the last grant
+ * is over. Not thread-safe.
  */
 final class Lease {
   private final Map<String, Confirmation> confirmations = new HashMap<>();
@@ -41,19 +43,24 @@ final class Lease {
     confirmations.values().removeIf(old -> nowNs - old.askedNs > own.duration().toNanos());
     Set<String> side = new HashSet<>(confirmations.keySet());
     side.removeIf(node -> confirmations.get(node).askedNs - askedNs < 0);
-    if (roster.hasMostVoters(side)) {
+    List<String> voters = roster.voters().stream().filter(side::contains).toList();
+    LeaseSettings terms =
+        voters.stream()
+            .map(voter -> confirmations.get(voter).settings)
+            .reduce(own, LeaseSettings::atMost);
+    if (roster.hasMostVoters(side) && voters.size() >= terms.majority()) {
       grantedNs = askedNs;
-      granted =
-          roster.voters().stream()
-              .filter(side::contains)
-              .map(voter -> confirmations.get(voter).settings)
-              .reduce(own, LeaseSettings::atMost);
+      granted = terms;
       extend(askedNs);
-    } else if (isHeld(nowNs)
+    } else if (isExtensible(nowNs)
         && roster.hasVeto(side)
         && askedNs - grantedNs < granted.grace().toNanos()) {
       extend(askedNs);
     }
+  }
+
+  private boolean isExtensible(long nowNs) {
+    return isHeld(nowNs) && granted.majority() == 1;
   }
 
   private void extend(long askedNs) {
@@ -70,6 +77,6 @@ final class Lease {
 
   /** Returns whether the voters have missed renewals, so that the other hosts must be asked. */
   boolean needsHosts(long nowNs) {
-    return isHeld(nowNs) && nowNs - grantedNs > 2 * own.interval().toNanos();
+    return isExtensible(nowNs) && nowNs - grantedNs > 2 * own.interval().toNanos();
   }
 }

@@ -141,7 +141,7 @@ final class LeaseAgent {
     if (!isMember() || !isHost && !isStandalone) {
       return Set.of();
     }
-    lease.confirmed(self, nowNs, settings, view.roster(), nowNs);
+    lease.confirmed(self, nowNs, terms(), view.roster(), nowNs);
     boolean needsHosts = isHost && lease.needsHosts(nowNs);
     Set<String> asked = view.roster().names(node -> node.isVoter() || needsHosts && node.isHost());
     if (isStandalone) {
@@ -158,7 +158,7 @@ final class LeaseAgent {
       send(
           system,
           view.members().get(request.node),
-          new Confirmed(request, self, settings, lostVoters));
+          new Confirmed(request, self, terms(), lostVoters));
     }
     return Behaviors.same();
   }
@@ -181,6 +181,10 @@ final class LeaseAgent {
     return publish();
   }
 
+  private LeaseSettings terms() {
+    return isStandalone && view.roster().voters().size() > 1 ? settings.replicated() : settings;
+  }
+
   private boolean isMember() {
     return view.members().containsKey(self) && !cluster.isTerminated();
   }
@@ -199,6 +203,7 @@ final class LeaseAgent {
     lostByVoters.forEach((voter, lost) -> lost.forEach(node -> losses.add(new Loss(voter, node))));
     boolean isUnlimited =
         isMember()
+            && settings.majority() == 1
             && view.roster().voters().contains(self)
             && view.roster().names(node -> node.isVoter() || !isStandalone).size() == 1;
     publish.accept(

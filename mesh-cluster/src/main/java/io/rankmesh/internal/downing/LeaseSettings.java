@@ -1,16 +1,19 @@
 package io.rankmesh.internal.downing;
 
 import com.typesafe.config.Config;
+import io.rankmesh.MeshRoles;
 import io.rankmesh.protocol.settings.Settings;
 import java.time.Duration;
 
 /**
- * The times of host leases, derived from those of the cluster.
+ * The terms of host leases, derived from those of the cluster.
  *
  * @param duration how long a renewal lasts: as long as a silent node remains a member
  * @param grace how long hosts may renew each other's leases without the control plane
+ * @param majority how many control plane nodes must grant a lease, however few are members; those
+ *     that have left may create another cluster
  */
-public record LeaseSettings(Duration duration, Duration grace) {
+public record LeaseSettings(Duration duration, Duration grace, int majority) {
   private static final int RENEWALS = 10;
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(1);
 
@@ -20,11 +23,13 @@ public record LeaseSettings(Duration duration, Duration grace) {
    * @throws IllegalArgumentException if a value is invalid; names its path
    */
   public static LeaseSettings from(Config config) {
+    boolean isVoter = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     return new LeaseSettings(
         config
             .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
             .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
-        Settings.at(config, "mesh.host").positiveDuration("control-plane-grace"));
+        Settings.at(config, "mesh.host").positiveDuration("control-plane-grace"),
+        isVoter ? config.getInt("mesh.control-plane-nodes") / 2 + 1 : 1);
   }
 
   /** Returns the time from the removal of a host until its guard has killed its leased ranks. */
@@ -37,9 +42,15 @@ public record LeaseSettings(Duration duration, Duration grace) {
     return min(duration.dividedBy(RENEWALS), LONGEST_INTERVAL);
   }
 
-  /** Returns the shorter of each time. */
+  /** Returns the stricter of each term. */
   LeaseSettings atMost(LeaseSettings other) {
-    return new LeaseSettings(min(duration, other.duration), min(grace, other.grace));
+    return new LeaseSettings(
+        min(duration, other.duration), min(grace, other.grace), Math.max(majority, other.majority));
+  }
+
+  /** Returns the terms for a control plane that has grown to several nodes. */
+  LeaseSettings replicated() {
+    return new LeaseSettings(duration, grace, Math.max(majority, 2));
   }
 
   private static Duration min(Duration a, Duration b) {

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * How a node enters a cluster. Akka's first seed creates a cluster if the others are silent, also
- * during a partition. So the control plane nodes of a standalone mesh use the {@link ClusterFinder},
- * as do all nodes with discovery. Other nodes join their seeds.
+ * during a partition. So the control plane nodes of a standalone mesh use the {@link
+ * ClusterFinder}, as do all nodes with discovery. Other nodes join their seeds.
  */
 public final class ClusterEntry {
   private static final String FORCE = "mesh.force-new-cluster";
@@ -175,8 +175,8 @@ public final class ClusterEntry {
   }
 
   /**
-   * Hosts keep their leases while they wait for a sole control plane. They are read from the worlds,
-   * which are stored before a rank starts, unlike the members.
+   * Hosts keep their leases while they wait for a sole control plane. They are read from the
+   * worlds, which are stored before a rank starts, unlike the members.
    */
   private List<String> leaseHolders(ActorSystem<?> system) {
     MeshNode self = MeshNode.get(system);

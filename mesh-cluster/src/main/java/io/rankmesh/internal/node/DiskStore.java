@@ -26,8 +26,8 @@ import scala.util.Try;
  * Stores the replicated data of a control plane node on its disk. A child of Akka's Replicator,
  * which does not confirm a write before this actor has replied.
  *
- * <p>While the disk can't be written, this node confirms no write. It writes the missing values when
- * the disk works again.
+ * <p>While the disk can't be written, this node confirms no write. It writes the missing values
+ * when the disk works again.
  */
 final class DiskStore extends AbstractActorWithTimers {
   /** Akka's dispatcher for such stores, with a thread of its own. */

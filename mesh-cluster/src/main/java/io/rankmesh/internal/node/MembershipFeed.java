@@ -60,7 +60,9 @@ final class MembershipFeed {
     this.subscriber = subscriber;
     this.leases = Leases.get(context.getSystem());
     // Akka's resolver lets the losing side run, and so renew leases, for its removal margin.
-    Duration margin = DurationConverters.toJava(Cluster.get(context.getSystem()).downingProvider().downRemovalMargin());
+    Duration margin =
+        DurationConverters.toJava(
+            Cluster.get(context.getSystem()).downingProvider().downRemovalMargin());
     this.expiry = LeaseSettings.from(context.getSystem().settings().config()).expiry().plus(margin);
   }
 

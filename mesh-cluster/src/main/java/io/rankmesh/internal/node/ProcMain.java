@@ -31,9 +31,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * the host that started it (HA-2). Its node is a member of the cluster only if {@code
  * mesh.proc.cluster-member} is on.
  *
- * <p>Exits with the exit code of the agent. Exits at once when the host has exited.
- * After SIGTERM or SIGINT, the actors stop first. A member also exits with 1 when it
- * is removed from the cluster, even if some actors do not stop.
+ * <p>Exits with the exit code of the agent. Exits at once when the host has exited. After SIGTERM
+ * or SIGINT, the actors stop first. A member also exits with 1 when it is removed from the cluster,
+ * even if some actors do not stop.
  */
 public final class ProcMain {
   private static final int FAILED = 1;

@@ -22,7 +22,8 @@ public final class ProtocolCheck extends JoinConfigCompatChecker {
 
   @Override
   public Seq<String> requiredKeys() {
-    return CollectionConverters.asScala(List.of(MeshVersion.PROTOCOL, MeshVersion.RELEASE, SHARDING))
+    return CollectionConverters.asScala(
+            List.of(MeshVersion.PROTOCOL, MeshVersion.RELEASE, SHARDING))
         .toSeq();
   }
 

@@ -72,7 +72,7 @@ class JournalFileTest {
   }
 
   @Test
-  @DisplayName("SY-21: only the user can read a journal, wherever it is")
+  @DisplayName("SY-10: only the user can read a journal, wherever it is")
   void isPrivate() throws IOException {
     Path path = directory.resolve("journal");
     try (JournalFile file = new JournalFile(path, 10, 1)) {

@@ -154,10 +154,12 @@ class DiscoverySimulationTest {
                 FormerCluster.NONE.with(stores.getOrDefault(node, List.of())),
                 List.of(),
                 new DiscoverySettings(
-                    Optional.of(AddressSource.parse("dns:mesh")), List.of(),
+                    Optional.of(AddressSource.parse("dns:mesh")),
+                    List.of(),
                     nodes,
                     Duration.ofNanos(ANSWER),
-                    Duration.ofNanos(SILENCE), Duration.ZERO),
+                    Duration.ofNanos(SILENCE),
+                    Duration.ZERO),
                 random::nextLong);
         lookUp(election, 0.75);
         running.put(node, new Process(node, election));

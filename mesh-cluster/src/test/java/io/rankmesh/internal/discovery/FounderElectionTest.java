@@ -26,17 +26,20 @@ class FounderElectionTest {
 
   private FounderElection controlPlane(String self, int nodes) {
     FounderElection election =
-        new FounderElection(self, 0, true, FormerCluster.NONE, List.of(), settings(nodes), () -> ids++);
+        new FounderElection(
+            self, 0, true, FormerCluster.NONE, List.of(), settings(nodes), () -> ids++);
     election.listed(List.of());
     return election;
   }
 
   private static DiscoverySettings settings(int nodes) {
     return new DiscoverySettings(
-        Optional.of(AddressSource.parse("dns:mesh")), List.of(),
+        Optional.of(AddressSource.parse("dns:mesh")),
+        List.of(),
         nodes,
         Duration.ofNanos(ANSWER),
-        Duration.ofNanos(SILENCE), Duration.ZERO);
+        Duration.ofNanos(SILENCE),
+        Duration.ZERO);
   }
 
   private Step next(FounderElection election, long now) {
@@ -62,7 +65,8 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-8: no node creates a cluster before it knows the others")
   void waitsForTheList() {
-    FounderElection a = new FounderElection("a", 0, true, FormerCluster.NONE, List.of(), settings(1), () -> 0);
+    FounderElection a =
+        new FounderElection("a", 0, true, FormerCluster.NONE, List.of(), settings(1), () -> 0);
 
     assertThat(next(a, 0)).isEqualTo(new Step.Wait(List.of("a")));
     a.listed(List.of());
@@ -72,7 +76,15 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-8: a node that is started again returns to the hosts that it knew")
   void returnsToItsCluster() {
-    FounderElection a = new FounderElection("a", 0, true, new FormerCluster(List.of("b"), List.of("h")), List.of(), settings(3), () -> 0);
+    FounderElection a =
+        new FounderElection(
+            "a",
+            0,
+            true,
+            new FormerCluster(List.of("b"), List.of("h")),
+            List.of(),
+            settings(3),
+            () -> 0);
     a.listed(List.of());
     machines.putAll(Map.of("b", Answer.OPEN, "h", Answer.OPEN));
 
@@ -89,7 +101,15 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-8: a node does not return to hosts if the others have created a new cluster")
   void prefersTheNewCluster() {
-    FounderElection a = new FounderElection("a", 0, true, new FormerCluster(List.of(), List.of("h")), List.of(), settings(3), () -> 0);
+    FounderElection a =
+        new FounderElection(
+            "a",
+            0,
+            true,
+            new FormerCluster(List.of(), List.of("h")),
+            List.of(),
+            settings(3),
+            () -> 0);
     a.listed(List.of("b"));
     machines.putAll(Map.of("b", Answer.OPEN, "h", Answer.OPEN));
     a.heard(new NodeStatus("h", 0, false, Stage.UP, false, Optional.empty()), 0);
@@ -225,7 +245,8 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-8: hosts join a cluster only when it works, control plane nodes before")
   void joinsAnExistingCluster() {
-    FounderElection host = new FounderElection("h", 0, false, FormerCluster.NONE, List.of(), settings(3), () -> 0);
+    FounderElection host =
+        new FounderElection("h", 0, false, FormerCluster.NONE, List.of(), settings(3), () -> 0);
     FounderElection c = controlPlane("c", 3);
     for (FounderElection node : List.of(host, c)) {
       node.heard(in("a", Stage.JOINING), 0);
@@ -267,7 +288,8 @@ class FounderElectionTest {
   @Test
   @DisplayName("SY-7: a host asks one control plane node, and the next if that does not help")
   void aHostAsksOneNodeAtATime() {
-    FounderElection host = new FounderElection("h", 0, false, FormerCluster.NONE, List.of(), settings(3), () -> 0);
+    FounderElection host =
+        new FounderElection("h", 0, false, FormerCluster.NONE, List.of(), settings(3), () -> 0);
     machines.putAll(Map.of("a", Answer.OPEN, "b", Answer.OPEN, "c", Answer.REFUSED));
 
     assertThat(host.asks(machines, 0)).containsExactly("a");

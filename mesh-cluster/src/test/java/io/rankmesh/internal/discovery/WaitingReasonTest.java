@@ -11,7 +11,13 @@ import org.junit.jupiter.api.Test;
 
 class WaitingReasonTest {
   private static final DiscoverySettings SETTINGS =
-      new DiscoverySettings(Optional.of(AddressSource.parse("dns:mesh")), List.of(), 3, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+      new DiscoverySettings(
+          Optional.of(AddressSource.parse("dns:mesh")),
+          List.of(),
+          3,
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO);
 
   private static String controlPlane(WaitingReason reason, Optional<String> silence) {
     return reason.text("a", true, SETTINGS, FormerCluster.NONE, List.of(), silence).orElseThrow();
@@ -31,7 +37,14 @@ class WaitingReasonTest {
         .isEqualTo(
             "waits for 1 more of 3 control plane nodes; dns:mesh lists b, where nothing listens yet");
     assertThat(controlPlane(reason, Optional.empty())).endsWith("lists b, which may be starting");
-    assertThat(reason.text("h", false, SETTINGS, FormerCluster.NONE, List.of(), Optional.of("b, where nothing listens yet")))
+    assertThat(
+            reason.text(
+                "h",
+                false,
+                SETTINGS,
+                FormerCluster.NONE,
+                List.of(),
+                Optional.of("b, where nothing listens yet")))
         .contains("waits for the control plane; dns:mesh lists b, where nothing listens yet");
   }
 
@@ -66,7 +79,10 @@ class WaitingReasonTest {
   void namesTheClusterThatItJoins() {
     Step join = new Step.Join(List.of("b"));
     WaitingReason reason = new WaitingReason(join, List.of("b"), Optional.empty(), List.of());
-    assertThat(reason.text("h", false, SETTINGS, FormerCluster.NONE, List.of(), Optional.empty()).orElseThrow())
+    assertThat(
+            reason
+                .text("h", false, SETTINGS, FormerCluster.NONE, List.of(), Optional.empty())
+                .orElseThrow())
         .startsWith("waits until the cluster of b admits it");
   }
 

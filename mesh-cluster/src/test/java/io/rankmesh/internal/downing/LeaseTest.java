@@ -40,11 +40,24 @@ class LeaseTest {
       "SY-3: a lease outlasts neither the duration nor the grace period of the control plane")
   void bounded() {
     lease.confirmed(
-        "s1", 0, new LeaseSettings(Duration.ofSeconds(3), Duration.ofSeconds(20)), roster, 0);
+        "s1", 0, new LeaseSettings(Duration.ofSeconds(3), Duration.ofSeconds(20), 1), roster, 0);
 
     IntStream.range(1, 100).forEach(second -> confirmed(second, "h1 h2"));
 
     assertThat(lease.expiryNs()).isEqualTo(seconds(19 + 3));
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: the last of three voters renews no lease, because the others may create a cluster")
+  void notByTheRemainder() {
+    LeaseSettings ofThree = Rosters.LEASES.replicated();
+    lease.confirmed("s1", 0, ofThree, Rosters.of("s1 s2 h1"), 0);
+    lease.confirmed("s2", 0, ofThree, Rosters.of("s1 s2 h1"), 0);
+
+    lease.confirmed("s1", seconds(5), ofThree, roster, seconds(5));
+
+    assertThat(confirmed(5, "h1 h2 h3")).isEqualTo(10);
   }
 
   /** Returns the expiry in seconds. */

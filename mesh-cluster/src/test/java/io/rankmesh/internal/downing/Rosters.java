@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class Rosters {
   static final Duration STABLE = Duration.ofSeconds(7);
   static final LeaseSettings LEASES =
-      new LeaseSettings(Duration.ofSeconds(10), Duration.ofSeconds(600));
+      new LeaseSettings(Duration.ofSeconds(10), Duration.ofSeconds(600), 1);
 
   private Rosters() {}
 

@@ -17,7 +17,6 @@ import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.controlplane.WorldStore.StoredState;
 import io.rankmesh.protocol.system.WorldRecord;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -24,7 +24,7 @@ class DowningCheckTest {
   }
 
   @Test
-  @DisplayName("SY-30: Akka's split brain resolver passes the check")
+  @DisplayName("SY-11: Akka's split brain resolver passes the check")
   void akkasResolverIsFine() {
     Config config =
         ConfigFactory.parseString(
@@ -39,7 +39,7 @@ class DowningCheckTest {
     "akka.cluster.downing-provider-class = \"\", is empty",
     "akka.cluster.run-coordinated-shutdown-when-down = off, ranks may keep running"
   })
-  @DisplayName("SY-30: settings that remove no node, or do not stop a removed host, are reported")
+  @DisplayName("SY-11: settings that remove no node, or do not stop a removed host, are reported")
   void otherSettingsFailTheCheck(String setting, String complaint) {
     Config config = NodeConfig.withRoles(MeshRoles.HOST).over(ConfigFactory.parseString(setting));
 

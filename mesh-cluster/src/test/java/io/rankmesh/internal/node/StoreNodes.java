@@ -69,9 +69,7 @@ final class StoreNodes implements AutoCloseable {
     systems.add(system);
     replicas.add(
         new Replicas(
-            system,
-            StoreSettings.from(config),
-            new ControlPlaneMembers(system, Duration.ZERO)));
+            system, StoreSettings.from(config), new ControlPlaneMembers(system, Duration.ZERO)));
     Cluster.get(system).manager().tell(Join.create(address(0)));
     Waiting.untilAsserted(
         () -> {

@@ -96,7 +96,11 @@ public final class Child {
     }
     boolean endedByHost =
         step != Step.STOPPED && (outcome instanceof Outcome.Signaled || insideHost);
-    return endedByHost || outcome instanceof Outcome.Abandoned || outcome instanceof Outcome.LeaseExpired ? KILLED : FAILED;
+    return endedByHost
+            || outcome instanceof Outcome.Abandoned
+            || outcome instanceof Outcome.LeaseExpired
+        ? KILLED
+        : FAILED;
   }
 
   public ProcStart proc() {

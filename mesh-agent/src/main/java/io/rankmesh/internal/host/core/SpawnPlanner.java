@@ -35,7 +35,14 @@ public final class SpawnPlanner {
     /** Returns one launch per proc, in the order of ranks. */
     public static List<Launch> of(SpawnProc spawn) {
       return spawn.procs().stream()
-          .map(proc -> new Launch(proc, spawn.environment(), spawn.shape(), spawn.rendezvous(), spawn.isLeased()))
+          .map(
+              proc ->
+                  new Launch(
+                      proc,
+                      spawn.environment(),
+                      spawn.shape(),
+                      spawn.rendezvous(),
+                      spawn.isLeased()))
           .toList();
     }
 

@@ -7,7 +7,6 @@ import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
-import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
@@ -243,7 +242,12 @@ record RankPlacement(MeshState state, Evictions evictions) {
     } else {
       state.emit(
           new Effect.SpawnProcs(
-              host, starts, request.environment(), request.shape(), world.rendezvous(), world.respawns()));
+              host,
+              starts,
+              request.environment(),
+              request.shape(),
+              world.rendezvous(),
+              world.respawns()));
     }
   }
 
