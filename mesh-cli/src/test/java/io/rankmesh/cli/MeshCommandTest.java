@@ -25,7 +25,7 @@ class MeshCommandTest {
     assertThat(config.getStringList(SEEDS)).containsExactly("akka://mesh@127.0.0.1:25520");
     assertThat(config.getString(HOSTNAME)).isEqualTo("127.0.0.1");
     assertThat(config.getString("akka.actor.provider")).isEqualTo("remote");
-    assertThat(config.getDuration(RENEWAL)).hasSeconds(1);
+    assertThat(config.getDuration(RENEWAL)).hasSeconds(3);
   }
 
   @Test

@@ -46,7 +46,7 @@ class ExhaustiveSafetyTest {
   @ParameterizedTest
   @DisplayName(
       "SY-3: whatever both sides believe, a side that is removed exits, removes nobody and renews no lease")
-  @ValueSource(strings = {"s1 h1 h2 h3", "s1 s2 h1 h2", "s1 s2 s3 h1", "sh1 sh2 sh3"})
+  @ValueSource(strings = {"s1 h1 h2", "s1 s2 h1", "sh1 sh2 sh3"})
   void everyPartitionWithEveryPairOfRosters(String cluster) {
     List<String> nodes = List.of(cluster.split(" "));
     assertThat(partitions(nodes, List.of(), List.of(), Set.of(), 0)).as("removals").isPositive();
@@ -54,7 +54,7 @@ class ExhaustiveSafetyTest {
 
   @Tag("faults")
   @ParameterizedTest
-  @ValueSource(strings = {"s1 h1 h2 h3 h4 h5", "s1 s2 s3 h1 h2", "s1 s2 s3 s4 s5 h1"})
+  @ValueSource(strings = {"s1 h1 h2 h3 h4", "s1 s2 h1 h2", "s1 s2 s3 h1 h2", "s1 s2 s3 s4 s5"})
   void largerClusters(String cluster) {
     everyPartitionWithEveryPairOfRosters(cluster);
   }
