@@ -12,8 +12,8 @@ import java.util.function.Supplier;
  * Ensures that no child outlives this JVM or its lease (docs/adr/0010). A small shell process,
  * {@code guard.sh}, is notified of each child. It detects the exit of this JVM by the end of its
  * own input. The children then have a grace period to exit by themselves. The guard sends SIGTERM
- * to the others, and kills them after another grace period. When the lease expires, it kills them
- * at once, even if this JVM is paused.
+ * to the others, and kills them after another grace period. If they have a lease, its expiry or the
+ * exit of this JVM kills them at once, even if this JVM is paused.
  *
  * <p>The same applies to descendants. Those whose parent has exited, and children that are forked
  * but not registered yet, are found by their {@link OrphanReaper#MARK}, which requires {@code

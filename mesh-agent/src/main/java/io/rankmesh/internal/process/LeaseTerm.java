@@ -80,7 +80,7 @@ public final class LeaseTerm implements AutoCloseable {
     return guard;
   }
 
-  /** Stops the remaining processes within seconds, at the latest when the lease expires. */
+  /** Kills the remaining processes; after a grace period if the lease is unlimited. */
   @Override
   public void close() {
     guard.renew();

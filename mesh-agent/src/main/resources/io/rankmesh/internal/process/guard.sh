@@ -8,7 +8,8 @@
 #
 # The end of the input means that the host has exited. The remaining children and their descendants
 # then get $1 seconds to exit by themselves. Processes that are still running receive SIGTERM, and
-# SIGKILL after another $1 seconds. The deadline applies during that time too.
+# SIGKILL after another $1 seconds. Processes with a deadline are killed at once instead, because the
+# control plane may restart their ranks as soon as it sees the exit of the host.
 #
 # Descendants whose parent has ended are identified by their environment, in which the value of
 # RANKMESH_LAUNCH starts with $2. A process is identified by its PID and start time, so that a new
@@ -176,13 +177,6 @@ finish() {
   exit 0
 }
 
-# Waits as wait_for does, for all processes, which the watchdog kills if the lease expires first.
-grace() {
-  children="$children $known"
-  arm
-  if wait_for "$1"; then finish; fi
-}
-
 arm
 while read -r what value mark; do
   case $what in
@@ -208,11 +202,15 @@ while read -r what value mark; do
   esac
 done
 
+if [ "$deadline" != never ]; then
+  expire
+  finish
+fi
 find_known
-grace "$1"
+wait_for "$1" && finish
 find_known
 kill -TERM $known 2>/dev/null
-grace "$1"
+wait_for "$1" && finish
 find_known
 kill -KILL $known 2>/dev/null
 finish

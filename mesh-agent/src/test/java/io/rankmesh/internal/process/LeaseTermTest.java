@@ -93,11 +93,10 @@ class LeaseTermTest {
   }
 
   @Test
-  @DisplayName("HA-16: the grace period after the host's exit does not extend the lease")
-  void expiresDuringTheGracePeriod() throws IOException {
+  @DisplayName("HA-16: leased processes get no grace period after the exit of their host")
+  void expiresWithTheHost() throws IOException {
     ChildProcess child = children.sh(term, SLEEP);
     ProcessHandle guard = guard();
-    remaining = Duration.ofMillis(300);
 
     term.close();
 

@@ -19,6 +19,7 @@ final class DowningStrategy {
   private final long stableAfterNs;
   private final LeaseSettings leases;
   private final Map<String, Long> lostSince = new HashMap<>();
+  private Optional<Long> quorumSince = Optional.empty();
   private Optional<Long> outvotedSince = Optional.empty();
   private Optional<Long> waitingSince = Optional.empty();
   private boolean hadControlPlane;
@@ -69,7 +70,8 @@ final class DowningStrategy {
     seen.losses().stream()
         .filter(loss -> loss.observer().equals(self))
         .forEach(loss -> reached.remove(loss.subject()));
-    Set<String> side = PartitionDecision.of(running, roster.voters(), seen.losses()).together();
+    Set<String> side =
+        PartitionDecision.of(running, roster.voters(), leases.majority(), seen.losses()).together();
     lostSince.keySet().removeIf(node -> side.contains(node) || !seen.members().contains(node));
     seen.members().stream()
         .filter(node -> !side.contains(node))
@@ -100,8 +102,12 @@ final class DowningStrategy {
     // Even a certain exit does not reduce the number of voters without a majority of them.
     Set<String> down = new TreeSet<>(seen.exited());
     down.removeIf(node -> voters.size() > 1 && voters.contains(node) && !roster.hasQuorum(side));
+    boolean mayRemove =
+        roster.hasQuorum(side) || roster.hasVeto(side) && lostOnlyNewcomers(roster, side);
+    // When a partition heals, nodes return one by one. The last ones get time, too.
+    quorumSince = since(quorumSince, mayRemove, nowNs);
     if (side.contains(self) && (voters.contains(self) || voters.isEmpty())) {
-      if (roster.hasQuorum(side) || roster.hasVeto(side) && lostOnlyNewcomers(roster, side)) {
+      if (quorumSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
         down.addAll(lostFor(stableAfterNs, nowNs));
       } else if (roster.hasMostVoters(side)) {
         down.addAll(lostFor(leases.grace().plus(leases.expiry()).toNanos(), nowNs));

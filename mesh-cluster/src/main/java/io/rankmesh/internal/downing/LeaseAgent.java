@@ -51,6 +51,7 @@ final class LeaseAgent {
   private final Map<String, List<String>> lostByVoters = new HashMap<>();
   private final Map<ClusterNode, Long> releasedNs = new HashMap<>();
   private ClusterView view;
+  private int majority;
 
   sealed interface Command {}
 
@@ -77,6 +78,7 @@ final class LeaseAgent {
     this.system = context.getSystem();
     this.cluster = Cluster.get(system);
     this.settings = settings;
+    this.majority = settings.majority();
     this.publish = publish;
     this.self = ClusterView.name(cluster.selfUniqueAddress());
     this.isStandalone = cluster.downingProvider() instanceof MeshDowning;
@@ -128,6 +130,11 @@ final class LeaseAgent {
       return Behaviors.same();
     }
     view = ClusterView.of(state);
+    if (isStandalone && settings.majority() == 1 && view.roster().voters().contains(self)) {
+      // The control plane has grown without --nodes. Most of its nodes could leave, and create a
+      // cluster.
+      majority = Math.max(majority, (view.roster().voters().size() + 1) / 2);
+    }
     if (!lease.isHeld(System.nanoTime())) {
       ask(); // a new host need not wait for the next round
     }
@@ -182,7 +189,9 @@ final class LeaseAgent {
   }
 
   private LeaseSettings terms() {
-    return isStandalone && view.roster().voters().size() > 1 ? settings.replicated() : settings;
+    return settings
+        .requiring(majority)
+        .requiring(isStandalone && view.roster().voters().size() > 1 ? 2 : 1);
   }
 
   private boolean isMember() {
@@ -203,11 +212,12 @@ final class LeaseAgent {
     lostByVoters.forEach((voter, lost) -> lost.forEach(node -> losses.add(new Loss(voter, node))));
     boolean isUnlimited =
         isMember()
-            && settings.majority() == 1
+            && majority == 1
             && view.roster().voters().contains(self)
             && view.roster().names(node -> node.isVoter() || !isStandalone).size() == 1;
     publish.accept(
-        new Leases.State(isUnlimited, lease.expiryNs(), losses, Set.copyOf(releasedNs.keySet())));
+        new Leases.State(
+            isUnlimited, lease.expiryNs(), majority, losses, Set.copyOf(releasedNs.keySet())));
     return Behaviors.same();
   }
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 /**
  * The terms of host leases, derived from those of the cluster.
  *
- * @param duration how long a renewal lasts: as long as a silent node remains a member
+ * @param duration how long a renewal lasts
  * @param grace how long hosts may renew each other's leases without the control plane
  * @param majority how many control plane nodes must grant a lease, however few are members; those
  *     that have left may create another cluster
@@ -48,9 +48,9 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
         min(duration, other.duration), min(grace, other.grace), Math.max(majority, other.majority));
   }
 
-  /** Returns the terms for a control plane that has grown to several nodes. */
-  LeaseSettings replicated() {
-    return new LeaseSettings(duration, grace, Math.max(majority, 2));
+  /** Returns the terms for a control plane that needs at least this many nodes. */
+  LeaseSettings requiring(int nodes) {
+    return new LeaseSettings(duration, grace, Math.max(majority, nodes));
   }
 
   private static Duration min(Duration a, Duration b) {

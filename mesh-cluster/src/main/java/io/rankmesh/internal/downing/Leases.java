@@ -22,7 +22,7 @@ public final class Leases implements Extension, HostLease {
 
   private final ActorSystem<?> system;
   private final Cluster cluster;
-  private volatile State state = new State(false, System.nanoTime(), List.of(), Set.of());
+  private volatile State state = new State(false, System.nanoTime(), 1, List.of(), Set.of());
 
   /**
    * What the {@link LeaseAgent} knows.
@@ -32,7 +32,12 @@ public final class Leases implements Extension, HostLease {
    *     other voters
    * @param released hosts whose ranks have stopped
    */
-  record State(boolean isUnlimited, long expiryNs, List<Loss> losses, Set<ClusterNode> released) {}
+  record State(
+      boolean isUnlimited,
+      long expiryNs,
+      int majority,
+      List<Loss> losses,
+      Set<ClusterNode> released) {}
 
   private Leases(ActorSystem<?> system) {
     this.system = system;
@@ -71,6 +76,11 @@ public final class Leases implements Extension, HostLease {
   /** Returns whether this control plane node has heard that the ranks of a host have stopped. */
   public boolean isReleased(ClusterNode host) {
     return state.released.contains(host);
+  }
+
+  /** Returns how many control plane nodes this one needs, however few of them are members. */
+  public int majority() {
+    return state.majority;
   }
 
   List<Loss> losses() {

@@ -15,9 +15,10 @@ import java.util.TreeSet;
  * on reports of which node can't reach which.
  *
  * <p>The first step selects the most voters that have not lost each other; of several sets, the one
- * with the lowest names. Reports of other nodes never exclude a voter. The second step adds the
- * other nodes, starting with those that have the fewest broken links. A node is left out if it has
- * lost a selected node or a selected node has lost it.
+ * with the lowest names. Reports of other nodes never exclude a voter, but a spare voter is left
+ * out if it alone has lost most other nodes. The second step adds the other nodes, starting with
+ * those that have the fewest broken links. A node is left out if it has lost a selected node or a
+ * selected node has lost it.
  *
  * <p>As a result, earlier reports of a node that has died have no effect, and of two nodes that
  * have lost only each other, one stays. All nodes with the same reports reach the same decision.
@@ -32,13 +33,23 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
   /** A report that one node can't reach another. */
   record Loss(String observer, String subject) {}
 
-  /** Divides the nodes. Ignores reports that involve unknown nodes. */
-  static PartitionDecision of(Set<String> nodes, Set<String> voters, Collection<Loss> losses) {
+  /**
+   * Divides the nodes. Ignores reports that involve unknown nodes.
+   *
+   * @param majority how many voters the control plane needs
+   */
+  static PartitionDecision of(
+      Set<String> nodes, Set<String> voters, int majority, Collection<Loss> losses) {
     Conflicts conflicts = new Conflicts(nodes, losses);
     Set<String> together =
         conflicts.most(voters.stream().filter(nodes::contains).sorted().toList());
     Set<String> others = new TreeSet<>(nodes);
-    others.removeIf(node -> voters.contains(node) || conflicts.isAny(node, together));
+    others.removeAll(voters);
+    if (together.size() > Math.max(majority, voters.size() / 2 + 1)) {
+      together.removeIf(
+          voter -> conflicts.lostOnlyBy(voter, others) > Math.max(1, others.size() / 2));
+    }
+    others.removeIf(node -> conflicts.isAny(node, together));
     others.stream()
         .sorted(
             Comparator.comparingLong((String node) -> conflicts.count(node, others))
@@ -63,6 +74,10 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
           observers.computeIfAbsent(loss.subject(), n -> new HashSet<>()).add(loss.observer());
         }
       }
+    }
+
+    long lostOnlyBy(String observer, Set<String> among) {
+      return among.stream().filter(node -> Set.of(observer).equals(observers.get(node))).count();
     }
 
     int timesLost(String node) {

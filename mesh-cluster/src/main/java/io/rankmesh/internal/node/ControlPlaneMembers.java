@@ -7,6 +7,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
+import io.rankmesh.internal.downing.Leases;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +49,7 @@ final class ControlPlaneMembers {
             .map(Member::status)
             .filter(status -> status != MemberStatus.joining() && status != MemberStatus.weaklyUp())
             .count();
-    return Math.max(nodes, (int) admitted) / 2 + 1;
+    return Math.max(Math.max(nodes, (int) admitted) / 2 + 1, Leases.get(system).majority());
   }
 
   /** Sets the former members for whose state a take-over has to wait. */

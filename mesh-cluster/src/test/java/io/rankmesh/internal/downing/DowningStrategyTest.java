@@ -81,11 +81,22 @@ class DowningStrategyTest {
     Observation everything = observed(nodes, "s1>h1 s1>h2 s1>s2 s1>s3");
     strategy.at(everything, 0);
     strategy.at(observed(nodes, "s1>h1"), seconds(1));
-    strategy.at(observed(nodes, "s1>h1 s1>h2"), seconds(2));
+    strategy.at(observed(nodes, "s1>h1 s2>h2"), seconds(2));
 
-    assertThat(strategy.at(observed(nodes, "s1>h1 s1>h2"), seconds(8)).down())
+    assertThat(strategy.at(observed(nodes, "s1>h1 s2>h2"), seconds(8)).down())
         .containsExactly("h1");
     assertThat(strategy.at(everything, seconds(9)).exit()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("SY-3: when a partition heals, the hosts that return first do not outvote the rest")
+  void aStaggeredReturn() {
+    String nodes = "s1 h1 h2";
+    DowningStrategy strategy = new DowningStrategy("s1", Rosters.STABLE, Rosters.LEASES);
+    strategy.at(observed(nodes, "s1>h1 s1>h2"), 0);
+
+    assertThat(strategy.at(observed(nodes, "s1>h2"), seconds(30)).down()).isEmpty();
+    assertThat(strategy.at(observed(nodes, "s1>h2"), seconds(37)).down()).containsExactly("h2");
   }
 
   private static Observation observed(String nodes, String losses) {

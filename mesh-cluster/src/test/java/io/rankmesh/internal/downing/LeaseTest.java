@@ -51,7 +51,7 @@ class LeaseTest {
   @DisplayName(
       "SY-3: the last of three voters renews no lease, because the others may create a cluster")
   void notByTheRemainder() {
-    LeaseSettings ofThree = Rosters.LEASES.replicated();
+    LeaseSettings ofThree = Rosters.LEASES.requiring(2);
     lease.confirmed("s1", 0, ofThree, Rosters.of("s1 s2 h1"), 0);
     lease.confirmed("s2", 0, ofThree, Rosters.of("s1 s2 h1"), 0);
 

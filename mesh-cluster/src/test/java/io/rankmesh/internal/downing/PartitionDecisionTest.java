@@ -29,6 +29,7 @@ class PartitionDecisionTest {
     "two of the control plane have lost only each other, s1>s2 s2>s1, s2",
     "a dead host that only another one watches, c>a, a",
     "two hosts have lost a node of the control plane, a>s1 b>s1, a b",
+    "one node of the control plane can't reach the hosts, s1>a s1>b s1>c a>s1 b>s1, s1",
     "a host has lost several that do not watch it, d>a d>b d>c, d"
   })
   @DisplayName(
@@ -80,7 +81,7 @@ class PartitionDecisionTest {
       Set<String> controlPlane, Set<String> others, List<Loss> losses) {
     Set<String> all = new TreeSet<>(controlPlane);
     all.addAll(others);
-    return PartitionDecision.of(all, controlPlane, losses);
+    return PartitionDecision.of(all, controlPlane, 1, losses);
   }
 
   static List<Loss> losses(String text) {

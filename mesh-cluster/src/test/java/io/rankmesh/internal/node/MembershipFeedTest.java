@@ -85,6 +85,21 @@ class MembershipFeedTest {
     }
   }
 
+  @Test
+  @DisplayName(
+      "SY-3: a control plane that has grown to three nodes needs two, even after two have left")
+  void aGrownControlPlane() {
+    ActorSystem<Void> first = node(MeshRoles.SYSTEM, "");
+    List<ActorSystem<Void>> others =
+        List.of(node(MeshRoles.SYSTEM, ""), node(MeshRoles.SYSTEM, ""));
+    Waiting.until("the majority", () -> Leases.get(first).majority() == 2);
+
+    others.forEach(node -> Cluster.get(node).leave(Cluster.get(node).selfAddress()));
+    Waiting.until("the removal", () -> Cluster.get(first).state().members().size() == 1);
+
+    assertThat(new ControlPlaneMembers(first, Duration.ofDays(1)).quorum()).isEqualTo(2);
+  }
+
   private ActorSystem<Void> node(String role, String settings) {
     Config own =
         ConfigFactory.parseString(settings).withFallback(ConfigFactory.defaultApplication());
