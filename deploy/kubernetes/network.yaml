@@ -43,7 +43,11 @@ spec:
     matchLabels: {app: mesh-system}
   policyTypes: [Ingress]
   ingress:
-    - ports:
+    # Whoever can connect can exhaust the connections, and so fail the liveness probe.
+    - from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: monitoring}
+      ports:
         - {port: 8080}
 ---
 # The control plane needs two of its three nodes.

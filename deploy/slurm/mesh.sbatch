@@ -9,7 +9,7 @@ trap 'kill $(jobs -p) 2>/dev/null' EXIT
 seed=$SLURMD_NODENAME:25520
 options="--bind $SLURMD_NODENAME"
 mesh system $options --store off --http 25580 &
-curl -fs --retry 60 --retry-delay 1 --retry-connrefused http://localhost:25580/ready || exit
+curl -fs -m 10 --retry 60 --retry-delay 1 --retry-connrefused http://localhost:25580/ready || exit
 srun --output=mesh-%j-%N.log bash -c "mesh host --bind \$SLURMD_NODENAME --seed $seed" &
 mesh run $options --seed "$seed" --fail-fast --shape "host=$SLURM_NNODES,slot=$SLURM_CPUS_ON_NODE" -- "$@"
 code=$?
