@@ -6,7 +6,6 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.World;
-import io.rankmesh.it.consumer.PlainShop;
 import io.rankmesh.it.consumer.Shop;
 import io.rankmesh.it.program.Distribution;
 import io.rankmesh.it.program.Program;

@@ -1,4 +1,4 @@
-package io.rankmesh.it.consumer;
+package io.rankmesh.it;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
