@@ -4,7 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.node.MeshNode;
+import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;

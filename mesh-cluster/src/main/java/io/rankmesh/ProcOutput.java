@@ -5,7 +5,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.ProcLog;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.node.MeshNode;
+import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;

@@ -22,7 +22,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.client.Inspector;
+import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.ProcMessage;

@@ -18,7 +18,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.cli.Main;
-import io.rankmesh.internal.node.ProcMain;
+import io.rankmesh.internal.launch.ProcMain;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** A client of a mesh: a node in this JVM that joins the cluster. */
-final class Client implements AutoCloseable {
+public final class Client implements AutoCloseable {
   /**
    * Settings for leaving without waiting. The other nodes are ended next, so they need not be
    * notified.
@@ -31,7 +31,7 @@ final class Client implements AutoCloseable {
   }
 
   /** Joins the mesh with a node at {@code address}, and these settings. */
-  static Client of(String address, String... settings) {
+  public static Client of(String address, String... settings) {
     return new Client(
         ActorSystem.create(
             Behaviors.empty(),
@@ -44,24 +44,24 @@ final class Client implements AutoCloseable {
                         .withFallback(ConfigFactory.defaultApplication()))));
   }
 
-  ActorSystem<?> system() {
+  public ActorSystem<?> system() {
     return system;
   }
 
-  SystemSnapshot snapshot() {
+  public SystemSnapshot snapshot() {
     return Waiting.get("a snapshot", mesh().snapshot(SnapshotFilter.all()));
   }
 
-  World world(WorldSpec spec) {
+  public World world(WorldSpec spec) {
     return Waiting.get("a world that is live", mesh().createWorld(spec));
   }
 
   /** Stops the world and returns the result. Its actors have this time to stop. */
-  ShutdownReport stop(World world, Duration timeout) {
+  public ShutdownReport stop(World world, Duration timeout) {
     return Waiting.get("the end of " + world, mesh().stop(List.of(world.id()), timeout));
   }
 
-  void shutDownTheMesh() {
+  public void shutDownTheMesh() {
     Waiting.get("a stop of the mesh", mesh().shutdown());
   }
 

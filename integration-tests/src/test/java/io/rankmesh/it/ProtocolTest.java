@@ -212,7 +212,7 @@ class ProtocolTest {
             .importPackages(ROOT + "actor", ROOT + "admin", ROOT + "protocol", ROOT + "internal")
             .that(
                 assignableTo(MeshSerializable.class)
-                    .or(assignableTo(ROOT + "internal.node.StoredData"))
+                    .or(assignableTo(ROOT + "internal.store.StoredData"))
                     .or(assignableTo(ROOT + LINK + "LinkMessage")))
             .stream()
             .map(JavaClass::reflect)

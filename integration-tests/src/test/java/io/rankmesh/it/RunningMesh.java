@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** A control plane and a host as programs, and commands for them. */
-final class RunningMesh implements AutoCloseable {
+public final class RunningMesh implements AutoCloseable {
   private final Program system;
   private final Program host;
   private final String seed;
@@ -20,12 +20,12 @@ final class RunningMesh implements AutoCloseable {
   /**
    * @param settings settings of both nodes, such as {@code mesh.host.kill-after=1s}
    */
-  RunningMesh(String... settings) {
+  public RunningMesh(String... settings) {
     this(Installation.current().with(settings)::start);
   }
 
   /** A mesh with the actor types of the tests, and these settings. */
-  static RunningMesh withTestTypes(String... settings) {
+  public static RunningMesh withTestTypes(String... settings) {
     return new RunningMesh(Installation.current().with(settings)::startWithTestTypes);
   }
 
@@ -37,7 +37,7 @@ final class RunningMesh implements AutoCloseable {
   }
 
   /** Waits until the control plane knows a host, which is after it is up. Returns its address. */
-  String awaitHost(Program program) {
+  public String awaitHost(Program program) {
     String address = addressOf("host", program);
     Waiting.untilAsserted(
         () -> assertThat(run("tree").succeeds().stdout().toString()).contains(address));
@@ -45,41 +45,41 @@ final class RunningMesh implements AutoCloseable {
   }
 
   /** The address that a node prints when it is up. */
-  static String addressOf(String name, Program program) {
+  public static String addressOf(String name, Program program) {
     String line = program.stdout().awaitLine(name + " is up at ");
     assertThat(line).matches(name + " is up at akka://mesh@127.0.0.1:\\d+, pid " + program.pid());
     return line.replaceAll(".* at (.*), pid .*", "$1");
   }
 
-  String seed() {
+  public String seed() {
     return seed;
   }
 
-  Program system() {
+  public Program system() {
     return system;
   }
 
-  Program host() {
+  public Program host() {
     return host;
   }
 
   /** Starts {@code mesh} with these arguments and this mesh, for commands that are interrupted. */
-  Program start(String... arguments) {
+  public Program start(String... arguments) {
     return Program.mesh(withSeed(seed, arguments));
   }
 
   /** Starts {@code mesh} with these arguments and this mesh, piped to a shell command. */
-  Program startPiped(String reader, String... arguments) {
+  public Program startPiped(String reader, String... arguments) {
     return Program.meshPiped(reader, withSeed(seed, arguments));
   }
 
   /** Runs a command in this JVM. */
-  Ran run(String... arguments) {
+  public Ran run(String... arguments) {
     return runAt(seed, arguments);
   }
 
   /** Runs a command in this JVM for the mesh of this seed. */
-  static Ran runAt(String seed, String... arguments) {
+  public static Ran runAt(String seed, String... arguments) {
     return MainInThisJvm.run(withSeed(seed, arguments));
   }
 

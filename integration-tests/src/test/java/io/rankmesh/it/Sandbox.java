@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A checkout that contains only the script, with replacements for the JDK and for Maven. */
-final class Sandbox {
-  static final String VERSION = "17.0.99";
+public final class Sandbox {
+  public static final String VERSION = "17.0.99";
 
   /** Creates the requested archive, or prints its arguments. */
   private static final String JAVA =
@@ -44,7 +44,7 @@ final class Sandbox {
     this.home = home;
   }
 
-  static Sandbox in(Path home) throws IOException {
+  public static Sandbox in(Path home) throws IOException {
     Sandbox sandbox = new Sandbox(home);
     Files.copy(Distribution.script(), home.resolve("mesh"));
     sandbox.jdk(VERSION, JAVA);
@@ -54,43 +54,43 @@ final class Sandbox {
     return sandbox;
   }
 
-  Path home() {
+  public Path home() {
     return home;
   }
 
-  void jdk(String version, String java) throws IOException {
+  public void jdk(String version, String java) throws IOException {
     program(home.resolve("jdk/bin/java"), java);
     program(home.resolve("jdk/bin/javac"), "");
     Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"" + version + "\"\n");
   }
 
-  void maven(String script) throws IOException {
+  public void maven(String script) throws IOException {
     program(home.resolve("bin/mvn"), script);
   }
 
   /** Creates a source file with this age. */
-  void source(String name, int secondsFromNow) throws IOException {
+  public void source(String name, int secondsFromNow) throws IOException {
     touch(home.resolve("mesh-core/src/main").resolve(name), secondsFromNow);
   }
 
   /** Creates the files of a build with this age. */
-  void built(int secondsFromNow) throws IOException {
+  public void built(int secondsFromNow) throws IOException {
     Files.createDirectories(dist());
     touch(dist().resolve("mesh.jar"), secondsFromNow);
     touch(dist().resolve("mesh-" + VERSION + ".jsa"), secondsFromNow);
   }
 
-  Path dist() {
+  public Path dist() {
     return home.resolve("mesh-cli/target/dist");
   }
 
   /** Returns how often Maven was called. */
-  int builds() throws IOException {
+  public int builds() throws IOException {
     Path log = home.resolve("built");
     return Files.exists(log) ? Files.readAllLines(log).size() : 0;
   }
 
-  List<String> archives() throws IOException {
+  public List<String> archives() throws IOException {
     try (Stream<Path> files = Files.list(dist())) {
       return files
           .map(file -> file.getFileName().toString())
@@ -99,21 +99,21 @@ final class Sandbox {
     }
   }
 
-  Program run(String... arguments) {
+  public Program run(String... arguments) {
     return run(script(), arguments);
   }
 
-  Program run(Path script, String... arguments) {
+  public Program run(Path script, String... arguments) {
     return run(script, Map.of(), arguments);
   }
 
   /** Runs the script with these environment variables. */
-  Program runWith(Map<String, String> variables, String... arguments) {
+  public Program runWith(Map<String, String> variables, String... arguments) {
     return run(script(), variables, arguments);
   }
 
   /** Runs the script as the first process of a container. */
-  Program runAsInit(String... arguments) {
+  public Program runAsInit(String... arguments) {
     List<String> command =
         new ArrayList<>(List.of("unshare", "--pid", "--fork", "--mount-proc", "" + script()));
     return run(command, Map.of(), arguments);

@@ -1,6 +1,6 @@
 package io.rankmesh.benchmarks.boot;
 
-import io.rankmesh.internal.node.ProcMain;
+import io.rankmesh.internal.launch.ProcMain;
 import io.rankmesh.internal.process.JvmCommand;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,6 +1,6 @@
 package io.rankmesh.benchmarks.scale;
 
-import io.rankmesh.internal.controlplane.core.JoinRequest;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.ProcLifecycle;

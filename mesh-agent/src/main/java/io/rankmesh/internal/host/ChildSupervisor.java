@@ -31,7 +31,7 @@ import io.rankmesh.internal.host.core.ChildTable.Ended;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.SpawnPlanner;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
-import io.rankmesh.internal.proc.ProcAgent;
+import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.HeartbeatSocket;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.Ack;

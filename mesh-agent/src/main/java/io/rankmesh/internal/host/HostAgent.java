@@ -16,7 +16,7 @@ import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.RecordCopies;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
-import io.rankmesh.internal.proc.ProcAgent;
+import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.FreePort;
 import io.rankmesh.protocol.Epoch;

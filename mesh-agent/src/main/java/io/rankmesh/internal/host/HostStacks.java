@@ -6,7 +6,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
-import io.rankmesh.internal.proc.StackReader;
+import io.rankmesh.internal.proc.inspection.StackReader;
 import io.rankmesh.internal.process.OutputLog;
 import io.rankmesh.internal.process.ProcessState;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;

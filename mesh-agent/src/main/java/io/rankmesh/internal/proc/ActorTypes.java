@@ -86,7 +86,7 @@ public final class ActorTypes {
    *
    * @throws IllegalArgumentException if there is no such type; the message gives the reason
    */
-  ActorType<?, ?> resolve(String name) {
+  public ActorType<?, ?> resolve(String name) {
     String simpleName = simpleName(name);
     Optional<ActorType<?, ?>> registered = find(simpleName);
     if (registered.filter(type -> type.qualifiedName().equals(name)).isPresent()) {
@@ -116,7 +116,7 @@ public final class ActorTypes {
   }
 
   /** Returns the name without its class. */
-  static String simpleName(String name) {
+  public static String simpleName(String name) {
     return name.substring(name.indexOf('#') + 1);
   }
 

@@ -42,11 +42,11 @@ public record ProcSetup(
     InstantSource clock,
     IntConsumer onEnd) {
   /** Returns whether the proc's own node is a member of the cluster. */
-  boolean isOnMember() {
+  public boolean isOnMember() {
     return member.address().equals(node);
   }
 
-  Instant now() {
+  public Instant now() {
     return clock.instant();
   }
 }

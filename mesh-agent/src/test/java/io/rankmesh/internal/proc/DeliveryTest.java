@@ -18,6 +18,7 @@ import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Receiver;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ActorId;

@@ -13,7 +13,7 @@ import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
-import io.rankmesh.internal.node.MeshNode;
+import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.process.ManifestClassPath;
 import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.code.CodeMessage.Keepers;

@@ -8,7 +8,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.internal.node.MeshNode;
+import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -45,7 +45,7 @@ public record Ranks(List<Integer> chosen) {
    *
    * @throws MeshException if the slice selects ranks by dimension
    */
-  static Ranks ofEnded(SliceName slice) {
+  public static Ranks ofEnded(SliceName slice) {
     if (slice.isAll()) {
       return ALL;
     }
@@ -63,11 +63,11 @@ public record Ranks(List<Integer> chosen) {
   }
 
   /** Returns the set of these ranks. If all are selected, it contains every possible rank. */
-  RankSet set() {
+  public RankSet set() {
     return chosen.isEmpty() ? RankSet.range(0, Integer.MAX_VALUE) : RankSet.of(chosen);
   }
 
-  boolean contains(int rank) {
+  public boolean contains(int rank) {
     return chosen.isEmpty() || Collections.binarySearch(chosen, rank) >= 0;
   }
 

@@ -38,7 +38,7 @@ public record WorldLookup(ControlPlaneClient client) {
                     : CompletableFuture.completedFuture(snapshot.worlds().get(0)));
   }
 
-  static MeshException unknown(WorldId world, SystemSnapshot all) {
+  public static MeshException unknown(WorldId world, SystemSnapshot all) {
     String known =
         all.worlds().isEmpty()
             ? "there is none at all; create it first"

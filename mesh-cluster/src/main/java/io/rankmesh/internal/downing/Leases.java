@@ -7,7 +7,7 @@ import akka.cluster.Cluster;
 import akka.cluster.UniqueAddress;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.internal.host.HostLease;
-import io.rankmesh.internal.proc.ProcAgent;
+import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.List;

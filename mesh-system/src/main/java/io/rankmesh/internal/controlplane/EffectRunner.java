@@ -7,7 +7,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.util.Timeout;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.controlplane.core.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane;
 
 import com.typesafe.config.Config;
-import io.rankmesh.internal.controlplane.core.Limits;
+import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.protocol.settings.Settings;
 import java.time.Duration;
 

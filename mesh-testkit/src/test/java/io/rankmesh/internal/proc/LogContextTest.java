@@ -11,6 +11,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
+import io.rankmesh.internal.proc.lifecycle.LogContext;
 import io.rankmesh.testing.TestKits;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;

@@ -12,6 +12,8 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.internal.proc.agent.LocalProc;
+import io.rankmesh.internal.proc.agent.LocalProcs;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.GspawnResult;

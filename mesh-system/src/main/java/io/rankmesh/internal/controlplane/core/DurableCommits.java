@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core;
 
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;

@@ -2,6 +2,14 @@ package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.core.health.Evictions;
+import io.rankmesh.internal.controlplane.core.routing.Routing;
+import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;

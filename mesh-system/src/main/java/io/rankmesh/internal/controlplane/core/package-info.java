@@ -4,7 +4,7 @@
  * <p>{@link io.rankmesh.internal.controlplane.core.Worlds} is the entry point. Each call takes an
  * input and the current time, and returns the reply. {@link
  * io.rankmesh.internal.controlplane.core.DurableCommits} stores the changes before SystemActor runs
- * each {@link io.rankmesh.internal.controlplane.core.Effect} and sends the reply.
+ * each {@link io.rankmesh.internal.controlplane.core.state.Effect} and sends the reply.
  *
  * <p>Where each decision is made:
  *

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.core;
 
-import io.rankmesh.internal.controlplane.core.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;

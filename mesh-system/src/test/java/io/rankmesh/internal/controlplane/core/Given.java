@@ -4,6 +4,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.JVM;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.ProcLifecycle;

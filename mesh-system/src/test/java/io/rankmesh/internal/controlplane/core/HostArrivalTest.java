@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.topology.HostId;

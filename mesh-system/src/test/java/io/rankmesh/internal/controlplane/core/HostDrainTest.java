@@ -7,6 +7,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.DrainReply;
 import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
 import io.rankmesh.topology.ProcId;

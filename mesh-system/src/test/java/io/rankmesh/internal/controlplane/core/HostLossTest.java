@@ -6,6 +6,7 @@ import static io.rankmesh.internal.controlplane.core.Given.respawning;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.ProcId;
 import java.util.List;

@@ -5,6 +5,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.Optional;

@@ -11,6 +11,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.WorldSupervisionReply;

@@ -10,6 +10,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;

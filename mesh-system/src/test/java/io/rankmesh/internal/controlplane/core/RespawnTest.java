@@ -7,7 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.controlplane.core.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.JoinReply;

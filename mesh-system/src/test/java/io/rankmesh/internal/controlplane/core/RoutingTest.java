@@ -6,6 +6,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.controlplane.core.state.SupervisionLedger;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

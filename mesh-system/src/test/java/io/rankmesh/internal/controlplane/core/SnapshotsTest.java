@@ -9,6 +9,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Incarnation;

@@ -4,7 +4,8 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.controlplane.core.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.system.JoinReply;
 import java.util.List;

@@ -9,8 +9,10 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ShutdownReport;
-import io.rankmesh.internal.controlplane.core.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.Scene.Caller;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.StopScope;

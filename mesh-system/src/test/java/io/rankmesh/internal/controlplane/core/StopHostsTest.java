@@ -8,6 +8,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;

@@ -9,7 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.controlplane.core.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.WorldSupervisionReply;
 import io.rankmesh.topology.Incarnation;

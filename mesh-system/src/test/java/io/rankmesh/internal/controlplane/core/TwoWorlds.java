@@ -5,6 +5,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.topology.Incarnation;

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;

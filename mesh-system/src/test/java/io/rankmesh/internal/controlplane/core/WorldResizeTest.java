@@ -11,6 +11,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.Recovery;

@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.controlplane.core.Effect;
-import io.rankmesh.internal.controlplane.core.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;

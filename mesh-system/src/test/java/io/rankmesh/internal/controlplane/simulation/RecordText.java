@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.internal.controlplane.core.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.WorldRecord;
 
 /** Formats records and effects briefly. */

@@ -2,8 +2,8 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.internal.controlplane.core.Effect;
 import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;

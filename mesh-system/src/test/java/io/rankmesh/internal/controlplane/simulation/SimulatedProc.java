@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.internal.controlplane.core.JoinRequest;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;

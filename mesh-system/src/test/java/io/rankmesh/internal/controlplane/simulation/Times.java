@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.internal.controlplane.core.Limits;
+import io.rankmesh.internal.controlplane.core.state.Limits;
 import java.time.Duration;
 
 /**

@@ -1,0 +1,415 @@
+package io.rankmesh.it.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rankmesh.cli.MainInThisJvm;
+import io.rankmesh.cli.MainInThisJvm.Ran;
+import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.program.Program;
+import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The commands for a running mesh. All tests use one mesh, which the last test stops. Each test
+ * stops its own worlds.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class CommandsIT {
+  private static final String NOBODY = "akka://mesh@127.0.0.1:1";
+
+  private static final String COUNTER_PARAMS = "{\"root\": \"file:/dev/null\"}";
+  @AutoClose private static RunningMesh mesh;
+
+  @BeforeAll
+  static void start() {
+    mesh = new RunningMesh();
+  }
+
+  @AfterEach
+  void controlPlanePrintsNoError() {
+    assertThat(mesh.system().stderr().lines()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("AM-1, SA-8, SA-16: a world is created, shown, refused twice, stopped")
+  void managesAWorld() {
+    Ran created = mesh.run("world", "create", "train", "--shape", "slot=1", "--label=team=a");
+    assertThat(created.succeeds().stdout().get(0)).isEqualTo("world train is LIVE");
+    assertThat(created.stderr())
+        .containsExactly(
+            "creating world train, shape slot=1", "world train: 1 of 1 procs have joined");
+
+    assertThat(mesh.run("world", "list").stdout())
+        .containsExactly(
+            "WORLD  STATUS  SHAPE   HOSTS  PROCS  LABELS",
+            "train  LIVE    slot=1      1  1/1    team=a");
+
+    Ran refused = mesh.run("world", "create", "train", "--shape", "slot=1");
+    assertThat(refused.exitCode()).isEqualTo(1);
+    assertThat(refused.stderr())
+        .last()
+        .isEqualTo(
+            "mesh world create: world train: it already exists; stop it first, or choose another"
+                + " name");
+    mesh.run("world", "stop", "train", "plane")
+        .fails("mesh world stop: world plane: unknown; the worlds are train");
+
+    Ran stopped = mesh.run("world", "stop", "train", "--json");
+    assertThat(stopped.succeeds().json().get("stopped")).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("SA-8: a JSON snapshot is one line on stdout and contains the matching worlds")
+  void showsTheMatchingWorlds() {
+    mesh.run("world", "create", "red", "--shape", "slot=1", "--label", "colour=red").succeeds();
+    mesh.run("world", "create", "blue", "--shape=slot=1", "--label=colour=blue", "--no-wait");
+
+    Ran red = mesh.run("snapshot", "--json", "--label", "colour=red", "--proc-label", "gpu=h1");
+    assertThat(red.succeeds().stderr()).isEmpty();
+    assertThat(red.json().get("worlds")).hasSize(1);
+    assertThat(red.json().at("/worlds/0/name").asText()).isEqualTo("red");
+    assertThat(red.json().at("/worlds/0/procs/0/labels/gpu").asText()).isEqualTo("h1");
+    Ran other = mesh.run("snapshot", "--json", "--world", "red", "--proc-label", "gpu=a100");
+    assertThat(other.json().at("/worlds/0/procs")).isEmpty();
+
+    Ran shown = mesh.run("world", "show", "red", "--json");
+    assertThat(shown.json().at("/procs/0/health").asText()).isEqualTo("ALIVE");
+
+    mesh.run("world", "stop", "red", "blue").succeeds();
+    mesh.run("world", "show", "red")
+        .fails("mesh world show: world red: unknown; there are no worlds");
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("SA-18: watch prints the current state, then every event, until Ctrl-C")
+  void watchesUntilCtrlC() {
+    try (Program watch = mesh.start("watch", "--json", "--world", "seen", "--label", "team=a")) {
+      watch.stdout().awaitLine("\"event\":\"current\"");
+      mesh.run("world", "create", "seen", "--shape", "slot=1", "--label", "team=a").succeeds();
+      mesh.run("world", "stop", "seen").succeeds();
+      watch.stdout().awaitLine("\"event\":\"stopped\"");
+
+      watch.pressCtrlC();
+
+      assertThat(watch.awaitExit()).isEqualTo(Signal.INT.exitCode());
+      assertThat(watch.stdout().lines())
+          .extracting(line -> MainInThisJvm.json(line).get("event").asText())
+          .startsWith("current", "created")
+          .filteredOn(event -> !event.equals("current"))
+          .containsExactly("created", "procJoined", "live", "stopped");
+      assertThat(watch.stderr().lines()).isEmpty();
+    }
+  }
+
+  @Test
+  @DisplayName("SA-18: watch with a time limit ends by itself")
+  void watchesForATime() {
+    Ran watched = mesh.run("watch", "--for", "300ms", "--world", "nobody");
+
+    assertThat(watched.succeeds().stdout()).allMatch(line -> line.endsWith("there are no worlds"));
+    assertThat(watched.stderr()).isEmpty();
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("SA-18: watch ends when its output is closed")
+  void endsWhenItsOutputIsClosed() {
+    try (Program watch = mesh.startPiped("head -n 1", "watch")) {
+      assertThat(watch.awaitExit()).isZero();
+      assertThat(watch.stdout().lines()).hasSize(1);
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("HA-6: a host reports why its seed does not answer, and continues to try")
+  void reportsASeedThatDoesNotAnswer() {
+    String otherName = mesh.seed().replace("127.0.0.1", "localhost");
+    try (Program host = Program.mesh("host", "--seed", otherName)) {
+      host.stderr()
+          .awaitLine(
+              "host: waits for %s, whose node has another address; use %s"
+                  .formatted(otherName, mesh.seed()));
+      assertThat(host.stdout().lines()).singleElement().asString().contains("joins " + otherName);
+    }
+  }
+
+  @Test
+  @DisplayName("AM-8: one seed that answers is enough")
+  void triesEverySeed() {
+    mesh.run("world", "list", "--seed", NOBODY).succeeds();
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("AM-1: the creation of a world continues after Ctrl-C, and the command says so")
+  void reportsThatAnInterruptedCreationContinues() {
+    try (Program create = mesh.start("world", "create", "half", "--shape=host=2,slot=1")) {
+      create.stderr().awaitLine("world half: 1 of 2 procs have joined");
+      create.pressCtrlC();
+
+      assertThat(create.awaitExit()).isEqualTo(Signal.INT.exitCode());
+      assertThat(create.stderr().lines())
+          .contains(
+              "interrupted; the creation of world half continues: see `mesh world show half`");
+    }
+    assertThat(mesh.run("world", "show", "half").stdout())
+        .anyMatch(line -> line.startsWith("half[1]  waiting for a host"));
+    mesh.run("world", "stop", "half", "--timeout", "1s").succeeds();
+  }
+
+  @Test
+  @DisplayName("PA-3, PA-5, PA-16, PA-18: an actor is started, shown and stopped, rank by rank")
+  void handlesAnActorOnEveryRank() {
+    createTrain();
+    Ran started =
+        mesh.run("actor", "spawn", "train", "words", "word-counter", "--params", COUNTER_PARAMS);
+    assertThat(started.exitCode()).isZero();
+    assertThat(started.stderr()).containsExactly("starting words on all ranks of train");
+    assertThat(started.stdout())
+        .containsExactly(
+            "PROC      ACTOR                 STATUS",
+            "train[0]  words (word-counter)  RUNNING",
+            "train[1]  words (word-counter)  RUNNING");
+
+    Ran tree = mesh.run("tree", "train");
+    assertThat(tree.exitCode()).isZero();
+    assertThat(tree.stdout().get(0)).isEqualTo("world train is LIVE, shape slot=2");
+    assertThat(tree.stdout().get(1))
+        .matches("└── hosttrain\\[0]  akka://mesh@127\\.0\\.0\\.1:\\d+, pid " + mesh.host().pid());
+    assertThat(tree.stdout())
+        .anyMatch(line -> line.matches("    ├── train\\[0]  pid \\d+, up .*, READY"))
+        .contains("    │   └── train[0].words[0]  word-counter  RUNNING")
+        .contains("        └── train[1].words[0]  word-counter  RUNNING");
+
+    Ran stopped = mesh.run("actor", "stop", "train[slot=1]", "words");
+    assertThat(stopped.exitCode()).isZero();
+    assertThat(stopped.stdout())
+        .containsExactly("PROC      ACTOR  STATUS", "train[1]  words  STOPPED");
+
+    Ran status = mesh.run("actor", "status", "train", "words", "--json");
+    assertThat(status.exitCode()).isZero();
+    assertThat(status.json().at("/ranks/0/status").asText()).isEqualTo("RUNNING");
+    assertThat(status.json().at("/ranks/1/status").asText()).isEqualTo("STOPPED");
+
+    Ran again = mesh.run("actor", "stop", "train", "words");
+    assertThat(again.exitCode()).isEqualTo(1);
+    assertThat(again.stdout()).contains("train[0]  words  STOPPED");
+    assertThat(again.stderr())
+        .containsExactly(
+            "stopping words on all ranks of train",
+            "mesh actor stop: world train: can't stop words:",
+            "  train[1].words: was not running");
+    mesh.run("world", "stop", "train").succeeds();
+  }
+
+  @Test
+  @DisplayName("PA-16: ps has a row per proc with its host, process, uptime and actors")
+  void listsProcs() {
+    createTrain();
+    Ran listed = mesh.run("ps", "train");
+    assertThat(listed.exitCode()).isZero();
+    assertThat(listed.stderr()).isEmpty();
+    assertThat(listed.stdout()).hasSize(3);
+    assertThat(listed.stdout().get(0)).matches("PROC +HOST +PID +UPTIME +ACTORS +STATUS");
+    assertThat(listed.stdout().get(2))
+        .matches("train\\[1]  hosttrain\\[0] +\\d+  (\\d+m )?\\d+s +\\d.* +READY");
+
+    JsonNode first = mesh.run("ps", "--json").json().at("/procs/0");
+    assertThat(first.get("proc").asText()).isEqualTo("train[0]");
+    assertThat(first.get("state").asText()).isEqualTo("READY");
+    assertThat(first.get("answered").asBoolean()).isTrue();
+    assertThat(first.get("uptimeMs").asLong()).isPositive();
+    assertThat(first.get("pid").asLong()).isEqualTo(mesh.host().pid());
+
+    assertThat(mesh.run("ps", "train[slot=1]").stdout())
+        .hasSize(2)
+        .element(1)
+        .asString()
+        .startsWith("train[1]");
+
+    mesh.run("ps", "plane").fails("mesh ps: world plane: unknown; the worlds are train");
+    mesh.run("world", "stop", "train").succeeds();
+  }
+
+  @Test
+  @DisplayName(
+      "AM-2, PA-4: the error for an unknown type lists the known types, for each selected rank")
+  void listsTheKnownTypes() {
+    createTrain();
+    Ran failed = mesh.run("actor", "spawn", "train", "x", "wordcounter", "--rank", "1");
+
+    assertThat(failed.exitCode()).isEqualTo(1);
+    assertThat(failed.stdout()).isEmpty();
+    assertThat(failed.stderr())
+        .contains(
+            "mesh actor spawn: world train: cannot spawn x:",
+            "  train[1].x: no actor type is called wordcounter; registered are [word-counter]");
+
+    Ran absent = mesh.run("actor", "status", "train", "x");
+    assertThat(absent.exitCode()).isEqualTo(1);
+    assertThat(absent.stderr()).hasSize(3);
+    mesh.run("world", "stop", "train").succeeds();
+  }
+
+  @Test
+  @DisplayName(
+      "AM-1, HA-4: a world whose proc exits fails with the rank and the exit code, and its log "
+          + "can be read")
+  void reportsWhyAWorldCouldNotBeCreated() {
+    Ran failed = create("dies", "echo one; echo two >&2; echo three; exit 3", "--ready=never");
+    assertThat(failed.exitCode()).isEqualTo(1);
+    assertThat(failed.stdout()).isEmpty();
+    assertThat(failed.stderr())
+        .anyMatch(
+            line ->
+                line.startsWith("mesh world create: world dies: proc dies[0] exited with code 3"));
+
+    Ran all = mesh.run("logs", "dies[0]");
+    assertThat(all.exitCode()).isZero();
+    assertThat(all.stderr()).isEmpty();
+    assertThat(all.stdout()).containsExactlyInAnyOrder("one", "two", "three");
+
+    Ran last = mesh.run("logs", "dies[0]", "--lines", "1", "--json");
+    assertThat(last.json().get("proc").asText()).isEqualTo("dies[0]");
+    assertThat(last.json().get("line").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("HA-4: following a log prints new lines, and ends when the proc has ended")
+  void followsALogToItsEnd(@TempDir Path directory) throws IOException {
+    Path gate = Files.createFile(directory.resolve("gate"));
+    create(
+        "goes", "echo begin; while [ -e " + gate + " ]; do sleep 0.1; done; echo end", "--no-wait");
+    try (Program logs = mesh.start("logs", "goes[0]", "--follow")) {
+      logs.stdout().awaitLine("begin");
+      Files.delete(gate);
+
+      assertThat(logs.awaitExit()).isZero();
+      assertThat(logs.stdout().lines()).containsExactly("begin", "end");
+      assertThat(logs.stderr().lines()).isEmpty();
+    }
+    mesh.run("world", "stop", "goes").succeeds();
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("HA-4: logs reports a proc without output, and ends when its own output is closed")
+  void reportsAProcWithoutOutput() {
+    create("silent", "exec sleep 600").succeeds();
+    Ran logs = mesh.run("logs", "silent[0]");
+    assertThat(logs.succeeds().stdout()).isEmpty();
+    assertThat(logs.stderr()).containsExactly("silent[0] has not printed anything");
+
+    try (Program unread = mesh.startPiped("exit", "logs", "silent[0]", "--follow")) {
+      assertThat(unread.awaitExit()).isZero();
+    }
+    mesh.run("world", "stop", "silent", "--timeout", "1s").succeeds();
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("HA-4: following a log continues until Ctrl-C")
+  void followsALogUntilCtrlC() {
+    create("stays", "echo begin; exec sleep 600", "--no-wait");
+    try (Program logs = mesh.start("logs", "stays[0]", "--follow")) {
+      logs.stdout().awaitLine("begin");
+      logs.pressCtrlC();
+
+      assertThat(logs.awaitExit()).isEqualTo(Signal.INT.exitCode());
+      assertThat(logs.stderr().lines()).isEmpty();
+    }
+    mesh.run("world", "stop", "stays", "--timeout", "1s").succeeds();
+  }
+
+  @Test
+  @DisplayName("HA-14: logs prints the output of all ranks until their world ends")
+  void printsTheOutputOfAllRanks() {
+    String script = "echo same; [ $RANK = 0 ] || echo own $RANK; exec sleep 600";
+    mesh.run(
+            "world", "create", "many", "--shape=slot=3", "--exec=sh", "--arg=-c", "--arg=" + script)
+        .succeeds();
+    try (Program logs = mesh.start("logs", "many", "--follow")) {
+      logs.stdout().awaitLine("| own 1");
+      logs.stdout().awaitLine("| own 2");
+      mesh.run("world", "stop", "many", "--timeout", "1s").succeeds();
+
+      assertThat(logs.awaitExit()).isZero();
+      assertThat(logs.stdout().lines())
+          .anyMatch(line -> line.matches("many\\[1] +\\| own 1"))
+          .noneMatch(line -> line.endsWith("own 0"));
+    }
+    Ran one = mesh.run("logs", "many[1]", "--lines", "1").succeeds();
+    assertThat(one.stdout()).containsExactly("own 1");
+  }
+
+  @Test
+  @DisplayName("HA-14: logs fails for a LOCAL proc, and the error contains the reason")
+  void explainsAMissingLog() {
+    mesh.run("world", "create", "inside", "--shape", "slot=1").succeeds();
+
+    Ran logs = mesh.run("logs", "inside[0]");
+    assertThat(logs.exitCode()).isEqualTo(1);
+    assertThat(logs.stdout()).isEmpty();
+    assertThat(logs.stderr())
+        .singleElement()
+        .asString()
+        .startsWith("inside[0] | no output: it runs inside the JVM of host akka://mesh@");
+
+    mesh.run("world", "stop", "inside").succeeds();
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  @DisplayName(
+      "HA-4, SA-17: a killed proc is shown with its signal, and a shutdown leaves no process "
+          + "running")
+  void namesAKilledProcAndShutsDown() {
+    mesh.run("world", "create", "last", "--shape", "slot=1", "--procs", "jvm").succeeds();
+    mesh.host().awaitChild("ProcMain").destroyForcibly();
+    Waiting.untilAsserted(
+        () ->
+            assertThat(mesh.run("world", "show", "last").succeeds().stdout())
+                .anyMatch(line -> line.matches("last\\[0] .* was ended by signal 9.*")));
+
+    Ran ended = mesh.run("shutdown").succeeds();
+
+    assertThat(ended.stdout()).last().isEqualTo("the hosts and the control plane have stopped");
+    assertThat(ended.stderr())
+        .containsExactly("stopping every world, every host and the control plane");
+    assertThat(mesh.system().awaitExit()).isZero();
+    assertThat(mesh.host().awaitExit()).isZero();
+    assertThat(mesh.host().left()).isEmpty();
+    assertThat(mesh.system().left()).isEmpty();
+  }
+
+  private static void createTrain() {
+    mesh.run("world", "create", "train", "--shape", "slot=2").succeeds();
+  }
+
+  private static Ran create(String world, String script, String... options) {
+    List<String> all =
+        new ArrayList<>(List.of("world", "create", world, "--shape=slot=1", "--exec=sh"));
+    all.addAll(List.of("--arg=-c", "--arg=" + script, "--json"));
+    all.addAll(List.of(options));
+    return mesh.run(all.toArray(String[]::new));
+  }
+}

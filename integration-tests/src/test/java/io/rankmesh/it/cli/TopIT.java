@@ -1,0 +1,165 @@
+package io.rankmesh.it.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.cli.MainInThisJvm;
+import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.program.Program;
+import io.rankmesh.testing.ReservedPorts;
+import io.rankmesh.testing.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.jline.builtins.ScreenTerminal;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The full-screen commands in a real terminal, with a real mesh whose world train has 2 ranks. */
+@Tag("faults")
+class TopIT {
+  @TempDir private Path directory;
+
+  @AutoClose private static RunningMesh mesh;
+
+  @BeforeAll
+  static void start() {
+    mesh = new RunningMesh();
+    mesh.run("world", "create", "train", "--shape", "slot=2").succeeds();
+  }
+
+  /** A command in a terminal, and what the user sees. */
+  private final class Terminal implements AutoCloseable {
+    private final Path output = directory.resolve("terminal-" + UUID.randomUUID());
+    private final Program program;
+
+    Terminal(String... arguments) {
+      program = Program.meshInTerminal(output, arguments);
+    }
+
+    void type(String keys) {
+      program.type(keys);
+    }
+
+    private String screen() {
+      ScreenTerminal screen = new ScreenTerminal(120, 30);
+      try {
+        screen.write(Files.exists(output) ? Files.readString(output) : "");
+      } catch (IOException e) {
+        return ""; // half a character was written
+      }
+      return screen.toString();
+    }
+
+    void await(String text) {
+      Waiting.until("the screen shows " + text, () -> screen().contains(text));
+    }
+
+    /** Waits for the end of the command, and for the screen and the settings from before it. */
+    void awaitRestored() {
+      await("restored");
+      assertThat(screen()).doesNotContain("quit");
+    }
+
+    @Override
+    public void close() {
+      program.close();
+    }
+  }
+
+  @Test
+  @DisplayName("ST-6: top draws the mesh, runs the command of a key, and restores the terminal")
+  void reactsToKeys() {
+    try (Terminal top = new Terminal("top", "--seed", mesh.seed())) {
+      top.await("train  LIVE  2 of 2 ranks alive");
+      top.type("1");
+      top.await("train[1]  alive on ");
+      top.type("r");
+      top.await("mesh rank restart 'train[1]'  y yes  n no");
+      top.type("y");
+      top.await("mesh rank restart 'train[1]'  (done)");
+      top.type("qq");
+
+      top.awaitRestored();
+    }
+  }
+
+  @Test
+  @DisplayName("ST-6: top restores the terminal when it is killed, and after Ctrl-C")
+  void restoresTheTerminalWhenItIsKilled() {
+    try (Terminal top = new Terminal("top", "--seed", mesh.seed())) {
+      top.await("train  LIVE");
+      top.program.awaitChild("rankmesh.cli.Main top").destroy();
+      top.awaitRestored();
+    }
+    try (Terminal top = new Terminal("top", "--seed", mesh.seed())) {
+      top.await("train  LIVE");
+      top.type("\u0003");
+      top.awaitRestored();
+    }
+  }
+
+  @Test
+  @DisplayName("ST-6: without a terminal, top prints the state once")
+  void printsOnceWithoutATerminal() {
+    assertThat(mesh.run("top").succeeds().stdout()).contains("train  LIVE  2 of 2 ranks alive");
+    assertThat(mesh.run("top", "train", "--json").succeeds().json().at("/worlds/0/name").asText())
+        .isEqualTo("train");
+    mesh.run("top", "plane").fails("mesh top: world plane: unknown; the worlds are train");
+  }
+
+  @Test
+  @DisplayName("ST-6: top reports that the mesh does not answer, and continues when it does again")
+  void survivesARestartOfTheMesh() {
+    int port = ReservedPorts.next();
+    String seed = "akka://mesh@127.0.0.1:" + port;
+    String[] system = {
+      "system", "--port", "" + port, "--store", directory.resolve("store").toString()
+    };
+    Program first = Program.mesh(system);
+    RunningMesh.addressOf("system", first);
+    try (Terminal top = new Terminal("top", "--seed", seed)) {
+      top.await("there are no worlds");
+      first.close();
+      top.await("NO ANSWER since ");
+      try (Program second = Program.mesh(system)) {
+        RunningMesh.addressOf("system", second);
+        top.await("there are no worlds; 0 hosts");
+        top.type("q");
+        top.awaitRestored();
+      }
+    }
+  }
+
+  @Test
+  @DisplayName("SY-6: replay steps through a journal in a terminal")
+  void stepsThroughAJournal() throws IOException {
+    Path journal = directory.resolve("journal.jsonl");
+    List<String> events =
+        List.of(
+            "{\"type\":\"Created\",\"world\":\"plane\",\"shape\":\"slot=2\"}",
+            "{\"type\":\"Stopped\",\"world\":\"plane\"}");
+    StringBuilder lines = new StringBuilder();
+    for (String event : events) {
+      lines.append("{\"time\":\"2026-12-24T14:03:11Z\",\"sequence\":0,\"event\":");
+      lines.append(event).append("}\n");
+    }
+    Files.writeString(journal, lines);
+    assertThat(MainInThisJvm.run("replay", journal.toString()).succeeds().stdout())
+        .contains("there are no worlds; 0 hosts");
+    assertThat(MainInThisJvm.run("replay", journal.toString(), "--at", "noon").exitCode())
+        .isEqualTo(2);
+    try (Terminal replay = new Terminal("replay", journal.toString())) {
+      replay.await("event 2 of 2");
+      replay.type("\u001b[D");
+      replay.await("plane  UNHEALTHY");
+      replay.type("q");
+      replay.awaitRestored();
+    }
+  }
+}

@@ -1,0 +1,244 @@
+package io.rankmesh.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.cli.Main;
+import io.rankmesh.cli.MainInThisJvm;
+import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.program.Installation;
+import io.rankmesh.it.program.Program;
+import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.Waiting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A control plane and hosts that are started manually. */
+@Tag("faults")
+class NodeIT {
+  /** For commands that get no reply. */
+  private static final Installation IMPATIENT =
+      Installation.current().with("mesh.client.attach-timeout=1s");
+
+  private static final String[] WORLD = {
+    "world", "create", "hand", "--shape", "slot=1", "--procs", "jvm"
+  };
+
+  @Test
+  void endsAWatchWhenTheMeshHasEnded() {
+    try (RunningMesh mesh = new RunningMesh();
+        Program watch =
+            Installation.current()
+                .with("mesh.client.subscription-renewal=1s")
+                .start("watch", "--seed", mesh.seed())) {
+      watch.stdout().awaitLine("there are no worlds");
+      mesh.run("shutdown").succeeds();
+
+      assertThat(watch.awaitExit()).isZero();
+      assertThat(watch.stderr().lines())
+          .containsExactly(
+              "mesh watch: the mesh no longer answers; it has ended or can't be reached");
+    }
+  }
+
+  @Test
+  @DisplayName("HT-1, HT-14: a control plane node serves HTTP until it ends, and logs no token")
+  void servesHttp() throws IOException {
+    try (Program system = Program.mesh("system", "--port", "0", "--http", "0")) {
+      String line = system.stdout().awaitLine("system serves HTTP at ");
+      URI worlds = URI.create(line.replaceFirst(".* ", "") + "/api/v1/worlds");
+      String login = system.stdout().awaitLine("to log in");
+      Path file = Path.of(login.replaceFirst(".*/#token=\\$\\(cat (.*)\\)", "$1"));
+      String token = Files.readString(file).strip();
+      HttpRequest request =
+          HttpRequest.newBuilder(worlds)
+              .header("Authorization", "Bearer " + token)
+              .timeout(Waiting.LIMIT)
+              .build();
+      HttpClient client = HttpClient.newHttpClient();
+      Waiting.until(
+          "a control plane",
+          () ->
+              Waiting.get(client.sendAsync(request, BodyHandlers.discarding())).statusCode()
+                  == 200);
+
+      system.send(Signal.TERM);
+
+      assertThat(system.awaitExit()).isEqualTo(Signal.TERM.exitCode());
+      assertThat(system.stdout().text() + system.stderr().text()).doesNotContain(token);
+      assertThat(file).doesNotExist();
+    }
+  }
+
+  @ParameterizedTest
+  @DisplayName("HA-5: the actors of a host's procs stop before it ends by SIGTERM or Ctrl-C")
+  @EnumSource(names = {"TERM", "INT"})
+  void letsActorsStopBeforeAHostEnds(Signal signal) {
+    try (RunningMesh mesh = RunningMesh.withTestTypes()) {
+      mesh.run("world", "create", "w", "--shape=slot=2", "--procs-per-host=2", "--procs=jvm")
+          .succeeds();
+      mesh.run("actor", "spawn", "w", "a", "saves").succeeds();
+
+      if (signal == Signal.INT) {
+        mesh.host().pressCtrlC();
+      } else {
+        mesh.host().send(signal);
+      }
+
+      assertThat(mesh.host().awaitExit()).isEqualTo(signal.exitCode());
+      assertThat(mesh.host().stdout().lines())
+          .contains("w[0] | saved the state of rank 0", "w[1] | saved the state of rank 1");
+      mesh.host().awaitNoneLeft();
+    }
+  }
+
+  @Test
+  @DisplayName(
+      "SA-14: the ranks of a host that ends by SIGTERM are restarted on a spare host, once")
+  void restartsTheRanksOfAHostThatEndsElsewhere() {
+    try (RunningMesh mesh = new RunningMesh()) {
+      String[] world = {
+        "world", "create", "w", "--shape=slot=2", "--procs-per-host=2", "--procs=jvm"
+      };
+      mesh.run(concat(world, "--recovery=respawn", "--max-restarts=1")).succeeds();
+      try (Program spare = Program.mesh("host", "--seed", mesh.seed())) {
+        String address = mesh.awaitHost(spare);
+
+        mesh.host().send(Signal.TERM);
+
+        assertThat(mesh.host().awaitExit()).isEqualTo(Signal.TERM.exitCode());
+        Waiting.until(
+            "both ranks on the spare host",
+            () -> {
+              List<String> shown = mesh.run("world", "show", "w").stdout();
+              return shown.contains("world w is LIVE")
+                  && shown.stream().anyMatch(line -> line.endsWith(address));
+            });
+      }
+    }
+  }
+
+  @Test
+  @DisplayName("HA-5, SY-3: the procs of a killed host exit, and the mesh survives their loss")
+  void survivesAHostThatEndsMostNodes() {
+    try (Program system = Program.mesh("system", "--port", "0")) {
+      String seed = RunningMesh.addressOf("system", system);
+      try (Program first = Program.mesh("host", "--seed", seed)) {
+        RunningMesh.runAt(
+                seed,
+                "world",
+                "create",
+                "lost",
+                "--shape",
+                "slot=3",
+                "--procs-per-host=3",
+                "--procs=jvm")
+            .succeeds();
+        first.send(Signal.KILL);
+        first.awaitNoneLeft();
+      }
+      try (Program second = Program.mesh("host", "--seed", seed)) {
+        RunningMesh.addressOf("host", second);
+        RunningMesh.runAt(seed, WORLD).succeeds();
+        assertThat(second.running()).as("host, proc and guard").hasSize(3);
+
+        RunningMesh.runAt(seed, "shutdown").succeeds();
+        assertThat(second.awaitExit()).isZero();
+        assertThat(system.awaitExit()).isZero();
+      }
+    }
+  }
+
+  @Test
+  void refusesNodesWithoutAKeyOfTheMesh(@TempDir Path directory) {
+    String keys = directory.resolve("keys").toString();
+    String others = directory.resolve("others").toString();
+    MainInThisJvm.run("tls", "new", keys).succeeds();
+    MainInThisJvm.run("tls", "new", others).succeeds();
+    try (Program system = Program.mesh("system", "--port", "0", "--tls", keys)) {
+      String seed = RunningMesh.addressOf("system", system);
+      try (Program stranger = Program.mesh("host", "--seed", seed, "--tls", others);
+          Program plain = Program.mesh("host", "--seed", seed);
+          Program host = Program.mesh("host", "--seed", seed, "--tls", keys)) {
+        RunningMesh.addressOf("host", host);
+        RunningMesh.runAt(seed, concat(WORLD, "--tls", keys)).succeeds();
+
+        stranger.stderr().awaitLine(seed + ", which has other keys than");
+        plain.stderr().awaitLine(seed + ", which accepts only connections with TLS");
+        try (Program stop = IMPATIENT.start("shutdown", "--seed", seed, "--tls", others);
+            Program read = IMPATIENT.start("logs", "hand[0]", "--seed", seed)) {
+          assertThat(stop.awaitExit()).isEqualTo(1);
+          stop.stderr().awaitLine(seed + ", which has other keys than");
+          assertThat(read.awaitExit()).isEqualTo(1);
+          read.stderr().awaitLine(seed + ", which accepts only connections with TLS");
+          assertThat(read.stdout().lines()).isEmpty();
+        }
+        assertThat(RunningMesh.runAt(seed, "world", "list", "--tls", keys).succeeds().stdout())
+            .anyMatch(line -> line.startsWith("hand   LIVE"));
+
+        RunningMesh.runAt(seed, "shutdown", "--tls", keys).succeeds();
+        assertThat(host.awaitExit()).isZero();
+        assertThat(system.awaitExit()).isZero();
+      }
+    }
+  }
+
+  @Test
+  void reportsThatAHostIsTheFirstProcessOfAContainer() {
+    List<String> container = List.of("unshare", "--pid", "--fork", "--mount-proc");
+    String[] nowhere = {"host", "--seed=akka://mesh@127.0.0.1:1"};
+    try (Program host = Program.ofTests(container, Main.class, List.of(), nowhere)) {
+      host.stderr().awaitLine("host: ended processes may remain as zombies");
+      host.stderr().awaitLine("host: waits for akka://mesh@127.0.0.1:1, where nothing listens yet");
+    }
+  }
+
+  /** As in a container without its name in {@code /etc/hosts}. */
+  @Test
+  void reportsASilentNodeOnAMachineThatDoesNotKnowItsOwnName() throws Exception {
+    List<String> machine =
+        List.of("unshare", "--uts", "sh", "-ec", "hostname unknown.invalid; exec \"$@\"", "sh");
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.9"))) {
+      String seed = "--seed=127.0.0.9:" + silent.getLocalPort();
+      String[] list = {"world", "list", seed};
+      try (Program command = Program.ofTests(machine, Main.class, IMPATIENT.options(), list)) {
+        assertThat(command.awaitExit()).isEqualTo(1);
+        assertThat(command.stderr().text()).contains("which does not answer");
+      }
+    }
+  }
+
+  private static String[] concat(String[] command, String... options) {
+    return Stream.concat(Stream.of(command), Stream.of(options)).toArray(String[]::new);
+  }
+
+  @Test
+  void endsAControlPlaneBySigtermAndSigint() {
+    try (Program terminated = Program.mesh("system", "--port", "0");
+        Program interrupted = Program.mesh("system", "--port", "0")) {
+      RunningMesh.addressOf("system", terminated);
+      terminated.send(Signal.TERM);
+      RunningMesh.addressOf("system", interrupted);
+      interrupted.pressCtrlC();
+
+      assertThat(terminated.awaitExit()).isEqualTo(Signal.TERM.exitCode());
+      assertThat(interrupted.awaitExit()).isEqualTo(Signal.INT.exitCode());
+      assertThat(terminated.stderr().lines()).isEmpty();
+      assertThat(interrupted.stderr().lines()).isEmpty();
+    }
+  }
+}

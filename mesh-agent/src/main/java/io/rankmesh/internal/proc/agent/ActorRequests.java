@@ -1,0 +1,197 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.actor.Status;
+import io.rankmesh.internal.proc.ActorTypes;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.agent.Command.SpawnLocally;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.core.ActorLedger.Origin;
+import io.rankmesh.internal.proc.core.SupervisionEvents;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.protocol.proc.GspawnResult;
+import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
+import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
+import io.rankmesh.protocol.proc.ResourceName;
+import io.rankmesh.protocol.proc.ResourceState;
+import io.rankmesh.protocol.routing.CurrentHeaders;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.Shape;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Handles the requests to start, keep alive and describe actors. The requests name an actor by its
+ * ID (PA-3, PA-11) or as a resource (PA-6 to PA-12). Both have the same effect, except that the
+ * name of a resource is never used again.
+ */
+record ActorRequests(
+    ProcSetup setup,
+    Configuration configuration,
+    ActorLedger ledger,
+    SupervisionEvents events,
+    ActorLifecycle actors,
+    ResourceWatchers watchers,
+    PayloadCodec codec) {
+
+  /** Starts an actor, and replies when the actor has begun or has failed to start. */
+  void onGspawn(Gspawn spawn) {
+    Instant startedAt = setup.now();
+    String type = ActorTypes.simpleName(spawn.actorType());
+    Origin origin = new Origin(type, spawn.owner(), configuration.rank(), false);
+    CurrentHeaders.with(
+            spawn.headers(),
+            () ->
+                start(spawn.actorName(), origin, spawn.actorType(), spawn.params(), spawn.shape()))
+        .whenComplete(
+            (reference, failure) ->
+                spawn
+                    .replyTo()
+                    .tell(
+                        failure == null
+                            ? began(spawn, reference, startedAt)
+                            : new GspawnResult.Error(configuration.rank(), failure.getMessage())));
+  }
+
+  private GspawnResult began(Gspawn spawn, ActorRef<?> reference, Instant startedAt) {
+    ActorId actor = setup.proc().actor(spawn.actorName(), 0);
+    spawn.expiresAfter().ifPresent(lease -> ledger.lease(actor, lease, setup.now()));
+    return new GspawnResult.Success(configuration.rank(), actor, reference, startedAt);
+  }
+
+  /** Starts an actor without a registered type. Only code in this JVM can request this. */
+  <M> void onSpawnLocally(SpawnLocally<M> spawn) {
+    Origin origin = new Origin("started in its JVM", Optional.empty(), configuration.rank(), false);
+    actors
+        .start(spawn.name(), origin, spawn.messages(), spawn.behavior())
+        .whenComplete(
+            (reference, failure) -> {
+              if (failure == null) {
+                spawn.begun().complete(reference.narrow());
+              } else {
+                spawn.begun().completeExceptionally(failure);
+              }
+            });
+  }
+
+  void onKeepAlive(KeepAlive keep) {
+    if (ActorId.isActorName(keep.actorName())) {
+      ActorId actor = setup.proc().actor(keep.actorName(), 0);
+      ledger.renew(actor, keep.owner(), keep.expiresAfter(), setup.now());
+    }
+  }
+
+  /** Handles all resource messages except StopAll, which concerns the whole proc. */
+  void onResource(ResourceMessage message) {
+    if (message instanceof CreateOrUpdate create) {
+      create.replyTo().tell(create(create));
+    } else if (message instanceof ResourceMessage.Stop stop) {
+      stop(actor(stop.name()), stop.reason());
+    } else if (message instanceof ResourceMessage.GetRankStatus get) {
+      get.replyTo().tell(ledger.rankStatus(get.name()));
+    } else if (message instanceof ResourceMessage.WaitRankStatus wait) {
+      watchers.await(wait);
+    } else if (message instanceof ResourceMessage.GetState get) {
+      get.replyTo().tell(ledger.state(get.name(), setup.now()));
+    } else if (message instanceof ResourceMessage.KeepaliveGetState keep) {
+      ledger.lease(actor(keep.name()), keep.expiresAfter(), setup.now());
+      keep.replyTo().tell(ledger.state(keep.name(), setup.now()));
+    } else if (message instanceof ResourceMessage.StreamState stream) {
+      watchers.subscribe(stream, ledger.state(stream.name(), setup.now()));
+    }
+  }
+
+  /** Creates a resource unless its name is in use, and returns the state afterwards (PA-6). */
+  private ResourceState create(CreateOrUpdate create) {
+    ResourceName name = create.name();
+    if (ledger.isInUse(name.value())) {
+      return ledger.state(name, setup.now());
+    }
+    if (create.rank().isEmpty()) {
+      return refused(name, "the creator's rank of this proc is missing; add it to the request");
+    }
+    if (ledger.isStopping()) {
+      return refused(name, "the proc is stopping");
+    }
+    ResourceMessage.ActorSpec spec = create.spec();
+    Origin origin =
+        new Origin(
+            ActorTypes.simpleName(spec.actorType()),
+            Optional.empty(),
+            create.rank().orElseThrow(),
+            true);
+    if (events.isPoisoned()) {
+      String why = "cannot spawn new actors on mesh with supervision events";
+      ledger.refused(name.value(), origin, why, setup.now());
+    } else {
+      start(name.value(), origin, spec.actorType(), spec.params(), spec.shape())
+          .whenComplete(
+              (reference, failure) -> {
+                if (failure != null) { // otherwise, the ledger contains the actor
+                  ledger.refused(name.value(), origin, failure.getMessage(), setup.now());
+                }
+              });
+    }
+    return ledger.state(name, setup.now());
+  }
+
+  private ResourceState refused(ResourceName name, String why) {
+    return new ResourceState(name, new Status.Failed(why), Optional.empty(), 0, setup.now());
+  }
+
+  /** Stops an actor without waiting for it. A failed one counts as stopped afterwards (PA-7). */
+  private void stop(ActorId actor, String reason) {
+    if (ledger.isRunning(actor, Optional.empty())) {
+      actors.stop(actor, reason);
+    } else {
+      ledger.stop(actor, reason, setup.now());
+    }
+  }
+
+  /** Starts an actor of a type that this proc knows, after checking the parameters (PA-3, PA-4). */
+  private CompletableFuture<ActorRef<Object>> start(
+      String name, Origin origin, String typeName, Payload params, Shape shape) {
+    if (!configuration.isComplete()) {
+      return actors.refused(name, "the proc is not configured yet");
+    }
+    ActorType<?, ?> type;
+    try {
+      type = setup.actorTypes().resolve(typeName);
+    } catch (IllegalArgumentException e) {
+      return actors.refused(name, e.getMessage());
+    }
+    try {
+      return start(name, origin, type, codec.decode(params, type.params()), shape);
+    } catch (IllegalArgumentException e) {
+      return actors.refused(name, "bad parameters: " + e.getMessage());
+    }
+  }
+
+  private <M> CompletableFuture<ActorRef<Object>> start(
+      String name, Origin origin, ActorType<M, ?> type, Object params, Shape shape) {
+    Labels headers = CurrentHeaders.get();
+    return actors.start(
+        name,
+        origin,
+        type.messages(),
+        ports ->
+            CurrentHeaders.startWith(
+                headers,
+                () ->
+                    type.create(
+                        new SpawnContext(ports.id(), shape, setup.incarnation().start(), ports),
+                        params)));
+  }
+
+  private ActorId actor(ResourceName name) {
+    return setup.proc().actor(name.value(), 0);
+  }
+}

@@ -1,0 +1,43 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.proc.messaging.ProcClient;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.ActorId;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The messages that a proc's agent receives from its own JVM, besides the {@link
+ * io.rankmesh.protocol.proc.ProcMessage}s.
+ */
+public sealed interface Command {
+
+  /** Continues a task of the agent after a delay, or after an event on another thread. */
+  record Resume(Runnable task) implements Command {}
+
+  /** The grace period of the proc's interrupted actors has expired. */
+  record ProcAbortTimeout() implements Command {}
+
+  /** The proc may no longer run. */
+  record Kill() implements Command {}
+
+  /** Starts an actor without a registered type. */
+  record SpawnLocally<M>(
+      String name,
+      Class<M> messages,
+      Function<Ports, Behavior<M>> behavior,
+      CompletableFuture<ActorRef<M>> begun)
+      implements Command {}
+
+  record NewClient(ActorRef<Undeliverable> returned, CompletableFuture<ProcClient> created)
+      implements Command {}
+
+  record CloseClient(ActorId client) implements Command {}
+
+  /** A message was returned to an actor that has no listener for returned messages. */
+  record MessageReturned(ReturnedMessage message) implements Command {}
+}

@@ -1,0 +1,124 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.proc.agent.Command.NewClient;
+import io.rankmesh.internal.proc.agent.Command.SpawnLocally;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.EndedActor;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.messaging.ProcClient;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.routing.CurrentHeaders;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * A proc, for code in the same JVM. {@link LocalProcs} finds the procs of an ActorSystem.
+ * Thread-safe; no method blocks.
+ */
+public final class LocalProc {
+  private final ProcId id;
+  private final ActorRef<Command> agent;
+  private final ActorLifecycle actors;
+  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private volatile boolean hasEnded;
+
+  LocalProc(ProcId id, ActorRef<Command> agent, ActorLifecycle actors) {
+    this.id = id;
+    this.agent = agent;
+    this.actors = actors;
+  }
+
+  public ProcId id() {
+    return id;
+  }
+
+  /** Returns the agent of the proc, {@code proc_agent}. */
+  public ActorRef<ProcMessage> agent() {
+    return agent.unsafeUpcast();
+  }
+
+  /**
+   * Starts an actor without a registered type. Like the other actors of the proc, the actor has a
+   * unique name, is listed by introspection and stops with the proc.
+   *
+   * @param messages class of the messages that the actor receives
+   * @return the new actor; fails with IllegalStateException if the name is invalid or in use, the
+   *     proc is stopping or has ended, or the behaviour throws on start
+   */
+  public <M> CompletionStage<ActorRef<M>> spawn(
+      String name, Class<M> messages, Behavior<M> behavior) {
+    return spawn(name, messages, ports -> behavior);
+  }
+
+  /**
+   * Starts an actor that sends messages by name.
+   *
+   * @param behavior creates the behaviour from the ports of the new actor
+   */
+  public <M> CompletionStage<ActorRef<M>> spawn(
+      String name, Class<M> messages, Function<Ports, Behavior<M>> behavior) {
+    Labels headers = CurrentHeaders.get();
+    Function<Ports, Behavior<M>> withHeaders =
+        ports -> CurrentHeaders.startWith(headers, () -> behavior.apply(ports));
+    return request(begun -> new SpawnLocally<>(name, messages, withHeaders, begun));
+  }
+
+  /**
+   * Creates a client. A client is not an actor, but has a name, so that it can send messages and
+   * receive replies.
+   *
+   * @param returned receives the client's messages that could not be delivered
+   * @return the new client; fails with IllegalStateException if the proc is stopping or has ended
+   */
+  public CompletionStage<ProcClient> newClient(ActorRef<Undeliverable> returned) {
+    return request(created -> new NewClient(returned, created));
+  }
+
+  private <T> CompletionStage<T> request(Function<CompletableFuture<T>, Command> command) {
+    CompletableFuture<T> reply = new CompletableFuture<>();
+    pending.add(reply);
+    reply.whenComplete((result, failure) -> pending.remove(reply));
+    agent.tell(command.apply(reply));
+    if (hasEnded) {
+      end();
+    }
+    return reply;
+  }
+
+  /** Fails all pending and later requests, because the agent has ended and does not reply. */
+  void end() {
+    hasEnded = true;
+    IllegalStateException failure = new IllegalStateException(id + ": the proc has ended");
+    pending.forEach(reply -> reply.completeExceptionally(failure));
+  }
+
+  /** Returns the actor of this proc whose code the thread is running, if any. */
+  Optional<ActorId> actorOn(Thread thread) {
+    return actors().stream()
+        .filter(actor -> actor.guard().isInside(thread))
+        .map(GuardedActor::id)
+        .findFirst();
+  }
+
+  /** Returns the actors of this proc that have not ended. */
+  public List<GuardedActor> actors() {
+    return actors.running();
+  }
+
+  /** Returns the actor of this proc that has ended last. */
+  public Optional<EndedActor> lastEnded() {
+    return actors.lastEnded();
+  }
+}

@@ -1,0 +1,61 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
+import io.rankmesh.internal.proc.messaging.LocalDelivery;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The procs of an ActorSystem, for code in the same JVM. */
+public final class LocalProcs implements Extension {
+  private static final Id ID = new Id();
+
+  private final Map<ProcId, LocalProc> procs = new ConcurrentHashMap<>();
+
+  private LocalProcs() {}
+
+  public static LocalProcs get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Returns the proc with the given name if it runs in this ActorSystem. */
+  public Optional<LocalProc> find(ProcId proc) {
+    return Optional.ofNullable(procs.get(proc));
+  }
+
+  /** Returns the user actor whose code the thread is running, if any. */
+  public Optional<ActorId> actorOn(Thread thread) {
+    return all().stream().flatMap(proc -> proc.actorOn(thread).stream()).findFirst();
+  }
+
+  /** Returns the user actor whose code the calling thread is running, if any. */
+  public static Optional<ActorId> currentActor() {
+    return ActorGuard.current();
+  }
+
+  public List<LocalProc> all() {
+    return List.copyOf(procs.values());
+  }
+
+  void add(LocalProc proc) {
+    procs.put(proc.id(), proc);
+  }
+
+  void remove(LocalProc proc) {
+    procs.remove(proc.id(), proc);
+  }
+
+  private static final class Id extends ExtensionId<LocalProcs> {
+    @Override
+    public LocalProcs createExtension(ActorSystem<?> system) {
+      LocalDelivery.returnUnhandled(system);
+      return new LocalProcs();
+    }
+  }
+}

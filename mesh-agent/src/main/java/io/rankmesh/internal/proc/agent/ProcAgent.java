@@ -1,0 +1,341 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.ChildFailed;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.japi.function.Function;
+import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ProcMode;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.agent.Command.CloseClient;
+import io.rankmesh.internal.proc.agent.Command.NewClient;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.core.Introspection;
+import io.rankmesh.internal.proc.core.SupervisionEvents;
+import io.rankmesh.internal.proc.inspection.StackReader;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.OfEpoch;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.ConfigureReply;
+import io.rankmesh.protocol.proc.IntrospectMessage;
+import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.protocol.proc.MeshAgentMessage;
+import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.RankSet;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The agent of one proc, {@code proc_agent}. The agent joins the control plane, starts and stops
+ * actors, and ends the proc.
+ *
+ * <p>The agent never blocks. Each actor is created on its own thread, and the agent handles other
+ * messages while actors start or stop. An actor that fails does not take down the agent or other
+ * actors (PA-23).
+ */
+public final class ProcAgent {
+  /**
+   * Dispatcher of agents. User actors and their children run elsewhere, because they may block
+   * their threads forever.
+   */
+  public static final DispatcherSelector DISPATCHER =
+      DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
+
+  private final ActorContext<Object> context;
+  private final ProcSetup setup;
+  private final EpochGuard epochs;
+  private final Instant startedAt;
+  private final Configuration configuration;
+  private final ProcMessaging messaging;
+  private final ActorLedger ledger;
+  private final ActorLifecycle actors;
+  private final ActorRequests requests;
+  private final ResourceWatchers watchers;
+  private final SupervisionEvents events = new SupervisionEvents();
+  private final Introspection introspection;
+  private final Supervisor supervisor;
+  private final ProcStop stop;
+  private final LocalProc handle;
+  private Optional<ActorRef<Object>> joining = Optional.empty();
+  private Epoch newestJoin = new Epoch(0); // of a request to join, or of its reply
+
+  private ProcAgent(
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      ProcSetup setup,
+      Epoch known,
+      BooleanSupplier mayRun) {
+    context.setLoggerName(ProcAgent.class);
+    this.context = context;
+    this.setup = setup;
+    epochs = new EpochGuard(known);
+    startedAt = setup.now();
+    configuration = new Configuration(setup.proc(), setup.mode());
+    messaging = new ProcMessaging(context.getSystem(), setup, context.getSelf().narrow());
+    int retention = setup.settings().terminatedRetention();
+    ledger = new ActorLedger(setup.proc(), retention, events);
+    actors = new ActorLifecycle(context, timers, setup, ledger, messaging, mayRun);
+    watchers = new ResourceWatchers(context, ledger);
+    requests =
+        new ActorRequests(
+            setup,
+            configuration,
+            ledger,
+            events,
+            actors,
+            watchers,
+            new PayloadCodec(context.getSystem()));
+    introspection =
+        new Introspection(
+            setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
+    supervisor = new Supervisor(context, timers, setup, events);
+    stop = new ProcStop(context, timers, setup, ledger, actors, epochs, new ArrayList<>());
+    handle = new LocalProc(setup.proc(), context.getSelf().narrow(), actors);
+  }
+
+  /** Returns the behaviour of an agent that knows no control plane yet. */
+  public static Behavior<ProcMessage> create(ProcSetup setup) {
+    return create(setup, new Epoch(0), () -> true);
+  }
+
+  /**
+   * Returns the behaviour of an agent. Spawn it on {@link #DISPATCHER}.
+   *
+   * @param known newest known epoch of the control plane; commands of older epochs are ignored
+   * @param mayRun checked before each message of an actor. Once false it must stay false, and the
+   *     caller must {@link #kill} the proc.
+   */
+  public static Behavior<ProcMessage> create(ProcSetup setup, Epoch known, BooleanSupplier mayRun) {
+    Behavior<Object> behavior =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> new ProcAgent(context, timers, setup, known, mayRun).start()));
+    return behavior.narrow();
+  }
+
+  /** Interrupts and stops the actors of a proc in this JVM. The agent stops without a report. */
+  public static void kill(ActorRef<ProcMessage> agent) {
+    agent.<Object>unsafeUpcast().tell(new Command.Kill());
+  }
+
+  private Behavior<Object> start() {
+    LocalProcs.get(context.getSystem()).add(handle);
+    if (setup.mode() == ProcMode.JOINING) {
+      join(epochs.newest());
+    }
+    return Behaviors.receive(Object.class)
+        .onMessage(ProcMessage.Stop.class, stop::onStop)
+        .onMessage(ResourceMessage.StopAll.class, stop::onStopAll)
+        .onMessage(ResourceMessage.class, then(requests::onResource))
+        .onMessage(MeshAgentMessage.Gspawn.class, then(requests::onGspawn))
+        .onMessage(MeshAgentMessage.StopActor.class, then(actors::stop))
+        .onMessage(MeshAgentMessage.KeepAlive.class, then(requests::onKeepAlive))
+        .onMessage(Configure.class, then(this::onConfigure))
+        .onMessage(
+            MeshAgentMessage.Status.class,
+            then(status -> status.replyTo().tell(configuration.status())))
+        .onMessage(
+            IntrospectMessage.Query.class,
+            then(query -> query.replyTo().tell(introspection.query(query.name(), setup.now()))))
+        .onMessage(
+            ProcMessage.Snapshot.class, then(snapshot -> snapshot.replyTo().tell(snapshot())))
+        .onMessage(
+            IntrospectMessage.Links.class,
+            then(
+                links -> Links.get(context.getSystem()).report().thenAccept(links.replyTo()::tell)))
+        .onMessage(IntrospectMessage.Stacks.class, then(this::onStacks))
+        .onMessage(ActorSupervisionEvent.class, this::onEvent)
+        .onMessage(MailboxAdminMessage.class, this::isObeyed, then(messaging::on))
+        .onMessage(ProcMessage.JoinAgain.class, this::isObeyed, then(this::onJoinAgain))
+        .onMessage(JoinReply.class, this::isObeyed, this::onJoined)
+        .onMessage(Command.Resume.class, then(resume -> resume.task().run()))
+        .onMessage(Command.SpawnLocally.class, this::onSpawnLocally)
+        .onMessage(NewClient.class, then(this::onNewClient))
+        .onMessage(CloseClient.class, then(this::onCloseClient))
+        .onMessage(
+            Command.MessageReturned.class, returned -> onEvent(messaging.event(returned.message())))
+        .onMessage(Command.ProcAbortTimeout.class, timer -> stop.end(0))
+        .onMessage(Command.Kill.class, kill -> stop.kill())
+        .onSignal(ChildFailed.class, this::onEnded)
+        .onSignal(Terminated.class, this::onEnded)
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private static <M> Function<M, Behavior<Object>> then(Consumer<M> handler) {
+    return message -> {
+      handler.accept(message);
+      return Behaviors.same();
+    };
+  }
+
+  /**
+   * Returns false and logs a warning if the message is from a control plane that has been replaced.
+   */
+  private boolean isObeyed(OfEpoch message) {
+    if (epochs.isStale(message.epoch())) {
+      context
+          .getLog()
+          .warn(
+              "{}: {} is ignored: {}",
+              setup.proc(),
+              message.getClass().getSimpleName(),
+              epochs.whyStale(message.epoch()));
+      return false;
+    }
+    epochs.observe(message.epoch());
+    return true;
+  }
+
+  /**
+   * Joins the control plane when the proc starts, and again after another control plane has taken
+   * over (SA-19). The actors of the proc keep running meanwhile.
+   */
+  private void join(Epoch atLeast) {
+    newestJoin = atLeast;
+    joining =
+        Optional.of(
+            context.spawn(
+                SystemJoin.create(setup, atLeast, context.getSelf()),
+                "join.system-" + atLeast,
+                DispatcherSelector.sameAsParent()));
+  }
+
+  private void onJoinAgain(ProcMessage.JoinAgain again) {
+    if (setup.mode() == ProcMode.JOINING && again.epoch().compareTo(newestJoin) > 0) {
+      joining.ifPresent(context::stop);
+      join(again.epoch());
+    }
+  }
+
+  /**
+   * Starts to send messages and to report failures after the proc has joined. After a takeover, the
+   * new control plane receives all failures again. Routes are kept.
+   */
+  private Behavior<Object> onJoined(JoinReply reply) {
+    if (reply instanceof JoinReply.Refused refused) {
+      if (setup.pid() == ProcessHandle.current().pid()) {
+        context.getLog().error("{}", refused.refusal());
+      } else { // of a program, which a newer start replaces in normal operation
+        context.getLog().info("{}", refused.refusal());
+      }
+      return stop.end(1);
+    }
+    newestJoin = reply.epoch();
+    if (!supervisor.hasJoined()) {
+      messaging.router().configure(setup.controlPlane(), Map.of());
+    }
+    supervisor.joined();
+    context.getLog().debug("{}: joined", setup.proc());
+    return Behaviors.same();
+  }
+
+  /** Configures the proc, and replies with the rank or a refusal (PA-2). */
+  private void onConfigure(Configure message) {
+    Optional<Refusal> refusal = configuration.accept(message);
+    if (refusal.isPresent()) {
+      message.replyTo().tell(new ConfigureReply.NotConfigured(refusal.get()));
+      return;
+    }
+    ActorRef<SystemMessage> forwarder =
+        ActorRefResolver.get(context.getSystem()).resolveActorRef(message.forwarder().reference());
+    messaging.router().configure(forwarder, message.addressBook());
+    message.replyTo().tell(new ConfigureReply.Configured(message.rank()));
+  }
+
+  private Behavior<Object> onSpawnLocally(Command.SpawnLocally<?> spawn) {
+    requests.onSpawnLocally(spawn);
+    return Behaviors.same();
+  }
+
+  /** Creates a client, which has a name and exchanges messages, but is not an actor (PA-22). */
+  private void onNewClient(NewClient request) {
+    if (ledger.isStopping()) {
+      String why = setup.proc() + ": no new client, the proc is stopping";
+      request.created().completeExceptionally(new IllegalStateException(why));
+      return;
+    }
+    ActorId client = ledger.addClient(configuration.rank(), setup.now());
+    request.created().complete(messaging.newClient(client, request.returned()));
+  }
+
+  private void onCloseClient(CloseClient close) {
+    if (ledger.removeClient(close.client(), setup.now())) {
+      messaging.closeAll(close.client(), Optional.empty());
+    }
+  }
+
+  private void onStacks(IntrospectMessage.Stacks request) {
+    int rank = setup.proc().rank().value();
+    request
+        .replyTo()
+        .tell(
+            StackReader.read(
+                context.getSystem(), setup.proc().world(), RankSet.range(rank, rank + 1)));
+  }
+
+  private ProcSnapshot snapshot() {
+    return new ProcSnapshot(
+        setup.proc(),
+        setup.incarnation(),
+        setup.pid(),
+        Duration.between(startedAt, setup.now()),
+        introspection.liveActors(),
+        events.failedActors(),
+        introspection.actors(setup.now()));
+  }
+
+  private Behavior<Object> onEnded(Terminated signal) {
+    watchers.forget(signal.getRef());
+    return actors.onEnded(signal, this::supervise) ? stop.endIfStopped() : stop.end(1);
+  }
+
+  /** Handles an event that was not caused by the end of an actor of this proc. */
+  private Behavior<Object> onEvent(ActorSupervisionEvent event) {
+    boolean continues = supervise(event);
+    if (event.isError()) {
+      ledger.reportedFailed(event.actor(), setup.now());
+    }
+    return continues ? Behaviors.same() : stop.end(1);
+  }
+
+  /** Handles a supervision event. Returns false if the proc can't continue (PA-14). */
+  private boolean supervise(ActorSupervisionEvent event) {
+    if (event.cause() instanceof Cause.Failed failed) {
+      context.getLog().warn("{}: failed: {}", event.actor(), failed.error());
+    }
+    return supervisor.on(event, configuration) || event.cause() instanceof Cause.Stopped;
+  }
+
+  private Behavior<Object> onPostStop() {
+    messaging.close();
+    LocalProcs.get(context.getSystem()).remove(handle);
+    handle.end();
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,145 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.system.HostReport;
+import io.rankmesh.topology.RankSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Stops a proc (PA-8, SA-16). Actors that do not stop in time are interrupted. After a grace period
+ * the proc ends, even if actors are still running.
+ */
+record ProcStop(
+    ActorContext<Object> context,
+    TimerScheduler<Object> timers,
+    ProcSetup setup,
+    ActorLedger ledger,
+    ActorLifecycle actors,
+    EpochGuard epochs,
+    List<ActorRef<ProcStopResult>> callers) {
+  /** Ranks from this number on log a clean end at DEBUG instead of INFO. */
+  private static final int LOGGED = 100;
+
+  /** Maximum time to wait for an acknowledgement of the control plane. */
+  private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);
+
+  Behavior<Object> onStop(ProcMessage.Stop stop) {
+    Optional<String> refusal = refusal(stop);
+    if (refusal.isPresent()) {
+      context.getLog().warn("{}: Stop is ignored: {}", setup.proc(), refusal.get());
+      stop.replyTo().tell(ProcStopResult.ignored(setup.proc(), setup.incarnation(), refusal.get()));
+      return Behaviors.same();
+    }
+    epochs.observe(stop.epoch());
+    context.getLog().info("{}: received Stop, epoch {}", setup.proc(), stop.epoch());
+    callers.add(stop.replyTo());
+    return begin(stop.timeout(), stop.reason());
+  }
+
+  private Optional<String> refusal(ProcMessage.Stop stop) {
+    if (!stop.incarnation().equals(setup.incarnation())) {
+      return Optional.of("this is another incarnation, " + setup.incarnation());
+    }
+    return epochs.isStale(stop.epoch())
+        ? Optional.of(epochs.whyStale(stop.epoch()))
+        : Optional.empty();
+  }
+
+  Behavior<Object> onStopAll(ResourceMessage.StopAll stop) {
+    return begin(setup.settings().stopActorTimeout(), stop.reason());
+  }
+
+  private Behavior<Object> begin(Duration stopTimeout, String reason) {
+    if (!ledger.isStopping()) {
+      context.getLog().debug("{}: stopping: {}", setup.proc(), reason);
+      actors.stopAll(reason);
+      timers.startSingleTimer(new Command.Resume(() -> onTimeout(stopTimeout)), stopTimeout);
+    }
+    return endIfStopped();
+  }
+
+  /** Interrupts the actors that are still running, and starts their grace period. */
+  private void onTimeout(Duration stopTimeout) {
+    actors.abortAll(stopTimeout);
+    timers.startSingleTimer(new Command.ProcAbortTimeout(), setup.settings().abortGrace());
+  }
+
+  Behavior<Object> kill() {
+    actors.running().forEach(actor -> actor.guard().interrupt());
+    actors.abandon();
+    return Behaviors.stopped();
+  }
+
+  Behavior<Object> endIfStopped() {
+    return ledger.isStopped() ? end(0) : Behaviors.same();
+  }
+
+  /**
+   * Ends the proc. Actors that are still running end with the process, or when they next yield. The
+   * exit code is then 1.
+   */
+  Behavior<Object> end(int exitCode) {
+    if (ledger.aborted().isEmpty()) {
+      actors.abortAll(Duration.ZERO);
+    }
+    ProcStopResult result =
+        ProcStopResult.done(
+            setup.proc(),
+            setup.incarnation(),
+            ledger.stopped(),
+            ledger.aborted(),
+            ledger.running());
+    boolean isClean = result.aborted().isEmpty() && result.running().isEmpty();
+    String report =
+        "%s: ends; stopped %s, aborted %s, still running %s"
+            .formatted(setup.proc(), result.stopped(), result.aborted(), result.running());
+    if (isClean && setup.proc().rank().value() >= LOGGED) {
+      context.getLog().debug(report);
+    } else {
+      context.getLog().info(report);
+    }
+    actors.abandon();
+    callers.forEach(caller -> caller.tell(result));
+    int code = result.running().isEmpty() ? exitCode : 1;
+    if (callers.isEmpty() || setup.isOnMember()) {
+      setup.onEnd().accept(code);
+    } else {
+      confirm(result).whenComplete((ack, late) -> setup.onEnd().accept(code));
+    }
+    return Behaviors.stopped();
+  }
+
+  /**
+   * Completes when the control plane has the result. The process must not end before, because its
+   * last messages would be lost. The node of a member need not wait, because it leaves the cluster
+   * first.
+   */
+  private CompletionStage<Ack> confirm(ProcStopResult result) {
+    ProcStarts none =
+        new ProcStarts(setup.proc().world(), RankSet.none(), setup.incarnation().start());
+    return AskPattern.ask(
+        setup.controlPlane(),
+        replyTo ->
+            new HostReport.ProcsStopped(
+                none, setup.incarnation().nodeUid(), List.of(result), replyTo),
+        ACK_TIMEOUT,
+        context.getSystem().scheduler());
+  }
+}

@@ -1,0 +1,165 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.proc.ProcMode;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.agent.Command.Resume;
+import io.rankmesh.internal.proc.core.SupervisionEvents;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.ProcAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Records and reports what happens to a proc's actors (PA-14). Events are recorded by the proc and
+ * sent to the configured supervisor. A proc that has joined also reports failures to the control
+ * plane. This report is delayed briefly, so that a burst of failures needs only one message, and is
+ * repeated until it is acknowledged.
+ */
+final class Supervisor {
+  /** Maximum number of failures in one report, so that the report fits one message. */
+  private static final int MAX_REPORTED = 50;
+
+  /** Maximum number of failures that are kept, so that another control plane can receive them. */
+  private static final int MAX_KEPT = 1000;
+
+  private final ActorContext<Object> context;
+  private final TimerScheduler<Object> timers;
+  private final ProcSetup setup;
+  private final SupervisionEvents events;
+  private final Resume report = new Resume(this::report);
+  private final List<ActorSupervisionEvent> failures = new ArrayList<>(); // oldest first
+  private int acknowledged; // number of failures that the control plane has received
+  private int inFlight;
+  private int joins;
+  private Optional<ActorRef<Ack>> ackReceiver = Optional.empty();
+
+  Supervisor(
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      ProcSetup setup,
+      SupervisionEvents events) {
+    this.context = context;
+    this.timers = timers;
+    this.setup = setup;
+    this.events = events;
+  }
+
+  /**
+   * Records and reports an event. Returns false if the configuration neither records events nor
+   * names a supervisor. The proc can't continue then (PA-14).
+   */
+  boolean on(ActorSupervisionEvent event, Configuration configuration) {
+    if (configuration.records()) {
+      events.record(event);
+    }
+    configuration.supervisor().ifPresent(supervisor -> supervisor.tell(event));
+    if (event.isError() && setup.mode() == ProcMode.JOINING) {
+      keep(event);
+    }
+    return configuration.records() || configuration.supervisor().isPresent();
+  }
+
+  private void keep(ActorSupervisionEvent failure) {
+    if (failures.size() == MAX_KEPT && acknowledged > 0) {
+      failures.remove(0);
+      acknowledged--;
+    }
+    if (failures.size() < MAX_KEPT) {
+      failures.add(failure);
+      if (hasJoined() && failures.size() == acknowledged + 1) {
+        timers.startSingleTimer(report, setup.settings().reportDelay());
+      }
+    }
+  }
+
+  boolean hasJoined() {
+    return joins > 0;
+  }
+
+  /**
+   * Starts to report to a control plane. After a takeover, the new control plane receives all kept
+   * failures again.
+   */
+  void joined() {
+    joins++;
+    timers.cancel(report);
+    ackReceiver.ifPresent(context::stop);
+    ackReceiver = Optional.empty();
+    acknowledged = 0;
+    inFlight = 0;
+    if (!failures.isEmpty()) {
+      report();
+    }
+  }
+
+  private void report() {
+    if (inFlight == 0) {
+      inFlight = Math.min(failures.size() - acknowledged, MAX_REPORTED);
+    }
+    setup.controlPlane().tell(new SystemMessage.ReportSupervision(state(), ackReceiver()));
+    timers.startSingleTimer(report, setup.settings().retryInterval());
+  }
+
+  /**
+   * Continues with the next failures. Acknowledgements from an earlier control plane are ignored.
+   *
+   * @param joinsThen number of times the proc had joined when it sent the report, which identifies
+   *     the control plane
+   */
+  private void onAcknowledged(int joinsThen) {
+    if (joinsThen != joins) {
+      return;
+    }
+    acknowledged += inFlight;
+    inFlight = 0;
+    if (acknowledged == failures.size()) {
+      timers.cancel(report);
+    } else {
+      report();
+    }
+  }
+
+  /**
+   * Returns the receiver of acknowledgements. Each control plane gets its own receiver, because an
+   * acknowledgement does not identify its report.
+   */
+  private ActorRef<Ack> ackReceiver() {
+    if (ackReceiver.isEmpty()) {
+      ActorRef<Object> agent = context.getSelf();
+      int joinsNow = joins;
+      Resume acknowledged = new Resume(() -> onAcknowledged(joinsNow));
+      Behavior<Ack> behavior =
+          Behaviors.receiveMessage(
+              ack -> {
+                agent.tell(acknowledged);
+                return Behaviors.same();
+              });
+      ackReceiver =
+          Optional.of(context.spawnAnonymous(behavior, DispatcherSelector.sameAsParent()));
+    }
+    return ackReceiver.get();
+  }
+
+  private ProcSupervisionState state() {
+    String address =
+        ActorRefResolver.get(context.getSystem()).toSerializationFormat(context.getSelf());
+    return new ProcSupervisionState(
+        setup.proc(),
+        setup.incarnation(),
+        new ProcAddress(address),
+        new ProcHealth.Alive(),
+        List.copyOf(failures.subList(acknowledged, acknowledged + inFlight)));
+  }
+}

@@ -1,0 +1,115 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.internal.proc.EpochGuard;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.ProcStart;
+import java.time.Duration;
+
+/**
+ * Joins a proc to the control plane. The request is repeated at growing intervals until the control
+ * plane replies, so that system, hosts and procs can start in any order (HA-6). After that, the
+ * host that started the proc is notified in the same way, and this actor stops.
+ *
+ * <p>Replies of a control plane that has been replaced are ignored, including refusals (SA-19).
+ */
+final class SystemJoin {
+  private final ActorContext<Object> context;
+  private final TimerScheduler<Object> timers;
+  private final ProcSetup setup;
+  private final EpochGuard epochs;
+  private final ActorRef<Object> agent;
+  private Runnable request; // repeated until it is answered
+  private boolean hasJoined;
+
+  private record Ask(Duration thenWait) {}
+
+  private SystemJoin(
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      ProcSetup setup,
+      Epoch atLeast,
+      ActorRef<Object> agent) {
+    this.context = context;
+    this.timers = timers;
+    this.setup = setup;
+    this.epochs = new EpochGuard(atLeast);
+    this.agent = agent;
+    SystemMessage join =
+        new SystemMessage.Join(
+            setup.proc(),
+            setup.incarnation(),
+            setup.node(),
+            setup.member(),
+            setup.pid(),
+            setup.labels(),
+            ProcLifecycle.MANAGED_BY_SYSTEM,
+            agent.narrow(),
+            context.getSelf().narrow());
+    this.request = () -> setup.controlPlane().tell(join);
+  }
+
+  /**
+   * Returns the behaviour.
+   *
+   * @param atLeast minimum epoch of a valid reply
+   * @param agent joins, and receives the reply
+   */
+  static Behavior<Object> create(ProcSetup setup, Epoch atLeast, ActorRef<Object> agent) {
+    return Behaviors.setup(
+        context -> {
+          context.getSelf().tell(new Ask(setup.settings().joinInterval()));
+          return Behaviors.withTimers(
+              timers -> new SystemJoin(context, timers, setup, atLeast, agent).running());
+        });
+  }
+
+  private Behavior<Object> running() {
+    return Behaviors.receive(Object.class)
+        .onMessage(Ask.class, this::onAsk)
+        .onMessage(JoinReply.class, this::onJoinReply)
+        .onMessage(Ack.class, fromHost -> Behaviors.stopped())
+        .build();
+  }
+
+  private Behavior<Object> onAsk(Ask ask) {
+    Ask next = new Ask(setup.settings().nextJoinInterval(ask.thenWait()));
+    timers.startSingleTimer(Ask.class, next, ask.thenWait());
+    request.run();
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onJoinReply(JoinReply reply) {
+    if (hasJoined) {
+      return Behaviors.same();
+    }
+    if (epochs.isStale(reply.epoch())) {
+      String why = epochs.whyStale(reply.epoch());
+      context.getLog().warn("{}: a reply to its Join is ignored: {}", setup.proc(), why);
+      return Behaviors.same();
+    }
+    agent.tell(reply);
+    if (reply instanceof JoinReply.Refused || setup.host().isEmpty()) {
+      return Behaviors.stopped();
+    }
+    HostMessage ready =
+        new HostMessage.ProcReady(
+            new ProcStart(setup.proc(), setup.incarnation().start()),
+            reply.epoch(),
+            agent.narrow(),
+            context.getSelf().narrow());
+    hasJoined = true;
+    request = () -> setup.host().get().tell(ready);
+    return onAsk(new Ask(setup.settings().joinInterval()));
+  }
+}

@@ -1,0 +1,375 @@
+package io.rankmesh.internal.proc.inspection;
+
+import akka.actor.ActorCell;
+import akka.actor.ActorRefWithCell;
+import akka.actor.Cell;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.internal.adapter.ActorRefAdapter;
+import io.rankmesh.admin.Activity;
+import io.rankmesh.admin.Activity.State;
+import io.rankmesh.admin.QuestionProgress;
+import io.rankmesh.admin.RankActivity;
+import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.proc.agent.LocalProc;
+import io.rankmesh.internal.proc.agent.LocalProcs;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard.Observation;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.lifecycle.UserCode;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.lang.management.LockInfo;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads what the procs in this JVM are doing: the stacks of busy actors, the last messages of idle
+ * ones, and who owes an answer. Needs no cooperation of the actors, so that they may block. Takes
+ * some milliseconds.
+ */
+public final class StackReader {
+  /** Actors that handle a message for a shorter time count as working normally. */
+  private static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Main class of the mesh's own programs. */
+  private static final String MAIN = "io.rankmesh.cli.Main";
+
+  private final WorldId world;
+  private final List<Seen> actors = new ArrayList<>(); // of the requested ranks
+  private final RankSet ranks; // those in this JVM
+  private final List<QuestionProgress> questions;
+  private final Map<Long, ThreadInfo> threads = new HashMap<>();
+  private final Map<Long, GuardedActor> actorOn = new HashMap<>(); // by thread, of all worlds
+
+  /** Threads with a lock that actors wait for, and when the first of these became busy. */
+  private final Map<Long, Long> holders = new HashMap<>();
+
+  /**
+   * Whether an actor waits for a semaphore, latch or read lock, which an idle one may have taken.
+   */
+  private boolean isHolderUnknown;
+
+  private final List<RankActivity> ranksWithoutActors = new ArrayList<>();
+  private final ActorClasses classes = new ActorClasses();
+  private final ActorClasses classesOfOthers = new ActorClasses(); // of other worlds
+  private boolean othersHaveBusyChildren; // actors outside the requested ranks
+
+  private final MessageHandlers handlers = new MessageHandlers();
+  private final long now;
+
+  private record Seen(GuardedActor actor, Observation observed, int rank) {}
+
+  private StackReader(ActorSystem<?> system, WorldId world, RankSet requested) {
+    this.world = world;
+    List<Integer> here = new ArrayList<>();
+    for (LocalProc proc : LocalProcs.get(system).all()) {
+      int rank = proc.id().rank().value();
+      boolean isRequested = proc.id().world().equals(world) && requested.contains(rank);
+      if (isRequested) {
+        here.add(rank);
+      }
+      List<GuardedActor> running = proc.actors();
+      if (isRequested && running.isEmpty()) {
+        ranksWithoutActors.add(
+            new RankActivity(RankSet.range(rank, rank + 1), withoutActors(proc)));
+      }
+      for (GuardedActor actor : running) {
+        if (proc.id().world().equals(world)) {
+          classes.add(actor.messages());
+        } else {
+          classesOfOthers.add(actor.messages());
+        }
+        Observation observed = actor.guard().observe();
+        observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), actor));
+        Seen seen = new Seen(actor, observed, rank);
+        if (isRequested) {
+          actors.add(seen);
+        } else if (!othersHaveBusyChildren) {
+          othersHaveBusyChildren = !busyChildren(List.of(seen)).isEmpty();
+        }
+      }
+    }
+    this.ranks = RankSet.of(here);
+    this.now = System.nanoTime();
+    this.questions =
+        Casts.get(system).questions(world).stream()
+            .filter(question -> !question.actor().equals(ActorLedger.AGENT))
+            .toList();
+    for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
+      threads.put(thread.getThreadId(), thread);
+    }
+  }
+
+  /** Reads what these ranks of a world are doing. Ranks in other JVMs are ignored. */
+  public static WorldStacks read(ActorSystem<?> system, WorldId world, RankSet ranks) {
+    return new StackReader(system, world, ranks).read();
+  }
+
+  private WorldStacks read() {
+    for (Seen seen : actors) {
+      if (isStuck(seen)) {
+        long since = seen.observed().since();
+        Optional<ThreadInfo> thread = thread(seen);
+        thread.ifPresent(info -> holders.merge(info.getLockOwnerId(), since, Math::min));
+        isHolderUnknown |= thread.filter(StackReader::waitsForAnyThread).isPresent();
+      }
+    }
+    List<RankActivity> all = new ArrayList<>();
+    actors.forEach(seen -> all.add(activity(seen)));
+    all.addAll(ranksWithoutActors);
+    all.addAll(userThreads());
+    return WorldStacks.merge(world, List.of(new WorldStacks(world, all, questions))).limited();
+  }
+
+  private boolean isStuck(Seen seen) {
+    return seen.observed().isBusy() && now - seen.observed().since() >= LONG_NANOS;
+  }
+
+  /**
+   * Returns whether the thread waits for a lock of which the JVM does not know who has taken it.
+   */
+  private static boolean waitsForAnyThread(ThreadInfo thread) {
+    return state(thread) == State.WAITING
+        && thread.getLockInfo() != null
+        && thread.getLockInfo().getClassName().endsWith("Sync"); // all locks but not futures
+  }
+
+  /** Returns the thread of an actor that still handles the same message as before the dump. */
+  private Optional<ThreadInfo> thread(Seen seen) {
+    Observation observed = seen.observed();
+    return observed.thread().isPresent() && seen.actor().guard().observe().equals(observed)
+        ? Optional.ofNullable(threads.get(observed.thread().get().getId()))
+        : Optional.empty();
+  }
+
+  private RankActivity activity(Seen seen) {
+    Observation observed = seen.observed();
+    Optional<Cell> cell = cell(seen.actor().ref());
+    int messages = cell.map(Cell::numberOfMessages).orElse(0);
+    Duration time = Duration.ofNanos(Math.max(0, now - observed.since()));
+    String name = seen.actor().id().name();
+    String message = observed.message().map(Class::getSimpleName).orElse("");
+    Optional<QuestionProgress> owed = owed(name, seen.rank());
+    Optional<String> question = owed.map(QuestionProgress::message);
+    Activity activity;
+    if (isStuck(seen)) {
+      Optional<ThreadInfo> thread = thread(seen);
+      activity =
+          new Activity.Actor(
+              name,
+              thread.map(StackReader::state).orElse(State.BUSY),
+              message,
+              thread.map(info -> UserCode.frames(info.getStackTrace())).orElse(List.of()),
+              thread.flatMap(this::waitsFor),
+              thread.flatMap(this::lockedBy),
+              thread.filter(info -> holders.containsKey(info.getThreadId())).isPresent(),
+              question);
+    } else {
+      List<String> place =
+          messages >= RankActivity.LONG_QUEUE || owed.isPresent() || isHolderUnknown
+              ? place(seen, cell, messages == 0 ? question.orElse(message) : message)
+              : List.of();
+      State state = observed.isBusy() ? State.WORKING : State.IDLE;
+      activity =
+          new Activity.Actor(
+              name, state, message, place, Optional.empty(), Optional.empty(), false, question);
+      time = owed.map(QuestionProgress::age).orElse(time);
+    }
+    return new RankActivity(
+        RankSet.range(seen.rank(), seen.rank() + 1), activity, time, time, messages, messages);
+  }
+
+  /** Returns the stack of an actor, or the lines that handle a message if it is idle. */
+  private List<String> place(Seen seen, Optional<Cell> cell, String message) {
+    List<String> frames =
+        thread(seen).map(thread -> UserCode.frames(thread.getStackTrace())).orElse(List.of());
+    return frames.isEmpty() && cell.isPresent() && cell.get() instanceof ActorCell actor
+        ? handlers.find(actor.actor(), seen.actor().messages(), message).stream().toList()
+        : frames;
+  }
+
+  /**
+   * Returns the newest question that the actor has not answered. One that has timed out counts
+   * until all actors here have answered a later one.
+   */
+  private Optional<QuestionProgress> owed(String actor, int rank) {
+    List<QuestionProgress> newestFirst =
+        questions.stream()
+            .filter(question -> question.actor().equals(actor))
+            .sorted(Comparator.comparing(QuestionProgress::age))
+            .toList();
+    return Stream.concat(
+            newestFirst.stream().filter(QuestionProgress::isOpen),
+            newestFirst.stream().takeWhile(question -> !question.missing().isEmpty()))
+        .filter(question -> question.missing().contains(rank))
+        .findFirst();
+  }
+
+  private static Optional<Cell> cell(ActorRef<?> actor) {
+    return ActorRefAdapter.toClassic(actor) instanceof ActorRefWithCell reference
+        ? Optional.of(reference.underlying())
+        : Optional.empty();
+  }
+
+  private static State state(ThreadInfo thread) {
+    boolean isSleeping =
+        thread.getThreadState() == Thread.State.TIMED_WAITING && thread.getLockInfo() == null;
+    if (thread.getThreadState() == Thread.State.RUNNABLE || isSleeping) {
+      return State.BUSY;
+    }
+    return thread.getLockOwnerId() == -1 ? State.WAITING : State.BLOCKED;
+  }
+
+  /** Describes the lock that a thread waits for, and what its holder is doing. */
+  private Optional<String> waitsFor(ThreadInfo thread) {
+    LockInfo lock = thread.getLockInfo();
+    ThreadInfo holder = threads.get(thread.getLockOwnerId());
+    if (lock == null || holder == null) {
+      return Optional.empty();
+    }
+    GuardedActor actor = actorOn.get(holder.getThreadId());
+    String name = actor == null ? "thread " + holder.getThreadName() : actor.id().toString();
+    Optional<String> place = UserCode.firstOf(holder.getStackTrace());
+    boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED; // ends with its method
+    boolean mayBeOlder = place.isEmpty() || actor != null && isYoungerThanWaiters(holder, actor);
+    String earlier = isMonitor || !mayBeOlder ? "" : ranOn(holder);
+    String why;
+    if (place.isPresent()) {
+      String before = ", or not released by " + earlier + ", which was on this thread before";
+      why = " at " + place.get() + (earlier.isEmpty() ? "" : before);
+    } else {
+      why =
+          earlier.isEmpty()
+              ? ", which has not released it and runs no code of yours now"
+              : ", not released by " + earlier;
+    }
+    String type = lock.getClassName().replaceFirst("^(java\\.util\\.concurrent\\..*)\\$.*", "$1");
+    return Optional.of(type + " held by " + name + why);
+  }
+
+  /** Returns the actor that holds the lock for which a thread waits, if this is certain. */
+  private Optional<ActorId> lockedBy(ThreadInfo thread) {
+    return Optional.ofNullable(threads.get(thread.getLockOwnerId()))
+        .flatMap(
+            holder ->
+                Optional.ofNullable(actorOn.get(holder.getThreadId()))
+                    .filter(
+                        actor ->
+                            thread.getThreadState() == Thread.State.BLOCKED
+                                || !isYoungerThanWaiters(holder, actor)))
+        .map(GuardedActor::id);
+  }
+
+  /** Then a lock can be left from an earlier message on the thread, perhaps of another actor. */
+  private boolean isYoungerThanWaiters(ThreadInfo holder, GuardedActor actor) {
+    long waiting = holders.getOrDefault(holder.getThreadId(), now);
+    return actor.guard().observe().since() - waiting >= LONG_NANOS;
+  }
+
+  /** Returns the idle actors whose last message was handled on this thread. */
+  private String ranOn(ThreadInfo thread) {
+    return actors.stream()
+        .filter(seen -> !seen.observed().isBusy())
+        .filter(seen -> seen.observed().threadId() == thread.getThreadId())
+        .collect(
+            Collectors.groupingBy(
+                seen -> seen.actor().id().name(),
+                TreeMap::new,
+                Collectors.mapping(Seen::rank, Collectors.toList())))
+        .entrySet()
+        .stream()
+        .map(entry -> "%s[%s].%s".formatted(world, RankSet.of(entry.getValue()), entry.getKey()))
+        .collect(Collectors.joining(" or "));
+  }
+
+  /** Describes a proc without actors. The end of its last actor may be the reason for a hang. */
+  private static Activity withoutActors(LocalProc proc) {
+    return proc.lastEnded()
+        .map(last -> new Activity.Other("has no actors; " + last.text(), !last.isExpected()))
+        .orElseGet(() -> new Activity.Other("has no actors", false));
+  }
+
+  /**
+   * Returns the threads that run the user's code outside the actors of the mesh, such as threads of
+   * a pool or the children of actors.
+   */
+  private List<RankActivity> userThreads() {
+    Map<String, RankSet> children = busyChildren(actors);
+    List<RankActivity> all = new ArrayList<>();
+    for (ThreadInfo thread : threads.values()) {
+      List<String> frames = UserCode.frames(thread.getStackTrace());
+      boolean isHolder = holders.containsKey(thread.getThreadId());
+      boolean isActor = hasFrame(thread, "akka.dispatch.Mailbox");
+      boolean isOthers =
+          hasFrame(thread, ActorGuard.class.getName())
+              || hasFrame(thread, MAIN)
+              || isActor && children.isEmpty() && othersHaveBusyChildren
+              || !isHolder && isOfOtherWorld(thread.getStackTrace());
+      if (!ranks.isEmpty() && !isOthers && (isHolder || !frames.isEmpty())) {
+        boolean isChild = isActor && !children.isEmpty();
+        String name = isChild ? String.join(" or ", children.keySet()) : thread.getThreadName();
+        RankSet owners =
+            isChild ? RankSet.of(children.values().stream().flatMapToInt(RankSet::stream)) : ranks;
+        State state = frames.isEmpty() ? State.IDLE : state(thread);
+        all.add(
+            new RankActivity(
+                owners, new Activity.UserThread(name, state, frames, waitsFor(thread), isHolder)));
+      }
+    }
+    return all;
+  }
+
+  private boolean isOfOtherWorld(StackTraceElement[] stack) {
+    return classesOfOthers.closeness(stack) > classes.closeness(stack);
+  }
+
+  private static boolean hasFrame(ThreadInfo thread, String className) {
+    return Arrays.stream(thread.getStackTrace())
+        .anyMatch(frame -> frame.getClassName().equals(className));
+  }
+
+  /** Returns the children of actors that handle a message now, by name, and their ranks. */
+  private static Map<String, RankSet> busyChildren(List<Seen> parents) {
+    Map<String, RankSet> busy = new TreeMap<>();
+    for (Seen seen : parents) {
+      cell(seen.actor().ref())
+          .ifPresent(cell -> addChildren(cell, seen.actor().id().name(), seen.rank(), busy));
+    }
+    return busy;
+  }
+
+  private static void addChildren(Cell parent, String name, int rank, Map<String, RankSet> busy) {
+    if (!(parent instanceof ActorCell actor)) {
+      return;
+    }
+    for (akka.actor.ActorRef child : actor.getChildren()) {
+      if (child instanceof ActorRefWithCell reference
+          && reference.underlying() instanceof ActorCell cell) {
+        String path = name + "/" + child.path().name();
+        if (cell.currentMessage() != null) {
+          busy.merge(
+              path,
+              RankSet.range(rank, rank + 1),
+              (some, one) -> RankSet.of(IntStream.concat(some.stream(), one.stream())));
+        }
+        addChildren(cell, path, rank, busy);
+      }
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.rankmesh.internal.proc.lifecycle;
+
+import akka.actor.ActorCell;
+import akka.dispatch.Mailbox;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fails or stops only the actor that threw an {@link Error}. Akka treats errors such as
+ * StackOverflowError or NoClassDefFoundError as fatal and ends the JVM, with all its actors
+ * (PA-23).
+ *
+ * <p>Applies only to actors under {@code /user} and below the mesh's agents. If one of Akka's own
+ * actors fails with an error, the rest of the system is not reliable.
+ */
+final class ActorErrors {
+  private static final Logger LOG = LoggerFactory.getLogger(ActorErrors.class);
+
+  private static final Pattern USERS = Pattern.compile("/user/.+|/system/(mesh-proc|mesh-host)/.+");
+
+  private static final int RESERVE_BYTES = 2 * 1024 * 1024;
+
+  /**
+   * Released when memory has run out. The memory of the actor can be collected only after its
+   * failure has been handled, and handling the failure needs memory, too.
+   */
+  private static byte[] reserve = new byte[RESERVE_BYTES];
+
+  private ActorErrors() {}
+
+  /** An exception that fails only the actor, in place of what its code has thrown. */
+  static final class ActorFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private ActorFailure(Error cause) {
+      super(cause.toString(), cause, false, false);
+    }
+
+    private ActorFailure(Throwable unreadable) {
+      super(unreadable.getClass().getName() + " (its message can't be read)");
+      setStackTrace(unreadable.getStackTrace());
+    }
+  }
+
+  /**
+   * Throws a replacement for a failure that would affect more than its actor: an error, or an
+   * exception that throws when its message is read, as Akka does in the actor's parent.
+   */
+  static void replace(Throwable failure) {
+    if (failure instanceof OutOfMemoryError) {
+      releaseReserve();
+    }
+    if (!isReadable(failure)) {
+      throw new ActorFailure(failure);
+    }
+    if (failure instanceof Error error) {
+      throw new ActorFailure(error);
+    }
+  }
+
+  private static boolean isReadable(Throwable failure) {
+    try {
+      UserCode.trace(failure);
+      return true;
+    } catch (RuntimeException | Error e) {
+      return false;
+    }
+  }
+
+  private static synchronized void releaseReserve() {
+    reserve = null;
+  }
+
+  /** Allocates the reserve again. If memory is still short, the next call retries. */
+  static synchronized void refillReserve() {
+    if (reserve == null) {
+      try {
+        reserve = new byte[RESERVE_BYTES];
+      } catch (OutOfMemoryError e) {
+        reserve = null;
+      }
+    }
+  }
+
+  /**
+   * Stops the actor that ran the task. Returns false if the task does not belong to a user actor.
+   * The error is then handled as usual.
+   */
+  static boolean ended(Runnable task, Error error) {
+    ActorCell actor = task instanceof Mailbox mailbox ? mailbox.actor() : null;
+    String path = actor == null ? "" : actor.self().path().toStringWithoutAddress();
+    boolean isUsers = USERS.matcher(path).matches();
+    if (isUsers) {
+      actor.stop();
+      LOG.error("{}: failed and was stopped", path, error);
+    }
+    return isUsers;
+  }
+}

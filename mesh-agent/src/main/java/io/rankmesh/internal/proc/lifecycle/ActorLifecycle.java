@@ -1,0 +1,353 @@
+package io.rankmesh.internal.proc.lifecycle;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.ChildFailed;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.actor.Ports;
+import io.rankmesh.admin.ActorChildren;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.agent.Command.Resume;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.core.ActorLedger.Origin;
+import io.rankmesh.internal.proc.messaging.ActorPorts;
+import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
+import io.rankmesh.protocol.proc.StopActorResult;
+import io.rankmesh.topology.ActorId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts, stops and monitors the user actors of a proc, which are children of its agent. The {@link
+ * ActorLedger} holds their states.
+ *
+ * <p>The behaviour of an actor is created on the actor's own thread, so that a constructor may be
+ * slow or throw. An actor that does not stop in time is interrupted.
+ */
+public final class ActorLifecycle {
+  private static final String ORPHANED = "orphaned, because its owner has not renewed its lease";
+
+  private static final String LOGBACK = "ch.qos.logback.classic.LoggerContext";
+
+  private final ActorContext<Object> context;
+  private final TimerScheduler<Object> timers;
+  private final ProcSetup setup;
+  private final ActorLedger ledger;
+  private final ProcMessaging messaging;
+  private final BooleanSupplier mayRun;
+  private final Map<ActorId, Child> children = new ConcurrentHashMap<>(); // read by other threads
+  private volatile Optional<EndedActor> lastEnded = Optional.empty();
+  private long stopRequests;
+
+  /**
+   * A child actor.
+   *
+   * @param begun completes when the actor has begun or has failed to start
+   * @param stops the requests that wait for the end of the actor
+   */
+  private record Child(
+      ActorRef<Object> ref,
+      ActorGuard<?> guard,
+      Class<?> messages,
+      CompletableFuture<ActorRef<Object>> begun,
+      List<StopRequest> stops) {}
+
+  /**
+   * A running actor, for observers.
+   *
+   * @param messages class of the messages that the actor receives
+   */
+  public record GuardedActor(
+      ActorId id, ActorRef<Object> ref, ActorGuard<?> guard, Class<?> messages) {}
+
+  /**
+   * An actor that has ended, for observers.
+   *
+   * @param text its name and how it has ended
+   * @param isExpected whether it has stopped by itself or on request
+   */
+  public record EndedActor(String text, boolean isExpected) {}
+
+  /** A request to stop an actor; the number distinguishes equal requests. */
+  private record StopRequest(long number, StopActor stop) {}
+
+  public ActorLifecycle(
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      ProcSetup setup,
+      ActorLedger ledger,
+      ProcMessaging messaging,
+      BooleanSupplier mayRun) {
+    this.context = context;
+    this.timers = timers;
+    this.setup = setup;
+    this.ledger = ledger;
+    this.messaging = messaging;
+    this.mayRun = mayRun;
+    if (LoggerFactory.getILoggerFactory().getClass().getName().equals(LOGBACK)) {
+      LogContext.install();
+    }
+    Duration orphanTimeout = setup.settings().orphanTimeout();
+    if (!orphanTimeout.isZero()) {
+      boolean isTiny = orphanTimeout.compareTo(Duration.ofMillis(2)) < 0;
+      timers.startTimerWithFixedDelay(
+          new Resume(this::stopOrphans), isTiny ? orphanTimeout : orphanTimeout.dividedBy(2));
+    }
+  }
+
+  /**
+   * Starts an actor.
+   *
+   * @param behavior creates the behaviour from the ports of the new actor
+   * @return the actor when it has begun; fails with IllegalStateException if it did not start
+   */
+  public <M> CompletableFuture<ActorRef<Object>> start(
+      String name, Origin origin, Class<M> messages, Function<Ports, Behavior<M>> behavior) {
+    Optional<String> refusal = ledger.start(name, origin, setup.now());
+    if (refusal.isPresent()) {
+      return refused(name, refusal.get());
+    }
+    ActorErrors.refillReserve();
+    ActorId actor = setup.proc().actor(name, 0);
+    ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
+    CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
+    Runnable whenBegun = () -> onBegan(actor, begun);
+    ActorRef<Object> ref =
+        context.spawn(
+            Behaviors.intercept(() -> guard, begin(actor, guard, messages, behavior, whenBegun)),
+            name,
+            DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
+    context.watch(ref);
+    Child child = new Child(ref, guard, messages, begun, new ArrayList<>());
+    children.put(actor, child);
+    Resume onTimeout = new Resume(() -> onStartTimeout(actor, child));
+    timers.startSingleTimer(actor, onTimeout, setup.settings().startActorTimeout());
+    return begun;
+  }
+
+  /** Returns the result of a start that is refused. The message begins with the actor's name. */
+  public CompletableFuture<ActorRef<Object>> refused(String name, String why) {
+    return CompletableFuture.failedFuture(new IllegalStateException(text(name, why)));
+  }
+
+  private <M> Behavior<M> begin(
+      ActorId actor,
+      ActorGuard<M> guard,
+      Class<M> messages,
+      Function<Ports, Behavior<M>> behavior,
+      Runnable whenBegun) {
+    ActorRef<Object> agent = context.getSelf();
+    return Behaviors.setup(
+        child -> {
+          messaging.openInbox(actor, messages, child.getSelf()); // before the actor can send
+          Behavior<M> created = behavior.apply(new ActorPorts(actor, messaging, guard::cast));
+          Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
+          if (Behavior.isAlive(begun)) {
+            agent.tell(new Resume(whenBegun));
+          }
+          return begun;
+        });
+  }
+
+  /** Has no effect if the actor has ended or its start has timed out. */
+  private void onBegan(ActorId actor, CompletableFuture<ActorRef<Object>> begun) {
+    if (!begun.isDone()) {
+      timers.cancel(actor);
+      ledger.began(actor, setup.now());
+      begun.complete(children.get(actor).ref());
+    }
+  }
+
+  /** Stops and interrupts an actor whose behaviour was not created in time. */
+  private void onStartTimeout(ActorId actor, Child child) {
+    String doing = child.guard().activity().orElse("waiting for a thread");
+    long seconds = setup.settings().startActorTimeout().toSeconds();
+    String why = text(actor.name(), "did not start in " + seconds + " s: " + doing);
+    ledger.startTimedOut(actor, why, setup.now());
+    child.begun().completeExceptionally(new IllegalStateException(why));
+    context.stop(child.ref());
+    child.guard().interrupt();
+  }
+
+  /**
+   * Stops an actor, and replies when the actor has stopped or did not stop in time (PA-5). If
+   * several callers wait for the same actor, the first timeout interrupts it for all of them.
+   */
+  public void stop(StopActor stop) {
+    ActorId actor = stop.actor();
+    if (!ledger.isRunning(actor, stop.owner())) {
+      stop.replyTo().tell(new StopActorResult.NotFound(actor));
+      return;
+    }
+    context.getLog().debug("{}: stopping: {}", actor, stop.reason());
+    Child child = children.get(actor);
+    StopRequest request = new StopRequest(stopRequests++, stop);
+    child.stops().add(request);
+    Resume onTimeout = new Resume(() -> onStopTimeout(child, request));
+    timers.startSingleTimer(request, onTimeout, stop.timeout());
+    ledger.stop(actor, stop.reason(), setup.now());
+    context.stop(child.ref());
+  }
+
+  /** Stops an actor for a reason of the agent itself, with the default timeout. */
+  public void stop(ActorId actor, String reason) {
+    stop(
+        new StopActor(
+            actor,
+            Optional.empty(),
+            setup.settings().stopActorTimeout(),
+            reason,
+            context.getSystem().ignoreRef()));
+  }
+
+  /**
+   * Interrupts the actor. After a grace period, replies with a timeout to this caller. Other
+   * callers may have longer timeouts.
+   */
+  private void onStopTimeout(Child child, StopRequest request) {
+    StopActor stop = request.stop();
+    ledger.interrupted(stop.actor(), stop.timeout(), setup.now());
+    interrupt(stop.actor());
+    Resume afterGrace =
+        new Resume(
+            () -> {
+              child.stops().remove(request);
+              replyTimeout(stop);
+            });
+    timers.startSingleTimer(request, afterGrace, setup.settings().abortGrace());
+  }
+
+  private static void replyTimeout(StopActor stop) {
+    stop.replyTo().tell(new StopActorResult.Timeout(stop.actor(), stop.timeout()));
+  }
+
+  /** Stops the actors whose lease has expired (PA-12). The check needs no network. */
+  private void stopOrphans() {
+    for (ActorId orphan : ledger.orphans(setup.now())) {
+      context.getLog().info("{}: stopping, because its owner has not renewed its lease", orphan);
+      stop(orphan, ORPHANED);
+    }
+  }
+
+  /** Stops all actors when the proc stops. */
+  public void stopAll(String reason) {
+    ledger.stopAll(reason, setup.now());
+    children.values().forEach(child -> context.stop(child.ref()));
+  }
+
+  /** Interrupts all actors that have not stopped within the stop timeout of the proc. */
+  public void abortAll(Duration stopTimeout) {
+    ledger.abortAll(stopTimeout, setup.now());
+    ledger.aborted().forEach(this::interrupt);
+  }
+
+  private void interrupt(ActorId actor) {
+    ActorGuard<?> guard = children.get(actor).guard();
+    String doing = guard.activity().orElse("waiting for its children, or handling many messages");
+    context.getLog().warn("{}: did not stop in time: {}", actor, doing);
+    guard.interrupt();
+  }
+
+  /**
+   * Handles the end of a child: records the end, and replies to all callers that wait for it.
+   *
+   * @param supervise handles the supervision event, and returns false if the proc can't continue
+   * @return false if the proc can't continue
+   */
+  public boolean onEnded(Terminated signal, Predicate<ActorSupervisionEvent> supervise) {
+    ActorId actor = setup.proc().actor(signal.getRef().path().name(), 0);
+    Child child = children.remove(actor);
+    if (child == null) { // not a user actor
+      return true;
+    }
+    timers.cancel(actor);
+    boolean hasBegun = ledger.hasBegun(actor);
+    boolean wasInterrupted = ledger.isInterrupted(actor);
+    Cause cause = ledger.causeOfEnd(actor, failure(signal));
+    messaging.closeAll(
+        actor,
+        cause instanceof Cause.Failed failed ? Optional.of(failed.error()) : Optional.empty());
+    String why = hasBegun ? why(cause) : text(actor.name(), "did not start: " + why(cause));
+    boolean isExpected = cause instanceof Cause.Stopped && !why(cause).equals(ORPHANED);
+    lastEnded = Optional.of(new EndedActor(actor.name() + " " + cause, isExpected));
+    boolean continues =
+        !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
+    ledger.ended(actor, cause instanceof Cause.Failed, why, setup.now());
+    child.begun().completeExceptionally(new IllegalStateException(why)); // unless it had begun
+    for (StopRequest request : child.stops()) {
+      timers.cancel(request);
+      ActorRef<StopActorResult> caller = request.stop().replyTo();
+      caller.tell(
+          wasInterrupted ? new StopActorResult.Aborted(actor) : new StopActorResult.Success(actor));
+    }
+    return continues;
+  }
+
+  private static Optional<Cause> failure(Terminated signal) {
+    return signal instanceof ChildFailed failed
+        ? Optional.of(UserCode.failed(failed.getCause()))
+        : Optional.empty();
+  }
+
+  private static String why(Cause cause) {
+    return cause instanceof Cause.Failed failed ? failed.error() : ((Cause.Stopped) cause).reason();
+  }
+
+  /** Replies to all waiting callers when the proc ends before their actors. */
+  public void abandon() {
+    children.forEach(
+        (actor, child) -> {
+          String why = text(actor.name(), "did not start: the proc has ended");
+          child.stops().forEach(request -> replyTimeout(request.stop()));
+          child.begun().completeExceptionally(new IllegalStateException(why));
+        });
+  }
+
+  /** Describes what an actor is doing if it has been busy for a second or longer. */
+  public Optional<String> activity(ActorId actor) {
+    return Optional.ofNullable(children.get(actor)).flatMap(child -> child.guard().activity());
+  }
+
+  /** Returns the children that an actor has spawned itself, if any. */
+  public Optional<ActorChildren> childrenOf(ActorId actor) {
+    return Optional.ofNullable(children.get(actor)).flatMap(child -> child.guard().children());
+  }
+
+  /** Returns the actors that have not ended. May be called on any thread. */
+  public List<GuardedActor> running() {
+    return children.entrySet().stream()
+        .map(
+            child ->
+                new GuardedActor(
+                    child.getKey(),
+                    child.getValue().ref,
+                    child.getValue().guard,
+                    child.getValue().messages))
+        .toList();
+  }
+
+  /** Returns the actor that has ended last. May be called on any thread. */
+  public Optional<EndedActor> lastEnded() {
+    return lastEnded;
+  }
+
+  private String text(String name, String why) {
+    return setup.proc() + "." + name + ": " + why;
+  }
+}

@@ -1,0 +1,140 @@
+package io.rankmesh.internal.proc.lifecycle;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A thread pool that compensates for blocked threads. The pool adds a thread for each thread that a
+ * task blocks, up to a maximum, and removes the extra thread when the task ends. Actors that block
+ * forever therefore leave the same number of threads to other actors. An {@link Error} that an
+ * actor throws stops only that actor ({@link ActorErrors}).
+ *
+ * <p>Each task costs two writes to memory of its own thread. A monitor thread reads the counters of
+ * all threads a few times a second.
+ */
+final class ElasticPool extends ThreadPoolExecutor {
+  /** Time after which an extra thread ends. Constant, because a new thread costs little. */
+  private static final long IDLE_S = 10;
+
+  /** Factor by which the interval between checks grows while the pool is idle. */
+  private static final long IDLE_TICKS = 5;
+
+  private final ThreadLocal<Worker> worker = ThreadLocal.withInitial(this::enlist);
+  private final List<Worker> workers = new CopyOnWriteArrayList<>();
+  private final Size size;
+
+  /**
+   * The size of a pool.
+   *
+   * @param width number of threads that are not blocked
+   * @param maxExtra maximum number of extra threads
+   * @param heldAfter duration after which a task counts as blocking its thread
+   */
+  record Size(int width, int maxExtra, Duration heldAfter) {}
+
+  /**
+   * A thread and its counter, which is odd while the thread runs a task. Only this thread writes
+   * the counter.
+   */
+  private static final class Worker {
+    final Thread thread = Thread.currentThread();
+    final AtomicLong count = new AtomicLong();
+    long lastSeen = -1; // accessed only by the monitor thread
+
+    void step() {
+      count.setRelease(count.getPlain() + 1);
+    }
+
+    /** Returns true if the thread is running a task or has run one since the last check. */
+    boolean hasRun() {
+      long now = count.getAcquire();
+      return now % 2 == 1 || now != lastSeen;
+    }
+
+    /** Returns true if the thread is still running the same task as at the last check. */
+    boolean isHeld() {
+      long now = count.getAcquire();
+      boolean held = now % 2 == 1 && now == lastSeen;
+      lastSeen = now;
+      return held;
+    }
+  }
+
+  private ElasticPool(Size size, ThreadFactory threads) {
+    super(size.width(), Integer.MAX_VALUE, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threads);
+    this.size = size;
+  }
+
+  static ElasticPool start(String name, Size size, ThreadFactory threads) {
+    ElasticPool pool = new ElasticPool(size, threads);
+    Thread watch = new Thread(pool::watch, name + "-watch");
+    watch.setDaemon(true);
+    watch.start();
+    return pool;
+  }
+
+  @Override
+  protected void beforeExecute(Thread thread, Runnable task) {
+    worker.get().step();
+  }
+
+  @Override
+  protected void afterExecute(Runnable task, Throwable failure) {
+    worker.get().step();
+    if (failure instanceof Error error && ActorErrors.ended(task, error)) {
+      // The error ends this thread, and the pool replaces it. The error is already logged.
+      Thread.currentThread().setUncaughtExceptionHandler((thread, ignored) -> {});
+    }
+  }
+
+  private Worker enlist() {
+    Worker enlisted = new Worker();
+    workers.add(enlisted);
+    return enlisted;
+  }
+
+  private void watch() {
+    try {
+      long tick = size.heldAfter().toNanos();
+      boolean anyRuns = true;
+      while (!awaitTermination(anyRuns ? tick : IDLE_TICKS * tick, NANOSECONDS) && !isShutdown()) {
+        anyRuns = adapt();
+      }
+    } catch (InterruptedException e) {
+      // Interrupts are not expected. After one, the pool keeps its current size.
+    }
+  }
+
+  /**
+   * Adjusts the number of threads. Returns false if the pool has been idle since the last check.
+   * The next check can then wait longer, because no thread is blocked.
+   */
+  private boolean adapt() {
+    boolean anyRuns = getCorePoolSize() > size.width();
+    int held = 0;
+    for (Worker each : workers) {
+      if (!each.thread.isAlive()) {
+        workers.remove(each);
+      } else {
+        anyRuns |= each.hasRun();
+        held += each.isHeld() ? 1 : 0;
+      }
+    }
+    // Queued tasks may block more threads. Adding twice as many threads lets the pool keep up with
+    // hundreds of blocking tasks.
+    int extra = getQueue().isEmpty() ? held : 2 * held;
+    int width = size.width() + Math.min(extra, size.maxExtra());
+    if (width != getCorePoolSize()) {
+      setCorePoolSize(width);
+    }
+    return anyRuns;
+  }
+}

@@ -1,0 +1,86 @@
+package io.rankmesh.internal.proc.messaging;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.CastPoint;
+import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.protocol.routing.CurrentHeaders;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.PortId;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** The ports of one actor or client. */
+public class ActorPorts implements Ports {
+  private final ActorId id;
+  private final ProcMessaging proc;
+  private final Supplier<Optional<CastPoint>> cast;
+  private final AtomicLong nextPort = new AtomicLong(PortId.INBOX + 1);
+
+  /**
+   * Creates the ports.
+   *
+   * @param cast returns how the current message was cast
+   */
+  public ActorPorts(ActorId id, ProcMessaging proc, Supplier<Optional<CastPoint>> cast) {
+    this.id = id;
+    this.proc = proc;
+    this.cast = cast;
+  }
+
+  @Override
+  public ActorId id() {
+    return id;
+  }
+
+  @Override
+  public void send(PortId destination, Object message) {
+    proc.router().send(id, destination, message);
+  }
+
+  @Override
+  public void send(PortId destination, Object message, Labels headers) {
+    CurrentHeaders.run(headers, () -> send(destination, message));
+  }
+
+  @Override
+  public void sendAgain(Undeliverable undeliverable) {
+    proc.router().sendAgain(id, undeliverable);
+  }
+
+  @Override
+  public <M> PortId open(Class<M> messages, ActorRef<M> receiver) {
+    PortId port = id.port(nextPort.getAndIncrement());
+    proc.open(port, messages, receiver);
+    return port;
+  }
+
+  @Override
+  public void close(PortId port) {
+    if (port.owner().equals(id)) {
+      proc.close(port);
+    }
+  }
+
+  @Override
+  public void onReturned(ActorRef<Undeliverable> receiver) {
+    proc.listen(id, receiver);
+  }
+
+  @Override
+  public Optional<CastPoint> currentCast() {
+    return cast.get();
+  }
+
+  @Override
+  public Labels currentHeaders() {
+    return CurrentHeaders.get();
+  }
+
+  @Override
+  public String toString() {
+    return "ports of " + id;
+  }
+}

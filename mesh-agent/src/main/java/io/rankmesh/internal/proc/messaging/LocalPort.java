@@ -1,0 +1,100 @@
+package io.rankmesh.internal.proc.messaging;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
+import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
+import io.rankmesh.internal.link.core.Inbox;
+import io.rankmesh.internal.proc.lifecycle.ActorGuard;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.PortId;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/** A port of an actor or client of this proc. Thread-safe. */
+final class LocalPort<M> implements LocalReceiver {
+  private final PortId id;
+  private final Class<M> messages;
+  private final ActorRef<Object> receiver;
+  private final boolean guarded;
+  private final ProcMessaging ports;
+  private final AtomicInteger castLoad = new AtomicInteger();
+  private volatile Optional<String> failure = Optional.empty();
+  private volatile boolean closed;
+
+  /**
+   * Creates a port.
+   *
+   * @param guarded whether an {@link ActorGuard} intercepts the messages of the receiver. The guard
+   *     then checks whether the handling of a message may begin. Otherwise the handling begins when
+   *     the port delivers the message.
+   */
+  LocalPort(
+      PortId id, Class<M> messages, ActorRef<?> receiver, boolean guarded, ProcMessaging ports) {
+    this.id = id;
+    this.messages = messages;
+    this.receiver = receiver.unsafeUpcast();
+    this.guarded = guarded;
+    this.ports = ports;
+  }
+
+  PortId id() {
+    return id;
+  }
+
+  @Override
+  public Optional<UndeliverableReason> take(Payload payload, Inbox inbox) {
+    return take(payload, message -> Delivery.of(message, inbox));
+  }
+
+  /** Deserializes and hands over a message. */
+  Optional<UndeliverableReason> take(Payload payload, Function<Object, Delivery> deliveryOf) {
+    M message;
+    try {
+      message = ports.codec().decode(payload, messages);
+    } catch (IllegalArgumentException e) {
+      return Optional.of(closed ? ports.missing(id) : new CannotDeserialize(e.getMessage()));
+    }
+    return hand(message, deliveryOf.apply(message));
+  }
+
+  @Override
+  public Optional<UndeliverableReason> hand(Object message, Delivery delivery) {
+    if (closed) {
+      return Optional.of(ports.missing(id));
+    }
+    if (!messages.isInstance(message)) {
+      return Optional.of(
+          new CannotDeserialize(
+              "expected a " + messages.getName() + ", got a " + message.getClass().getName()));
+    }
+    if (guarded) {
+      receiver.tell(delivery);
+    } else if (delivery.begin()) {
+      receiver.tell(delivery.message());
+    }
+    return Optional.empty();
+  }
+
+  void close(Optional<String> error) {
+    failure = error;
+    closed = true;
+  }
+
+  @Override
+  public Optional<String> failure() {
+    return failure;
+  }
+
+  @Override
+  public boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public AtomicInteger castLoad() {
+    return castLoad;
+  }
+}

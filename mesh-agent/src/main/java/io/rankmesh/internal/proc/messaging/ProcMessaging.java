@@ -1,0 +1,205 @@
+package io.rankmesh.internal.proc.messaging;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.link.LinkedProc;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.agent.Command;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.ProcId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Messages by name, as a proc sees them: the ports of its actors and clients, their listeners for
+ * returned messages, and the {@link Router} for what they send. Thread-safe. The messages
+ * themselves never pass through the agent.
+ */
+public final class ProcMessaging implements LinkedProc {
+  /**
+   * Maximum number of returned messages that wait to become supervision events. Only messages of
+   * senders without a listener become events.
+   */
+  private static final int MAX_EVENTS = 1000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ProcMessaging.class);
+
+  private final ProcSetup setup;
+  private final PayloadCodec codec;
+  private final Links links;
+  private final ActorRef<Command> agent;
+  private final Map<PortId, LocalPort<?>> ports = new ConcurrentHashMap<>();
+  private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
+  private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
+  private final AtomicInteger events = new AtomicInteger();
+  private final AtomicInteger dropped = new AtomicInteger();
+  private final Router router;
+
+  public ProcMessaging(ActorSystem<?> system, ProcSetup setup, ActorRef<Command> agent) {
+    this.setup = setup;
+    this.codec = new PayloadCodec(system);
+    this.links = Links.get(system);
+    this.agent = agent;
+    this.router = new Router(system, setup, agent.unsafeUpcast(), this);
+    Casts.get(system);
+    ActorId name = setup.proc().actor(ActorLedger.AGENT, 0);
+    owners.add(name);
+    // The agent also receives casts, which start an actor on all ranks of a world.
+    open(name.inbox(), ProcMessage.class, agent.unsafeUpcast());
+    links.add(this);
+  }
+
+  public Router router() {
+    return router;
+  }
+
+  public ProcClient newClient(ActorId client, ActorRef<Undeliverable> returned) {
+    owners.add(client);
+    listen(client, returned);
+    return new ProcClient(client, this, agent);
+  }
+
+  public void on(MailboxAdminMessage message) {
+    if (message instanceof UpdateAddress update) {
+      router.update(update.proc(), update.incarnation(), update.address());
+    } else if (message instanceof NoSuchProc missing) {
+      router.noSuchProc(missing.proc(), missing.missing());
+    } else if (message instanceof Unbind unbind) {
+      router.forget(unbind.prefix()); // first, so that listeners do not find the old route again
+      unbind.ended().forEach(links::ended);
+      unbind.removed().forEach(links::removed);
+    }
+  }
+
+  /** Opens the port on which an actor receives the messages of its type. */
+  public void openInbox(ActorId actor, Class<?> messages, ActorRef<?> child) {
+    owners.add(actor);
+    open(new LocalPort<>(actor.inbox(), messages, child, true, this));
+  }
+
+  <M> void open(PortId port, Class<M> messages, ActorRef<M> receiver) {
+    open(new LocalPort<>(port, messages, receiver, false, this));
+  }
+
+  private void open(LocalPort<?> port) {
+    ports.put(port.id(), port);
+    if (!owners.contains(port.id().owner())) { // the owner has ended meanwhile
+      close(port.id());
+    }
+  }
+
+  void close(PortId port) {
+    close(port, Optional.empty());
+  }
+
+  private void close(PortId port, Optional<String> failure) {
+    LocalPort<?> closed = ports.remove(port);
+    if (closed != null) {
+      closed.close(failure);
+    }
+  }
+
+  void listen(ActorId owner, ActorRef<Undeliverable> listener) {
+    listeners.put(owner, listener);
+  }
+
+  /**
+   * Closes all ports of an actor or client that has ended.
+   *
+   * @param failure the error of the actor, if it has failed
+   */
+  public void closeAll(ActorId owner, Optional<String> failure) {
+    owners.remove(owner);
+    listeners.remove(owner);
+    ports.keySet().stream()
+        .filter(port -> port.owner().equals(owner))
+        .forEach(port -> close(port, failure));
+  }
+
+  /** Returns buffered messages and closes all ports when the proc ends. */
+  public void close() {
+    router.close();
+    links.remove(this);
+    owners.clear();
+    ports.keySet().forEach(this::close);
+  }
+
+  @Override
+  public ProcId id() {
+    return setup.proc();
+  }
+
+  @Override
+  public Incarnation incarnation() {
+    return setup.incarnation();
+  }
+
+  @Override
+  public Optional<InboundPort> find(PortId port) {
+    return Optional.ofNullable(ports.get(port));
+  }
+
+  @Override
+  public UndeliverableReason missing(PortId port) {
+    return new NoSuchName(owners.contains(port.owner()) ? port : port.owner());
+  }
+
+  @Override
+  public void returned(ReturnedMessage message) {
+    router.onReturned(message);
+    ActorRef<Undeliverable> listener = listeners.get(message.sender());
+    if (listener != null) {
+      listener.tell(message);
+    } else if (events.incrementAndGet() <= MAX_EVENTS) {
+      agent.tell(new Command.MessageReturned(message));
+    } else {
+      events.decrementAndGet();
+      dropped.incrementAndGet();
+      links.countLost();
+    }
+  }
+
+  /**
+   * Returns the supervision event for a returned message whose sender has no listener for returned
+   * messages (PA-14).
+   */
+  public ActorSupervisionEvent event(ReturnedMessage message) {
+    int lost = events.decrementAndGet() == 0 ? dropped.getAndSet(0) : 0;
+    if (lost > 0) {
+      LOG.warn(
+          "{}: dropped {} more returned messages, because their senders have no listener",
+          setup.proc(),
+          lost);
+    }
+    Cause cause =
+        new Cause.MessageReturned(message.destination().toString(), message.reason().toString());
+    return new ActorSupervisionEvent(message.sender(), cause, setup.now());
+  }
+
+  PayloadCodec codec() {
+    return codec;
+  }
+}

@@ -1,0 +1,348 @@
+package io.rankmesh.internal.proc.messaging;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.TimedOut;
+import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.link.Link;
+import io.rankmesh.internal.link.LinkedProc;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.link.core.Frame.Target;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.proc.core.Outbox;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.routing.CurrentHeaders;
+import io.rankmesh.protocol.routing.MessageEnvelope;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.Resolve;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import scala.concurrent.ExecutionContext;
+
+/**
+ * Routes the messages that a proc's actors and clients address by name. Messages to a proc on this
+ * node are delivered directly, without serialization. Messages to other nodes use the link to the
+ * node of the destination. If the address is unknown, the router requests it from the control plane
+ * and buffers the messages in order.
+ *
+ * <p>Thread-safe. Messages from one thread to one destination are never reordered, because a route
+ * is used only after all buffered messages for it have been sent.
+ */
+public final class Router {
+  private static final PortId CONTROL_PLANE = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
+
+  private final ProcId proc;
+  private final ProcMessaging ports;
+  private final Links links;
+  private final PayloadCodec codec;
+  private final ActorRef<ProcMessage> agent;
+  private final Runnable scheduleTick;
+  private final Map<ProcId, Route> routes = new ConcurrentHashMap<>();
+  private volatile LocalPort<?> controlPlane;
+  private final Outbox outbox; // this and the following fields are guarded by "this"
+  private ActorRef<SystemMessage> system;
+  private boolean isTickScheduled;
+  private boolean closed;
+
+  /** The route to a proc: the link to its node, and the incarnation of the proc. */
+  private static final class Route {
+    private final Link link;
+    private final long incarnation;
+    private final AtomicBoolean isReported = new AtomicBoolean();
+    private Target lastTarget; // written by any thread
+
+    Route(Link link, long incarnation) {
+      this.link = link;
+      this.incarnation = incarnation;
+    }
+
+    void post(ActorId sender, PortId destination, Payload payload, int hopsLeft, long since) {
+      Target target = target(destination);
+      link.post(new Outgoing(sender, target, payload, hopsLeft, since, () -> {}));
+    }
+
+    /** Reuses the last target if the destination is the same. */
+    private Target target(PortId destination) {
+      Target last = lastTarget;
+      if (last == null || !last.port().equals(destination)) {
+        last = new Target(destination, incarnation);
+        lastTarget = last;
+      }
+      return last;
+    }
+  }
+
+  Router(ActorSystem<?> akka, ProcSetup setup, ActorRef<ProcMessage> agent, ProcMessaging ports) {
+    this.proc = setup.proc();
+    this.ports = ports;
+    this.links = Links.get(akka);
+    this.codec = new PayloadCodec(akka);
+    this.agent = agent;
+    Duration interval = setup.settings().retryInterval();
+    Executor executor = akka.dispatchers().lookup(ProcAgent.DISPATCHER);
+    this.scheduleTick =
+        () ->
+            akka.scheduler()
+                .scheduleOnce(interval, this::tick, ExecutionContext.fromExecutor(executor));
+    this.outbox = new Outbox(setup.settings().outgoingQueue());
+    this.system = setup.controlPlane();
+    this.controlPlane = controlPlane(system);
+  }
+
+  /**
+   * Sends a message from an actor or client.
+   *
+   * @throws IllegalArgumentException if the message must be serialized and no serializer is bound
+   */
+  void send(ActorId sender, PortId destination, Object message) {
+    ProcId to = destination.owner().owner();
+    LinkedProc here = links.local(to);
+    if (here != null) {
+      deliver(
+          here,
+          destination,
+          port ->
+              port.hand(
+                  message,
+                  new LocalDelivery(sender, destination, message, MessageEnvelope.HOP_LIMIT)),
+          () -> MessageEnvelope.of(sender, destination, codec.encode(message)));
+      return;
+    }
+    Payload payload = codec.encode(message);
+    Route route = routes.get(to);
+    if (route != null) {
+      route.post(sender, destination, payload, MessageEnvelope.HOP_LIMIT, System.nanoTime());
+    } else {
+      hold(MessageEnvelope.of(sender, destination, payload));
+    }
+  }
+
+  /**
+   * Resends a returned message, which uses one more hop (RT-5).
+   *
+   * @throws IllegalArgumentException if the message was sent by another sender
+   */
+  void sendAgain(ActorId sender, Undeliverable undeliverable) {
+    MessageEnvelope envelope = ((ReturnedMessage) undeliverable).envelope();
+    if (!envelope.sender().equals(sender)) {
+      throw new IllegalArgumentException(
+          sender + " can't resend a message of " + envelope.sender());
+    }
+    if (envelope.hopsLeft() == 0) {
+      returnToSender(envelope, new UndeliverableReason.HopsExhausted());
+      return;
+    }
+    MessageEnvelope next = envelope.nextHop();
+    LinkedProc here = links.local(procOf(next));
+    if (here == null) {
+      hold(next);
+      return;
+    }
+    PortId to = next.destination();
+    Function<Object, Delivery> deliveryOf =
+        message -> new LocalDelivery(sender, to, message, next.hopsLeft());
+    CurrentHeaders.run(
+        next.headers(),
+        () -> deliver(here, to, port -> port.take(next.payload(), deliveryOf), () -> next));
+  }
+
+  private void deliver(
+      LinkedProc here,
+      PortId destination,
+      Function<LocalPort<?>, Optional<UndeliverableReason>> take,
+      Supplier<MessageEnvelope> envelope) {
+    LocalPort<?> port = local(here, destination);
+    Optional<UndeliverableReason> why =
+        port == null ? Optional.of(here.missing(destination)) : take.apply(port);
+    why.ifPresent(reason -> returnToSender(envelope.get(), reason));
+  }
+
+  /**
+   * Returns a port of a proc on this node, or null if it does not exist. Each node represents the
+   * proc of the control plane, whose only port is that of {@code system[0].root} (SA-1).
+   */
+  private LocalPort<?> local(LinkedProc here, PortId port) {
+    if (here.find(port).orElse(null) instanceof LocalPort<?> local) {
+      return local;
+    }
+    return port.equals(CONTROL_PLANE) ? controlPlane : null;
+  }
+
+  private LocalPort<?> controlPlane(ActorRef<SystemMessage> receiver) {
+    return new LocalPort<>(CONTROL_PLANE, SystemMessage.class, receiver, false, ports);
+  }
+
+  private synchronized void hold(MessageEnvelope envelope) {
+    Route route = routes.get(procOf(envelope));
+    if (route != null) { // the route was opened meanwhile, and all buffered messages were sent
+      post(route, new Outbox.Waiting(envelope, System.nanoTime()));
+    } else if (closed) {
+      returnToSender(envelope, new NoSuchName(proc));
+    } else {
+      tickLater();
+      outbox
+          .hold(envelope, System.nanoTime())
+          .ifPresentOrElse(full -> returnToSender(envelope, full), this::ask);
+    }
+  }
+
+  /** Starts to send messages, and uses the given control plane to resolve addresses. */
+  public synchronized void configure(
+      ActorRef<SystemMessage> newSystem, Map<ProcId, ProcAddress> addressBook) {
+    system = newSystem;
+    controlPlane = controlPlane(newSystem);
+    outbox.configure(addressBook);
+    outbox.known().forEach(this::open); // includes addresses received before
+    ask();
+  }
+
+  /** Sets the address of a proc, and sends the messages that are buffered for the proc. */
+  synchronized void update(ProcId to, Incarnation incarnation, ProcAddress reference) {
+    Optional<Outbox.Address> before = outbox.address(to);
+    if (outbox.update(to, incarnation, reference)) {
+      String node = reference.node();
+      before
+          .filter(known -> known.reference().node().equals(node))
+          .flatMap(Outbox.Address::incarnation)
+          .filter(known -> known.nodeUid() != incarnation.nodeUid())
+          .ifPresent(known -> links.ended(known.nodeUid())); // another node has replaced it
+      links.known(node, incarnation.nodeUid());
+      open(to);
+    }
+  }
+
+  private void open(ProcId to) {
+    Optional<Outbox.Address> address = outbox.address(to);
+    if (address.isEmpty()) {
+      return;
+    }
+    String node = address.get().reference().node();
+    if (node.equals(links.self())) { // a running proc on this node would be local
+      outbox.forget(to);
+      outbox.take(to).forEach(waiting -> returnToSender(waiting.envelope(), new NoSuchName(to)));
+      return;
+    }
+    long incarnation =
+        address.get().incarnation().map(Incarnation::start).orElse(Target.ANY_INCARNATION);
+    Route route = new Route(links.to(node), incarnation);
+    outbox.take(to).forEach(waiting -> post(route, waiting));
+    routes.put(to, route);
+  }
+
+  /** Returns the messages that are buffered for a proc that does not exist. */
+  synchronized void noSuchProc(ProcId to, MeshName missing) {
+    forget(to);
+    outbox.take(to).forEach(waiting -> returnToSender(waiting.envelope(), new NoSuchName(missing)));
+  }
+
+  /** Removes the routes to all procs under the given name. */
+  synchronized void forget(MeshName prefix) {
+    outbox.forget(prefix).forEach(routes::remove);
+  }
+
+  /** Requests missing addresses again, and returns messages whose delivery timeout has expired. */
+  private synchronized void tick() {
+    isTickScheduled = false;
+    Duration timeout = Duration.ofNanos(links.settings().delivery());
+    outbox
+        .takeSince(System.nanoTime() - timeout.toNanos())
+        .forEach(waiting -> returnToSender(waiting.envelope(), new TimedOut(timeout)));
+    outbox.askAgain();
+    ask();
+    if (!outbox.isEmpty()) {
+      tickLater();
+    }
+  }
+
+  private void tickLater() {
+    if (!isTickScheduled) {
+      isTickScheduled = true;
+      scheduleTick.run();
+    }
+  }
+
+  /** Returns all buffered messages to their senders when the proc ends. */
+  synchronized void close() {
+    closed = true;
+    outbox
+        .takeSince(System.nanoTime())
+        .forEach(waiting -> returnToSender(waiting.envelope(), new NoSuchName(proc)));
+  }
+
+  /**
+   * Handles the return of a message that this proc has sent. If the destination has moved or ended,
+   * its route is removed. If the destination is unreachable, the control plane is notified once per
+   * route (SA-15).
+   */
+  void onReturned(ReturnedMessage message) {
+    ProcId to = message.destination().owner().owner();
+    UndeliverableReason why = message.reason();
+    Route route = routes.get(to);
+    if (route == null) {
+      return;
+    }
+    boolean isElsewhere =
+        why instanceof NoSuchName missing && missing.name().contains(to)
+            || why instanceof UndeliverableReason.StaleIncarnation
+            || why instanceof UndeliverableReason.NodeRemoved;
+    if (isElsewhere
+        && route.incarnation != Target.ANY_INCARNATION) { // routes from Configure are kept
+      forget(to);
+    }
+    boolean isOutOfReach =
+        why instanceof UndeliverableReason.NodeUnreachable || why instanceof TimedOut;
+    if (isOutOfReach && route.isReported.compareAndSet(false, true)) {
+      system().tell(new SystemMessage.ReportUnreachable(to));
+    }
+  }
+
+  private synchronized ActorRef<SystemMessage> system() {
+    return system;
+  }
+
+  private void ask() {
+    outbox.toAsk().forEach(to -> system.tell(new Resolve(proc, to, agent)));
+  }
+
+  private void post(Route route, Outbox.Waiting waiting) {
+    MessageEnvelope envelope = waiting.envelope();
+    CurrentHeaders.run(
+        envelope.headers(),
+        () ->
+            route.post(
+                envelope.sender(),
+                envelope.destination(),
+                envelope.payload(),
+                envelope.hopsLeft(),
+                waiting.since()));
+  }
+
+  private void returnToSender(MessageEnvelope envelope, UndeliverableReason why) {
+    links.returnToSender(new ReturnedMessage(envelope, why));
+  }
+
+  private static ProcId procOf(MessageEnvelope envelope) {
+    return envelope.destination().owner().owner();
+  }
+}

@@ -1,0 +1,305 @@
+package io.rankmesh.internal.diagnosis;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.stream.javadsl.Source;
+import io.rankmesh.Answer;
+import io.rankmesh.actor.FailureKind;
+import io.rankmesh.admin.Activity;
+import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.admin.HostProcs;
+import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.MeshLinks;
+import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.admin.RankActivity;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.client.WorldLookup;
+import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.proc.IntrospectMessage;
+import io.rankmesh.protocol.proc.IntrospectReply;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.SliceName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Queries the agents of procs and hosts. A query does not fail if some of them are silent. */
+public final class Inspector {
+  /**
+   * Maximum number of requests without an answer. Artery queues 3,072 messages per node and drops
+   * the rest.
+   */
+  static final int MAX_OUTSTANDING = 1000;
+
+  /**
+   * A host waits for its procs before it answers, and a loop in one of its actors can make it slow.
+   */
+  private static final int HOST_TO_PROC_TIMEOUT = 5;
+
+  private final ControlPlaneClient client;
+  private final Duration timeout;
+
+  public Inspector(ControlPlaneClient client) {
+    this.client = client;
+    this.timeout = client.settings().inspectTimeout();
+  }
+
+  public CompletableFuture<Inspection> inspect(SnapshotFilter filter) {
+    return client.snapshot(filter).thenCompose(this::inspect);
+  }
+
+  /**
+   * Inspects only these ranks, and the hosts that run one of them or have not answered. Fails with
+   * {@link MeshException} if the world has no such ranks.
+   */
+  public CompletableFuture<Inspection> inspect(SliceName where) {
+    return client
+        .snapshot(SnapshotFilter.world(where.world()))
+        .thenApply(system -> only(where, system, WorldSnapshot::hosts))
+        .thenCompose(this::inspect)
+        .thenApply(all -> withoutOtherHosts(where, all));
+  }
+
+  /** Removes the hosts that have answered and run none of these ranks. */
+  static Inspection withoutOtherHosts(SliceName where, Inspection all) {
+    SystemSnapshot system =
+        only(
+            where,
+            all.system(),
+            world -> {
+              Ranks ranks = Ranks.of(where, world);
+              return world.hosts().stream()
+                  .filter(host -> isSilentOrHasOne(all.hosts().get(host.node()), ranks, where))
+                  .toList();
+            });
+    return new Inspection(system, all.procs(), all.hosts(), all.timeout());
+  }
+
+  private static boolean isSilentOrHasOne(HostProcs host, Ranks ranks, SliceName where) {
+    return host == null
+        || host.procs().stream()
+            .map(child -> child.proc().proc())
+            .filter(proc -> proc.world().equals(where.world()))
+            .anyMatch(proc -> ranks.contains(proc.rank().value()));
+  }
+
+  /** Returns the snapshot with only these ranks and hosts of the world. */
+  static SystemSnapshot only(
+      SliceName where, SystemSnapshot system, Function<WorldSnapshot, List<HostInfo>> hosts) {
+    if (where.isAll()) {
+      return system;
+    }
+    List<WorldSnapshot> worlds = new ArrayList<>();
+    for (WorldSnapshot world : system.worlds()) {
+      Ranks ranks = Ranks.of(where, world);
+      worlds.add(world.with(hosts.apply(world), ranks.joined(world), ranks.pending(world)));
+    }
+    return new SystemSnapshot(
+        worlds, system.idleHosts(), system.executionId(), system.epoch(), system.last());
+  }
+
+  private CompletableFuture<Inspection> inspect(SystemSnapshot system) {
+    Stream<ProcInfo> all = system.worlds().stream().flatMap(world -> world.procs().stream());
+    return procs(all)
+        .thenCombine(
+            hosts(system), (procs, hosts) -> new Inspection(system, procs, hosts, timeout));
+  }
+
+  private CompletableFuture<Map<ProcId, ProcSnapshot>> procs(Stream<ProcInfo> procs) {
+    return ask(agents(procs), (proc, replyTo) -> new ProcMessage.Snapshot(replyTo));
+  }
+
+  /** Returns the answers of the hosts of these worlds and of idle hosts, by node address. */
+  CompletableFuture<Map<String, HostProcs>> hosts(SystemSnapshot system) {
+    return ask(hostAgents(system), (node, replyTo) -> new HostMessage.ListProcs(replyTo));
+  }
+
+  /** Returns the state of the links of all hosts, and of procs with their own node. */
+  public CompletableFuture<MeshLinks> links() {
+    return client.snapshot(SnapshotFilter.all()).thenCompose(this::links);
+  }
+
+  /**
+   * Returns what these ranks are doing. Asks the hosts, which need no answer of their actors. Fails
+   * with {@link MeshException} if the world or the ranks do not exist.
+   */
+  public CompletableFuture<WorldStacks> stacks(SliceName where) {
+    return new WorldLookup(client)
+        .find(where.world())
+        .thenCompose(
+            world -> {
+              Ranks chosen = Ranks.of(where, world);
+              return this.<String, HostMessage, WorldStacks>ask(
+                      hostAgents(world.hosts().stream().map(HostInfo::node)),
+                      (node, replyTo) ->
+                          new HostMessage.ReadStacks(where.world(), chosen.set(), timeout, replyTo),
+                      timeout.multipliedBy(HOST_TO_PROC_TIMEOUT))
+                  .thenApply(answers -> stacks(world, chosen, answers.values()));
+            });
+  }
+
+  /** Merges the answers of hosts, and adds the ranks that no host has described. */
+  private WorldStacks stacks(WorldSnapshot world, Ranks chosen, Collection<WorldStacks> answers) {
+    Set<Integer> known =
+        answers.stream()
+            .flatMap(part -> part.activities().stream())
+            .flatMap(one -> one.ranks().stream().boxed())
+            .collect(Collectors.toSet());
+    List<RankActivity> others = new ArrayList<>();
+    for (ProcInfo proc : chosen.joined(world)) {
+      int rank = proc.proc().rank().value();
+      if (!known.contains(rank)) {
+        Activity what =
+            proc.health() instanceof ProcHealth.Alive
+                ? new Activity.Other("its host does not answer", true)
+                : new Activity.Other(
+                    proc.health().toString(), !(proc.health() instanceof ProcHealth.Completed));
+        others.add(new RankActivity(RankSet.range(rank, rank + 1), what));
+      }
+    }
+    for (WorldSnapshot.PendingRanks pending : chosen.pending(world)) {
+      int first = pending.first().rank().value();
+      RankSet ranks =
+          RankSet.of(
+              IntStream.range(first, first + pending.count())
+                  .filter(rank -> !known.contains(rank)));
+      if (!ranks.isEmpty()) {
+        others.add(new RankActivity(ranks, new Activity.Other(pending.doing(), true)));
+      }
+    }
+    List<WorldStacks> all = new ArrayList<>(answers);
+    all.add(new WorldStacks(world.world(), others, List.of()));
+    return WorldStacks.merge(world.world(), all);
+  }
+
+  private CompletableFuture<MeshLinks> links(SystemSnapshot system) {
+    Map<String, ActorRef<HostMessage>> hosts = hostAgents(system);
+    Map<String, ActorRef<ProcMessage>> procs =
+        canAnswer(system.worlds().stream().flatMap(world -> world.procs().stream()))
+            .filter(proc -> !hosts.containsKey(proc.node()))
+            .collect(Collectors.toMap(ProcInfo::node, this::agent, (first, second) -> first));
+    Set<String> asked = new HashSet<>(hosts.keySet());
+    asked.addAll(procs.keySet());
+    return this.<String, HostMessage, NodeLinks>ask(
+            hosts, (node, replyTo) -> new HostMessage.ListLinks(replyTo))
+        .thenCombine(
+            this.<String, ProcMessage, NodeLinks>ask(
+                procs, (node, replyTo) -> new IntrospectMessage.Links(replyTo)),
+            (ofHosts, ofProcs) -> {
+              List<NodeLinks> answers = new ArrayList<>(ofHosts.values());
+              answers.addAll(ofProcs.values());
+              return MeshLinks.of(asked, answers, timeout);
+            });
+  }
+
+  /**
+   * Returns the state of the actor with this name on each of these procs, as known to their agents.
+   * If a state is unknown, the failure contains the reason.
+   */
+  public CompletableFuture<SortedMap<ProcId, Answer<ActorInfo>>> actors(
+      Collection<ProcInfo> procs, String name) {
+    return this.<ProcId, ProcMessage, IntrospectReply>ask(
+            agents(procs.stream()),
+            (proc, replyTo) -> new IntrospectMessage.Query(proc.actor(name, 0), replyTo))
+        .thenApply(
+            known -> {
+              SortedMap<ProcId, Answer<ActorInfo>> actors = new TreeMap<>();
+              procs.forEach(proc -> actors.put(proc.proc(), answer(proc, known.get(proc.proc()))));
+              return actors;
+            });
+  }
+
+  private Answer<ActorInfo> answer(ProcInfo proc, IntrospectReply known) {
+    if (known instanceof IntrospectReply.ActorNode node) {
+      return new Answer.Value<>(node.info());
+    }
+    if (known instanceof IntrospectReply.NotFound none) {
+      return new Answer.Failure<>(FailureKind.ACTOR_ENDED, none.message());
+    }
+    return TerminationCause.isLoss(proc.health())
+        ? new Answer.Failure<>(
+            FailureKind.PROC_LOST, TerminationCause.ofProc(proc.proc(), proc.health(), proc.proc()))
+        : new Answer.Failure<>(
+            FailureKind.NO_ANSWER, proc.proc() + ": " + Inspection.silence(timeout));
+  }
+
+  /** Returns the agents of the hosts of these worlds and of idle hosts, by node address. */
+  private Map<String, ActorRef<HostMessage>> hostAgents(SystemSnapshot system) {
+    return hostAgents(
+        Stream.concat(
+            system.worlds().stream().flatMap(world -> world.hosts().stream()).map(HostInfo::node),
+            system.idleHosts().stream()));
+  }
+
+  private Map<String, ActorRef<HostMessage>> hostAgents(Stream<String> nodes) {
+    return nodes
+        .distinct()
+        .collect(Collectors.toMap(node -> node, node -> MeshNode.hostAgent(client.system(), node)));
+  }
+
+  private Map<ProcId, ActorRef<ProcMessage>> agents(Stream<ProcInfo> procs) {
+    return canAnswer(procs).collect(Collectors.toMap(ProcInfo::proc, this::agent));
+  }
+
+  private static Stream<ProcInfo> canAnswer(Stream<ProcInfo> procs) {
+    return procs.filter(proc -> !TerminationCause.isLoss(proc.health()));
+  }
+
+  private ActorRef<ProcMessage> agent(ProcInfo proc) {
+    return ActorRefResolver.get(client.system()).resolveActorRef(proc.address().reference());
+  }
+
+  /** Sends a request to each recipient, and returns the answers that arrive in time. */
+  <K, M, R> CompletableFuture<Map<K, R>> ask(
+      Map<K, ActorRef<M>> recipients, BiFunction<K, ActorRef<R>, M> request) {
+    return ask(recipients, request, timeout);
+  }
+
+  private <K, M, R> CompletableFuture<Map<K, R>> ask(
+      Map<K, ActorRef<M>> recipients, BiFunction<K, ActorRef<R>, M> request, Duration within) {
+    Map<K, R> answers = new ConcurrentHashMap<>();
+    CompletableFuture<Map<K, R>> result = client.pending();
+    Source.from(recipients.entrySet())
+        .mapAsyncUnordered(
+            MAX_OUTSTANDING,
+            to ->
+                AskPattern.<M, R>ask(
+                        to.getValue(),
+                        replyTo -> request.apply(to.getKey(), replyTo),
+                        within,
+                        client.system().scheduler())
+                    .thenAccept(answer -> answers.put(to.getKey(), answer))
+                    .handle((answered, silence) -> Done.getInstance()))
+        .run(client.system())
+        .thenRun(() -> result.complete(Map.copyOf(answers)));
+    return result;
+  }
+}

@@ -1,0 +1,455 @@
+package io.rankmesh.internal.diagnosis;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.EventStream;
+import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.client.WorldLookup;
+import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.protocol.host.HostMessage.HostLog;
+import io.rankmesh.protocol.host.HostMessage.LogPosition;
+import io.rankmesh.protocol.host.HostMessage.ReadLogs;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.SliceName;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Passes the output of some ranks of a world to a consumer. Asks each host of the world for the
+ * lines of all its ranks, often while they print, and less often while they are silent.
+ */
+public final class LogStream {
+  /**
+   * Time until a host is asked for the first time while the world runs. Programs that end earlier
+   * and print nothing need no connection to their hosts.
+   */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+
+  private static final Duration MIN_PAUSE = Duration.ofMillis(20);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(200);
+
+  /** Number of unanswered requests after which the output of a host counts as missing. */
+  private static final int MAX_SILENCE = 3;
+
+  /** Time in which processes can still print after the end of their world. */
+  private static final Duration LAST_LINES = Duration.ofSeconds(5);
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final ControlPlaneClient client;
+  private final SliceName where;
+  private final int lastLines;
+  private final boolean follow;
+  private final Consumer<ProcLog> consumer;
+  private final CompletableFuture<Done> established;
+  private final CompletableFuture<Done> ended;
+  private final Map<String, Host> hosts = new HashMap<>(); // by address
+  private Optional<ActorRef<EventStream.Command>> events = Optional.empty();
+  private Optional<RankSet> ranks = Optional.empty(); // once the world is known
+  private Optional<MeshException> unknown = Optional.empty();
+
+  /** When the control plane stopped to answer; empty while it answers. */
+  private Optional<Instant> silentSince = Optional.of(Instant.now());
+
+  private boolean isOver;
+  private boolean isExpired;
+  private boolean isPast; // the world had ended before the stream began
+  private boolean mayHaveOutput;
+  private boolean isSearching;
+  private boolean mustSearch;
+
+  public sealed interface Command {}
+
+  /** Ends the stream. */
+  public record Close() implements Command {}
+
+  private record Happened(WorldEvent event) implements Command {}
+
+  private record EventsEnded(Optional<Throwable> failure) implements Command {}
+
+  private record Found(Optional<SystemSnapshot> state) implements Command {}
+
+  private record Search() implements Command {}
+
+  private record Read(String node) implements Command {}
+
+  private record Answered(String node, Optional<HostLog> log) implements Command {}
+
+  private record Expired() implements Command {}
+
+  /** What has been read from a host. */
+  private static final class Host {
+    private LogPosition position;
+    private Duration pause = MIN_PAUSE;
+    private boolean isAsked;
+    private boolean isAskedAfterEnd;
+    private boolean hasBegun;
+    private boolean hasAnswered;
+    private int silence; // number of unanswered requests
+    private boolean isRead;
+
+    Host(int lastLines) {
+      position = LogPosition.first(lastLines);
+    }
+  }
+
+  private LogStream(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      ControlPlaneClient client,
+      SliceName where,
+      int lastLines,
+      boolean follow,
+      Consumer<ProcLog> consumer,
+      CompletableFuture<Done> established,
+      CompletableFuture<Done> ended) {
+    this.context = context;
+    this.timers = timers;
+    this.client = client;
+    this.where = where;
+    this.lastLines = lastLines;
+    this.follow = follow;
+    this.consumer = consumer;
+    this.established = established;
+    this.ended = ended;
+    context.setLoggerName(LogStream.class);
+  }
+
+  /**
+   * Creates the behavior. Completes {@code ended} when the stream ends, or fails it.
+   *
+   * @param lastLines number of lines of each rank to begin with; 0: all
+   * @param follow whether the stream continues until the end of the world
+   * @param established completes when the first request to each host is answered or has timed out
+   */
+  public static Behavior<Command> create(
+      ControlPlaneClient client,
+      SliceName where,
+      int lastLines,
+      boolean follow,
+      Consumer<ProcLog> consumer,
+      CompletableFuture<Done> established,
+      CompletableFuture<Done> ended) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new LogStream(
+                            context,
+                            timers,
+                            client,
+                            where,
+                            lastLines,
+                            follow,
+                            consumer,
+                            established,
+                            ended)
+                        .running()));
+  }
+
+  private Behavior<Command> running() {
+    subscribe();
+    return Behaviors.receive(Command.class)
+        .onMessage(Happened.class, happened -> onEvent(happened.event()))
+        .onMessage(EventsEnded.class, this::onEventsEnded)
+        .onMessage(Search.class, search -> search(SnapshotFilter.world(where.world())))
+        .onMessage(Found.class, found -> onFound(found.state()))
+        .onMessage(Read.class, read -> read(read.node()))
+        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Expired.class, expired -> onExpired())
+        .onMessage(Close.class, close -> Behaviors.stopped())
+        .onSignal(PostStop.class, stopped -> onStopped())
+        .build();
+  }
+
+  private void subscribe() {
+    ActorRef<Command> self = context.getSelf();
+    CompletableFuture<Done> end = new CompletableFuture<>();
+    end.whenComplete((done, failure) -> self.tell(new EventsEnded(Optional.ofNullable(failure))));
+    events =
+        Optional.of(
+            client.events(
+                SnapshotFilter.world(where.world()), event -> self.tell(new Happened(event)), end));
+  }
+
+  /**
+   * Subscribes again, because the control plane may be moving to another node, or be started again.
+   * Hosts and ranks continue without it, so the stream ends only if no host answers either.
+   */
+  private Behavior<Command> onEventsEnded(EventsEnded end) {
+    if (end.failure().isEmpty()) { // the ActorSystem terminates
+      return Behaviors.same();
+    }
+    if (silentSince.isEmpty()) {
+      silentSince = Optional.of(Instant.now());
+      context
+          .getLog()
+          .warn(
+              "world {}: the control plane does not answer; waiting for it, and reading on from the"
+                  + " hosts",
+              where.world());
+    }
+    Duration timeout = client.settings().controlPlaneTimeout();
+    boolean isOverdue = silentSince.get().plus(timeout).isBefore(Instant.now());
+    if (isOverdue && hosts.values().stream().allMatch(host -> host.silence >= MAX_SILENCE)) {
+      return fail(end.failure().get());
+    }
+    subscribe();
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onEvent(WorldEvent event) {
+    silentSince = Optional.empty();
+    if (event instanceof WorldEvent.Current current) {
+      return onState(current.snapshot());
+    }
+    if (event instanceof WorldEvent.ProcJoined joined && !hosts.containsKey(joined.node())) {
+      return search(SnapshotFilter.world(where.world()));
+    }
+    if (event instanceof WorldEvent.ProcCompleted completed) {
+      mayHaveOutput |= completed.hasOutput();
+    } else if (event instanceof WorldEvent.ProcLost) {
+      mayHaveOutput = true;
+    } else if (event instanceof WorldEvent.Completed
+        && !mayHaveOutput
+        && hosts.values().stream().noneMatch(host -> host.hasBegun)) {
+      return end();
+    }
+    boolean isLast =
+        event instanceof WorldEvent.Completed
+            || event instanceof WorldEvent.Failed
+            || event instanceof WorldEvent.Stopped
+            || event instanceof WorldEvent.Evicted;
+    return isLast ? onOver() : Behaviors.same();
+  }
+
+  private Behavior<Command> onState(SystemSnapshot state) {
+    if (state.worlds().isEmpty()) {
+      if (ranks.isPresent()) {
+        return onOver();
+      }
+      try { // hosts keep the output of an ended world for a while
+        ranks = Optional.of(Ranks.ofEnded(where).set());
+      } catch (MeshException e) {
+        return fail(e);
+      }
+      isPast = true;
+      over();
+      return search(SnapshotFilter.all());
+    }
+    WorldSnapshot world = state.worlds().get(0);
+    mayHaveOutput |= !world.procs().isEmpty();
+    if (world.status().isOver()) {
+      over();
+    }
+    return onFound(Optional.of(state));
+  }
+
+  /** Finds the hosts. One search serves all ranks that join in the meantime. */
+  private Behavior<Command> search(SnapshotFilter filter) {
+    if (isSearching) {
+      mustSearch = true;
+    } else {
+      isSearching = true;
+      context.pipeToSelf(
+          client.snapshot(filter), (state, failure) -> new Found(Optional.ofNullable(state)));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onFound(Optional<SystemSnapshot> state) {
+    isSearching = false;
+    if (mustSearch) {
+      mustSearch = false;
+      timers.startSingleTimer(new Search(), MAX_PAUSE);
+    }
+    if (state.isPresent()) {
+      Optional<WorldSnapshot> world =
+          state.get().worlds().stream()
+              .filter(each -> each.world().equals(where.world()))
+              .findFirst();
+      try {
+        ranks = world.map(found -> Ranks.of(where, found).set()).or(() -> ranks);
+      } catch (MeshException e) {
+        return fail(e);
+      }
+      if (world.isEmpty() && isPast) {
+        unknown = Optional.of(WorldLookup.unknown(where.world(), state.get()));
+      }
+      List<String> nodes =
+          Stream.concat(
+                  world
+                      .map(Stream::of)
+                      .orElseGet(() -> state.get().worlds().stream())
+                      .flatMap(each -> each.hosts().stream())
+                      .map(HostInfo::node),
+                  state.get().idleHosts().stream())
+              .distinct()
+              .toList();
+      hosts
+          .entrySet()
+          .removeIf(host -> host.getValue().silence > 0 && !nodes.contains(host.getKey()));
+      nodes.forEach(this::add);
+    }
+    return endIfRead();
+  }
+
+  private void add(String node) {
+    if (!hosts.containsKey(node)) {
+      hosts.put(node, new Host(lastLines));
+      pause(node, follow && !isOver ? FIRST_PAUSE : Duration.ZERO);
+    }
+  }
+
+  private void pause(String node, Duration time) {
+    if (time.isZero()) {
+      read(node);
+    } else {
+      timers.startSingleTimer(node, new Read(node), time);
+    }
+  }
+
+  private Behavior<Command> read(String node) {
+    Host host = hosts.get(node);
+    if (host != null && !host.isAsked && !host.isRead) {
+      timers.cancel(node);
+      host.isAsked = true;
+      host.isAskedAfterEnd = isOver;
+      host.hasBegun = true;
+      context.ask(
+          HostLog.class,
+          MeshNode.hostAgent(client.system(), node),
+          client.settings().inspectTimeout(),
+          replyTo -> new ReadLogs(where.world(), ranks.orElseThrow(), host.position, replyTo),
+          (log, silence) -> new Answered(node, Optional.ofNullable(log)));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onAnswered(Answered answer) {
+    Host host = hosts.get(answer.node());
+    if (host == null) {
+      return endIfRead();
+    }
+    host.isAsked = false;
+    boolean isLast = !follow || host.isAskedAfterEnd;
+    if (answer.log().isEmpty()) {
+      host.silence++;
+      host.isRead = isLast && host.silence >= MAX_SILENCE;
+    } else {
+      host.silence = 0;
+      host.hasAnswered = true;
+      HostLog log = answer.log().get();
+      try {
+        log.logs().forEach(consumer);
+      } catch (RuntimeException e) {
+        return fail(e);
+      }
+      if (!log.logs().isEmpty()) {
+        unknown = Optional.empty();
+      }
+      host.position = log.next();
+      if (log.hasMore()) {
+        return read(answer.node());
+      }
+      host.isRead = isLast && (!follow || isExpired || !log.isRunning());
+      boolean isQuiet = log.logs().isEmpty();
+      host.pause = isQuiet ? shorter(host.pause.multipliedBy(2), MAX_PAUSE) : MIN_PAUSE;
+    }
+    if (!host.isRead) {
+      pause(answer.node(), host.pause);
+    }
+    return endIfRead();
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+
+  /** Reads the last lines of the world. */
+  private Behavior<Command> onOver() {
+    over();
+    List.copyOf(hosts.keySet()).forEach(this::read);
+    return endIfRead();
+  }
+
+  private void over() {
+    if (!isOver) {
+      isOver = true;
+      timers.startSingleTimer(new Expired(), LAST_LINES);
+    }
+  }
+
+  private Behavior<Command> onExpired() {
+    isExpired = true;
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> endIfRead() {
+    boolean isRead =
+        (isOver || !follow)
+            && !isSearching
+            && hosts.values().stream().allMatch(host -> host.isRead);
+    if (isRead) {
+      return end();
+    }
+    if (!established.isDone()
+        && hosts.values().stream().allMatch(host -> host.hasAnswered || host.silence > 0)) {
+      established.complete(Done.getInstance());
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> end() {
+    Collection<String> silent =
+        hosts.entrySet().stream()
+            .filter(host -> host.getValue().silence > 0)
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    if (!silent.isEmpty()) {
+      Duration time = client.settings().inspectTimeout().multipliedBy(MAX_SILENCE);
+      String silence = Inspection.silence(time);
+      return fail(
+          new MeshException(
+              "world %s: output is missing: %s from host %s"
+                  .formatted(where.world(), silence, String.join(", ", silent))));
+    }
+    return unknown.<Behavior<Command>>map(this::fail).orElseGet(Behaviors::stopped);
+  }
+
+  private Behavior<Command> fail(Throwable why) {
+    established.completeExceptionally(why);
+    ended.completeExceptionally(why);
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Command> onStopped() {
+    events.ifPresent(stream -> stream.tell(new EventStream.Close()));
+    established.complete(Done.getInstance());
+    ended.complete(Done.getInstance());
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,81 @@
+package io.rankmesh.internal.diagnosis;
+
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.HostProcs;
+import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.client.WorldLookup;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds the host that has the output of a proc: the host that started its newest incarnation. */
+public record OutputLookup(ControlPlaneClient client, ProcId proc) {
+  /** A start of the proc, and the node address of the host that has its output. */
+  public record Found(ProcStart proc, String node) {}
+
+  /** Fails with {@link MeshException} if no known host has the output. */
+  public CompletableFuture<Found> find() {
+    return client
+        .snapshot(SnapshotFilter.world(proc.world()))
+        .thenCompose(
+            found -> // a host of an ended world may now run other worlds or be idle
+            found.worlds().isEmpty()
+                    ? client.snapshot(SnapshotFilter.all())
+                    : CompletableFuture.completedFuture(found))
+        .thenCompose(
+            system ->
+                new Inspector(client)
+                    .hosts(system)
+                    .thenApply(hosts -> at(hosts).orElseThrow(() -> missing(system, hosts))));
+  }
+
+  private Optional<Found> at(Map<String, HostProcs> hosts) {
+    return hosts.values().stream()
+        .flatMap(host -> host.procs().stream().map(child -> new Found(child.proc(), host.node())))
+        .filter(found -> found.proc().proc().equals(proc))
+        .max(Comparator.comparingLong(found -> found.proc().start()));
+  }
+
+  private MeshException missing(SystemSnapshot system, Map<String, HostProcs> hosts) {
+    return system.worlds().stream()
+        .filter(world -> world.world().equals(proc.world()))
+        .findFirst()
+        .map(
+            world ->
+                new MeshException(
+                    "proc %s: no host of its world has its output: %s"
+                        .formatted(proc, reason(world, hosts))))
+        .orElseGet(() -> WorldLookup.unknown(proc.world(), system));
+  }
+
+  private String reason(WorldSnapshot world, Map<String, HostProcs> hosts) {
+    if (world.shape().isKnown() && !world.shape().contains(proc.rank())) {
+      return "its ranks are 0 to " + (world.shape().size() - 1);
+    }
+    List<PendingRanks> pending = new Ranks(List.of(proc.rank().value())).pending(world);
+    if (!pending.isEmpty()) {
+      return pending.get(0).doing();
+    }
+    List<String> silent =
+        world.hosts().stream()
+            .map(HostInfo::node)
+            .filter(node -> !hosts.containsKey(node))
+            .toList();
+    Duration timeout = client.settings().inspectTimeout();
+    return silent.isEmpty()
+        ? "it ended too long ago, or was not started by a host"
+        : Inspection.silence(timeout) + " from " + String.join(", ", silent);
+  }
+}

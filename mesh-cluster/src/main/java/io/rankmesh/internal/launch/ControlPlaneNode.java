@@ -1,0 +1,165 @@
+package io.rankmesh.internal.launch;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import akka.cluster.ddata.typed.javadsl.Replicator;
+import akka.cluster.typed.ClusterSingleton;
+import akka.cluster.typed.ClusterSingletonSettings;
+import akka.cluster.typed.SingletonActor;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.code.CodeAgent;
+import io.rankmesh.internal.controlplane.ControlPlaneSetup;
+import io.rankmesh.internal.controlplane.SystemActor;
+import io.rankmesh.internal.controlplane.SystemSettings;
+import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.membership.ClusterMembership;
+import io.rankmesh.internal.membership.ControlPlaneMembers;
+import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.store.Bucket;
+import io.rankmesh.internal.store.DistributedWorldStore;
+import io.rankmesh.internal.store.LeadershipTerm;
+import io.rankmesh.internal.store.RecordCopier;
+import io.rankmesh.internal.store.Replicas;
+import io.rankmesh.internal.store.StoreSettings;
+import io.rankmesh.internal.store.WorldCode;
+import io.rankmesh.protocol.system.SystemMessage;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A node with role {@code mesh-system}. Stores the state that a control plane leaves to its
+ * successor, runs the control plane when elected, and ends when the system ends.
+ */
+final class ControlPlaneNode {
+  private static final String SINGLETON = "mesh-system";
+  private static final Duration REHEARSAL_DELAY = Duration.ofSeconds(10);
+
+  private final ActorSystem<?> system;
+  private final DistributedWorldStore store;
+  private final ControlPlaneMembers members;
+  private final AtomicBoolean isEndingLast = new AtomicBoolean();
+  private final CompletableFuture<Done> ended = new CompletableFuture<>();
+
+  ControlPlaneNode(ActorSystem<?> system, ActorRef<CodeAgent.Command> codeAgent) {
+    this.system = system;
+    StoreSettings settings = StoreSettings.from(system.settings().config());
+    this.members = new ControlPlaneMembers(system, settings.warningInterval());
+    Replicas replicas = new Replicas(system, settings, members);
+    this.store =
+        new DistributedWorldStore(
+            replicas,
+            system.systemActorOf(
+                RecordCopier.create(settings), "mesh-record-copier", ProcAgent.DISPATCHER),
+            settings,
+            InstantSource.system());
+    replicas.subscribe(
+        LeadershipTerm.NAME,
+        system.systemActorOf(untilTheEnd(), "mesh-system-end", ProcAgent.DISPATCHER).narrow());
+    ActorRef<Replicator.SubscribeResponse<Bucket>> code =
+        system.systemActorOf(WorldCode.create(codeAgent), "mesh-world-code", ProcAgent.DISPATCHER);
+    Bucket.NAMES.forEach(name -> replicas.subscribe(name, code));
+    Cluster.get(system).registerOnMemberUp(this::rehearseLater);
+  }
+
+  ControlPlaneMembers members() {
+    return members;
+  }
+
+  DistributedWorldStore store() {
+    return store;
+  }
+
+  /** Prepares a fast take-over, when the start of the mesh no longer needs the CPU time. */
+  private void rehearseLater() {
+    system.scheduler().scheduleOnce(REHEARSAL_DELAY, store::rehearse, system.executionContext());
+  }
+
+  /**
+   * Returns a reference to the control plane on any node of the cluster. Works on nodes of any
+   * role.
+   *
+   * @param whenElected behavior of the control plane if it runs on this node
+   */
+  static ActorRef<SystemMessage> find(ActorSystem<?> system, Behavior<SystemMessage> whenElected) {
+    return ClusterSingleton.get(system)
+        .init(
+            SingletonActor.of(whenElected, SINGLETON)
+                .withProps(ProcAgent.DISPATCHER)
+                .withSettings(ClusterSingletonSettings.create(system).withRole(MeshRoles.SYSTEM)));
+  }
+
+  /** Completes when the control plane, on this node or another, has ended the system. */
+  CompletionStage<Done> whenEnded() {
+    return ended.minimalCompletionStage();
+  }
+
+  /**
+   * No control plane takes over after the end of the system, while its nodes leave one after the
+   * other.
+   */
+  Behavior<SystemMessage> whenElected() {
+    SystemSettings settings = SystemSettings.from(system.settings().config());
+    return Behaviors.setup(
+        context ->
+            ended.isDone()
+                ? Behaviors.ignore()
+                : SystemActor.create(
+                    new ControlPlaneSetup(
+                        store,
+                        InstantSource.system(),
+                        new ClusterMembership(system, Cluster.get(system)),
+                        settings,
+                        this::endEverywhere,
+                        this::leave)));
+  }
+
+  /** The singleton then moves to the next node, unless this node has already been removed. */
+  private void leave(Throwable cause) {
+    CoordinatedShutdown.get(system)
+        .runAll(
+            cause instanceof WorldStore.OtherSystem
+                ? new NodeEnd.Refused(cause.getMessage())
+                : CoordinatedShutdown.clusterDowningReason());
+  }
+
+  private void endEverywhere() {
+    isEndingLast.set(true);
+    Instant latest = Instant.now().plus(NodeEnd.phaseTimeout(system));
+    store.end().thenAccept(done -> endLast(latest));
+  }
+
+  /**
+   * Waits for the other nodes to leave. A node that left at the same time would wait for one of
+   * them to take over the control plane, and none does after the end of the system.
+   */
+  private void endLast(Instant latest) {
+    if (Instant.now().isAfter(latest) || !members.hasOthers()) {
+      ended.complete(Done.getInstance());
+    } else {
+      Duration soon = Duration.ofMillis(100);
+      system.scheduler().scheduleOnce(soon, () -> endLast(latest), system.executionContext());
+    }
+  }
+
+  private Behavior<Replicator.SubscribeResponse<LeadershipTerm>> untilTheEnd() {
+    return Behaviors.receiveMessage(
+        response -> {
+          boolean isOver =
+              response instanceof Replicator.Changed<LeadershipTerm> changed
+                  && changed.get(LeadershipTerm.NAME).ended();
+          if (isOver && !isEndingLast.get()) {
+            ended.complete(Done.getInstance());
+          }
+          return Behaviors.same();
+        });
+  }
+}

@@ -1,0 +1,63 @@
+package io.rankmesh.internal.launch;
+
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.discovery.FormerCluster;
+import io.rankmesh.internal.process.PrivateDirectory;
+import io.rankmesh.internal.store.StoreDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The addresses of the other members of a control plane node's cluster, in a file beside its store.
+ * A restarted node finds its cluster there. Each line has an address, followed by the role if it is
+ * that of a control plane node.
+ */
+record LastMembers(Path file) {
+  private static final String ROLE = " " + MeshRoles.SYSTEM;
+  private static final Pattern LINE = Pattern.compile("(akka://\\S+@\\S+:\\d+)(" + ROLE + ")?");
+
+  static LastMembers in(Path directory) {
+    return new LastMembers(directory.resolve("members"));
+  }
+
+  /**
+   * Returns the members; none if the file does not exist.
+   *
+   * @throws io.rankmesh.MeshException if the file can't be read or is damaged
+   */
+  FormerCluster read() {
+    List<String> controlPlane = new ArrayList<>();
+    List<String> others = new ArrayList<>();
+    try {
+      for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+        Matcher member = LINE.matcher(line);
+        if (!member.matches()) {
+          throw new IOException("the file is damaged");
+        }
+        (member.group(2) == null ? others : controlPlane).add(member.group(1));
+      }
+    } catch (IOException e) {
+      throw StoreDirectory.refusal(
+          file,
+          "can't be read: " + StoreDirectory.reason(e),
+          "repair it, or stop all nodes and start this one with --force-new-cluster");
+    }
+    return new FormerCluster(controlPlane, others);
+  }
+
+  /** Replaces the members. A failure or a crash leaves the old ones or the new ones. */
+  void write(FormerCluster members) throws IOException {
+    List<String> lines = new ArrayList<>(members.others());
+    members.controlPlane().forEach(node -> lines.add(node + ROLE));
+    Path directory = file.toAbsolutePath().getParent();
+    PrivateDirectory.create(directory);
+    StoreDirectory.replace(file, StandardCharsets.UTF_8.encode(String.join("\n", lines)));
+    StoreDirectory.force(directory);
+  }
+}

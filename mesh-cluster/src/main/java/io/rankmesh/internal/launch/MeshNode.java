@@ -1,0 +1,285 @@
+package io.rankmesh.internal.launch;
+
+import akka.Done;
+import akka.actor.ActorSelection;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.ClusterEvent.MemberRemoved;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Leave;
+import akka.cluster.typed.Subscribe;
+import com.typesafe.config.Config;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.MeshSetup;
+import io.rankmesh.internal.code.CodeAgent;
+import io.rankmesh.internal.code.CodeSettings;
+import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.host.FailureDetection;
+import io.rankmesh.internal.host.HostAgent;
+import io.rankmesh.internal.host.HostSettings;
+import io.rankmesh.internal.host.HostSetup;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.membership.DowningCheck;
+import io.rankmesh.internal.membership.ManualDowning;
+import io.rankmesh.internal.membership.MeshVersion;
+import io.rankmesh.internal.proc.ActorTypes;
+import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.proc.SteadyClock;
+import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.process.OutputSink;
+import io.rankmesh.protocol.code.CodeMessage;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.topology.Incarnation;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.StreamSupport;
+
+/**
+ * A cluster node as part of the mesh. Starts the components that the node's roles require. Some
+ * have the same path on every node, so that others find them by the address of the node.
+ */
+public final class MeshNode implements Extension {
+  private static final Id ID = new Id();
+  private static final String RECEPTIONIST = "mesh-receptionist";
+
+  private static final String CODE_AGENT = "mesh-code";
+
+  /** Name of the HostAgent below /system on every host. */
+  public static final String HOST_AGENT = "mesh-host";
+
+  private final ActorSystem<?> system;
+  private final ActorTypes actorTypes;
+  private final Member self;
+  private final Optional<ControlPlaneNode> controlPlaneNode;
+  private final ActorRef<SystemMessage> controlPlane;
+  private final ActorRef<Object> codeAgent;
+  private final CompletableFuture<Done> ended = new CompletableFuture<>();
+
+  private MeshNode(ActorSystem<?> system) {
+    this.system = system;
+    this.actorTypes = actorTypes(system);
+    this.self = Cluster.get(system).selfMember();
+    this.codeAgent =
+        system.systemActorOf(
+            CodeAgent.create(
+                CodeSettings.from(system.settings().config()),
+                InstantSource.system(),
+                () -> codeKeepers(system)),
+            CODE_AGENT,
+            CodeAgent.DISPATCHER);
+    this.controlPlaneNode =
+        self.hasRole(MeshRoles.SYSTEM)
+            ? Optional.of(new ControlPlaneNode(system, codeAgent.narrow()))
+            : Optional.empty();
+    controlPlaneNode.ifPresent(node -> node.whenEnded().thenAccept(ended::complete));
+    Behavior<SystemMessage> whenElected =
+        controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
+    this.controlPlane = ControlPlaneNode.find(system, whenElected);
+    DowningCheck.warn(system);
+    if (self.hasRole(MeshRoles.SYSTEM) || self.hasRole(MeshRoles.HOST)) {
+      Leases.get(system);
+      system
+          .dispatchers()
+          .lookup(DispatcherSelector.blocking())
+          .execute(() -> warnIfExposed(system));
+    }
+    MeshVersion.publish(system);
+    ManualDowning.start(system);
+    system.systemActorOf(Receptionist.create(controlPlane), RECEPTIONIST, ProcAgent.DISPATCHER);
+    system.systemActorOf(linkEnds(), "mesh-link-ends", ProcAgent.DISPATCHER);
+    if (self.hasRole(MeshRoles.HOST)) {
+      startHost();
+    }
+  }
+
+  /**
+   * Returns the node of {@code system}. The first call makes it part of the mesh, according to its
+   * cluster roles.
+   *
+   * @throws IllegalArgumentException if a setting or role is invalid; names it
+   */
+  public static MeshNode get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  private static void warnIfExposed(ActorSystem<?> system) {
+    CodeSettings.exposure(system.settings().config())
+        .ifPresent(
+            listens ->
+                system
+                    .log()
+                    .warn(
+                        "this node {}: everyone who can connect to it controls the"
+                            + " mesh. Use mutual TLS, which `mesh` does unless it is turned off",
+                        listens));
+  }
+
+  /** Returns the actor types on the class path, and those of the program. */
+  static ActorTypes actorTypes(ActorSystem<?> system) {
+    ActorTypes found =
+        ActorTypes.load(
+            ((ExtendedActorSystem) system.classicSystem()).dynamicAccess().classLoader());
+    return system
+        .settings()
+        .setup()
+        .get(MeshSetup.class)
+        .map(byHand -> found.with(byHand.actorTypes()))
+        .orElse(found);
+  }
+
+  /**
+   * Returns the receptionist of a node, whether or not it exists. It forwards messages of
+   * applications outside the cluster to the control plane, which answers them directly (AM-8).
+   *
+   * @param node address of the node, {@code akka://mesh@127.0.0.1:25520}
+   */
+  public static ActorRef<SystemMessage> receptionist(ActorSystem<?> system, String node) {
+    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + RECEPTIONIST);
+  }
+
+  /** Returns the receptionist of whichever node runs at this address when a message is sent. */
+  public static ActorSelection receptionists(ActorSystem<?> system, String address) {
+    return system.classicSystem().actorSelection(address + "/system/" + RECEPTIONIST);
+  }
+
+  /** Returns the HostAgent of the node at this address, whether or not it exists. */
+  public static ActorRef<HostMessage> hostAgent(ActorSystem<?> system, String node) {
+    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + HOST_AGENT);
+  }
+
+  /** Returns the CodeAgent of the node at this address, whether or not it exists. */
+  public static ActorRef<CodeMessage> codeAgent(ActorSystem<?> system, String node) {
+    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + CODE_AGENT);
+  }
+
+  /** Returns the CodeAgents of the control plane's nodes that are up and reachable. */
+  private static List<ActorRef<CodeMessage>> codeKeepers(ActorSystem<?> system) {
+    CurrentClusterState state = Cluster.get(system).state();
+    return StreamSupport.stream(state.getMembers().spliterator(), false)
+        .filter(member -> member.hasRole(MeshRoles.SYSTEM))
+        .filter(member -> member.status() == MemberStatus.up())
+        .filter(member -> !state.getUnreachable().contains(member))
+        .map(member -> codeAgent(system, member.address().toString()))
+        .toList();
+  }
+
+  /** Notifies this node's links of nodes that have left the cluster (RT-5). */
+  private static Behavior<MemberRemoved> linkEnds() {
+    return Behaviors.setup(
+        context -> {
+          Links links = Links.get(context.getSystem());
+          Cluster.get(context.getSystem())
+              .subscriptions()
+              .tell(Subscribe.create(context.getSelf(), MemberRemoved.class));
+          return Behaviors.receiveMessage(
+              removed -> {
+                links.removed(removed.member().uniqueAddress().longUid());
+                return Behaviors.same();
+              });
+        });
+  }
+
+  /**
+   * Returns the control plane, on whichever node it runs. Messages wait until it is found (SA-1).
+   */
+  public ActorRef<SystemMessage> controlPlane() {
+    return controlPlane;
+  }
+
+  /** Completes when the control plane has requested the end of the components on this node. */
+  public CompletableFuture<Done> whenEnded() {
+    return ended;
+  }
+
+  Optional<ControlPlaneNode> controlPlaneNode() {
+    return controlPlaneNode;
+  }
+
+  /** Returns whether this node has role {@code mesh-system}. */
+  public boolean isControlPlaneNode() {
+    return self.hasRole(MeshRoles.SYSTEM);
+  }
+
+  /** Returns the address of this node, {@code akka://mesh@127.0.0.1:25520}. */
+  public String address() {
+    return self.address().toString();
+  }
+
+  private void startHost() {
+    HostSetup setup =
+        new HostSetup(
+            address(),
+            new Incarnation(System.currentTimeMillis(), uid()),
+            MeshRoles.dedicated(self.getRoles()),
+            ProcessHandle.current().pid(),
+            actorTypes,
+            ProcMain.class.getName(),
+            controlPlane,
+            codeAgent.narrow(),
+            output(),
+            HostSettings.from(system.settings().config()),
+            detection(system.settings().config()),
+            Leases.get(system),
+            ProcSettings.from(system.settings().config()),
+            SteadyClock.start(),
+            () -> ended.complete(Done.getInstance()));
+    system.systemActorOf(HostAgent.create(setup), HOST_AGENT, ProcAgent.DISPATCHER);
+    CoordinatedShutdown.get(system)
+        .addTask(CoordinatedShutdown.PhaseServiceStop(), "mesh-host-leave", this::leave);
+  }
+
+  /** Akka Cluster does not remove a silent node before both times are over. */
+  private static FailureDetection detection(Config config) {
+    Config cluster = config.getConfig("akka.cluster");
+    Duration unreachable = cluster.getDuration("failure-detector.acceptable-heartbeat-pause");
+    Duration stable = cluster.getDuration("split-brain-resolver.stable-after");
+    return new FailureDetection(unreachable, unreachable.plus(stable));
+  }
+
+  private OutputSink output() {
+    return system
+        .settings()
+        .setup()
+        .get(MeshSetup.class)
+        .flatMap(MeshSetup::output)
+        .<OutputSink>map(
+            its ->
+                (proc, stream, text) ->
+                    (stream == OutputSink.Stream.STDOUT ? its.stdout() : its.stderr())
+                        .accept(proc, text))
+        .orElseGet(OutputSink::standard);
+  }
+
+  /** Leaves the cluster before the host stops its procs, so that none are started here again. */
+  private CompletionStage<Done> leave() {
+    Cluster.get(system).manager().tell(Leave.create(self.address()));
+    return CompletableFuture.completedFuture(Done.getInstance());
+  }
+
+  private long uid() {
+    return self.uniqueAddress().longUid();
+  }
+
+  private static final class Id extends ExtensionId<MeshNode> {
+    @Override
+    public MeshNode createExtension(ActorSystem<?> system) {
+      return new MeshNode(system);
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package io.rankmesh.internal.launch;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.typed.Cluster;
+import io.rankmesh.internal.membership.MeshVersion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+
+/**
+ * Tracks the end of a node, requested or not. A node that its cluster has removed ends even if some
+ * of its actors do not stop, and reports why (HA-6, SY-3).
+ */
+public final class NodeEnd {
+  /** Setting for the time that actors have to stop. */
+  private static final String ACTORS_END =
+      "akka.coordinated-shutdown.phases.actor-system-terminate.timeout";
+
+  /** Maximum time until a node that has refused this one answers with its version. */
+  private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Maximum number of unreachable nodes that the text lists. */
+  private static final int NAMED = 3;
+
+  private static final Map<CoordinatedShutdown.Reason, String> REASONS =
+      Map.of(
+          CoordinatedShutdown.clusterLeavingReason(),
+          "its node left the cluster on request",
+          CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
+          "its node could not join the cluster in time",
+          CoordinatedShutdown.incompatibleConfigurationDetectedReason(),
+          "the cluster refused its node because their akka.cluster settings differ; see its log or"
+              + " that of its seed, and pass the cluster's settings with --config");
+
+  /** The node may not take part in the mesh. */
+  record Refused(String text) implements CoordinatedShutdown.Reason {}
+
+  private final CoordinatedShutdown shutdown;
+  private final ActorSystem<?> system;
+  private final CompletableFuture<Done> terminated;
+  private final CompletableFuture<Done> over;
+  private volatile List<String> seeds = List.of();
+  private volatile Optional<String> conflict = Optional.empty();
+
+  private NodeEnd(ActorSystem<?> system) {
+    this.shutdown = CoordinatedShutdown.get(system);
+    this.system = system;
+    this.terminated = system.getWhenTerminated().toCompletableFuture();
+    this.over = terminated.copy();
+  }
+
+  /** Returns the time for one step of the shutdown, such as leaving the cluster. */
+  public static Duration phaseTimeout(ActorSystem<?> system) {
+    return system
+        .settings()
+        .config()
+        .getDuration("akka.coordinated-shutdown.default-phase-timeout");
+  }
+
+  /**
+   * Starts to track a node. Call this when the node starts.
+   *
+   * @param rest time that the end may take in addition to the time for the actors
+   */
+  public static NodeEnd of(ActorSystem<?> system, Duration rest) {
+    NodeEnd end = new NodeEnd(system);
+    long patienceMs = system.settings().config().getDuration(ACTORS_END).plus(rest).toMillis();
+    end.shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+        "mesh-node-end",
+        () -> {
+          end.over.completeOnTimeout(Done.getInstance(), patienceMs, TimeUnit.MILLISECONDS);
+          return end.shutdown
+                  .getShutdownReason()
+                  .equals(
+                      Optional.of(CoordinatedShutdown.incompatibleConfigurationDetectedReason()))
+              ? end.findConflict()
+              : CompletableFuture.completedFuture(Done.getInstance());
+        });
+    return end;
+  }
+
+  /** Sets the nodes that this node joins. If they refuse it, the reason may be their version. */
+  public void joins(List<String> nodes) {
+    seeds = nodes;
+  }
+
+  /** Finds out whether the cluster has refused this node because of its version. */
+  private CompletableFuture<Done> findConflict() {
+    List<CompletableFuture<Void>> answers =
+        seeds.stream()
+            .map(seed -> MeshVersion.conflict(system, seed, VERSION_TIMEOUT))
+            .map(answer -> answer.thenAccept(found -> conflict = found.or(() -> conflict)))
+            .toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> Done.getInstance());
+  }
+
+  /**
+   * Completes when the node has ended or its time to end has expired. Some actors may never stop.
+   */
+  public CompletionStage<Done> whenOver() {
+    return over.minimalCompletionStage();
+  }
+
+  /** Returns whether all actors of the node have ended. */
+  public boolean isComplete() {
+    return terminated.isDone();
+  }
+
+  /** Returns whether the node has ended completely because its cluster has removed it. */
+  public boolean isRemoved() {
+    return isComplete()
+        && shutdown
+            .getShutdownReason()
+            .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
+  }
+
+  /** Returns why a node ends without a request of the mesh. */
+  public String why() {
+    Optional<CoordinatedShutdown.Reason> reason = shutdown.getShutdownReason();
+    if (reason.equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
+      return "its node was removed from the cluster: " + whyRemoved(Cluster.get(system).state());
+    }
+    if (reason.isPresent() && reason.get() instanceof Refused refused) {
+      return refused.text();
+    }
+    return conflict.or(() -> reason.map(REASONS::get)).orElse("its actor system was terminated");
+  }
+
+  private static String whyRemoved(CurrentClusterState lastSeen) {
+    List<String> unreachable =
+        lastSeen.getUnreachable().stream()
+            .map(member -> member.address().toString())
+            .sorted()
+            .toList();
+    if (unreachable.isEmpty()) {
+      return "other nodes could not reach it, or considered it ended";
+    }
+    Iterable<Member> members = lastSeen.getMembers();
+    long all = StreamSupport.stream(members.spliterator(), false).count();
+    String more = unreachable.size() > NAMED ? ", ..." : "";
+    return unreachable.stream()
+        .limit(NAMED)
+        .collect(
+            Collectors.joining(
+                ", ",
+                "it could not reach " + unreachable.size() + " of the " + all + " nodes, ",
+                more));
+  }
+}

@@ -1,0 +1,178 @@
+package io.rankmesh.internal.launch;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.process.HeartbeatSocket;
+import io.rankmesh.internal.process.JvmCommand;
+import io.rankmesh.internal.process.ParentWatch;
+import io.rankmesh.internal.process.ProcConfig;
+import io.rankmesh.internal.process.ProcEnvironment;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Entry point of a proc with its own JVM. Runs a ProcAgent, which reaches the control plane through
+ * the host that started it (HA-2). Its node is a member of the cluster only if {@code
+ * mesh.proc.cluster-member} is on.
+ *
+ * <p>Exits with the exit code of the agent. Exits at once when the host has exited. After SIGTERM
+ * or SIGINT, the actors stop first. A member also exits with 1 when it is removed from the cluster,
+ * even if some actors do not stop.
+ */
+public final class ProcMain {
+  private static final int FAILED = 1;
+
+  /**
+   * Time in seconds for the end of a proc's node after all its actors have been requested to stop.
+   */
+  private static final long END_S = 2;
+
+  /**
+   * System.exit must end the JVM at once. With Akka's shutdown hook the JVM would wait for the
+   * actor that called System.exit, and that actor can't stop. The control plane removes the node
+   * when the host reports the exit.
+   */
+  private static final Config END_AT_ONCE =
+      ConfigFactory.parseString("akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off");
+
+  private ProcMain() {}
+
+  /**
+   * Runs the proc without arguments; its settings are in the environment variables of {@link
+   * ProcEnvironment}. They are also system properties. Only a host that creates a class-data
+   * archive passes {@value JvmCommand#WARM_UP}. With {@value JvmCommand#SPARE}, the settings arrive
+   * later.
+   */
+  public static void main(String[] args) throws IOException {
+    CompletableFuture<Map<String, String>> variables = new CompletableFuture<>();
+    AtomicReference<Runnable> answer = new AtomicReference<>(() -> {});
+    ParentWatch.listen(new FileInputStream(FileDescriptor.in), new HostListener(variables, answer));
+    System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages
+    if (List.of(args).equals(List.of(JvmCommand.WARM_UP))) {
+      System.exit(warmUp());
+    }
+    boolean isSpare = List.of(args).equals(List.of(JvmCommand.SPARE));
+    try {
+      if (!isSpare) {
+        ProcEnvironment.from(System.getenv());
+        variables.complete(System.getenv());
+      }
+      ClusterNode host = ProcEnvironment.host(System.getenv());
+      HeartbeatSocket.Sender heartbeat = HeartbeatSocket.sender(System.getenv());
+      ActorSystem<Void> system = start(host);
+      ActorRef<HostMessage> hostAgent = MeshNode.hostAgent(system, host.address());
+      if (isSpare) {
+        ProcNode.rehearse(system, host).thenRun(() -> hostAgent.tell(new HostMessage.SpareReady()));
+      }
+      ActorRef<ProcMessage> agent = run(system, ProcEnvironment.from(variables.join()));
+      Executor dispatcher = system.dispatchers().lookup(ProcAgent.DISPATCHER);
+      answer.set(() -> dispatcher.execute(heartbeat::send));
+    } catch (IllegalArgumentException e) {
+      System.err.println("proc: " + e.getMessage() + "; this program is started by a mesh host");
+      System.exit(FAILED);
+    }
+  }
+
+  /**
+   * Ends this JVM with its host, and receives the identity of a spare.
+   *
+   * @param answer lets the agent answer the host
+   */
+  private record HostListener(
+      CompletableFuture<Map<String, String>> variables, AtomicReference<Runnable> answer)
+      implements ParentWatch.Listener {
+    @Override
+    public void onHeartbeatRequest() {
+      answer.get().run();
+    }
+
+    @Override
+    public void onEnd() {
+      Runtime.getRuntime().halt(FAILED);
+    }
+
+    @Override
+    public void onAssigned(Map<String, String> assigned) {
+      variables.complete(assigned);
+    }
+  }
+
+  private static int warmUp() {
+    try {
+      WarmUp.run();
+      return 0;
+    } catch (RuntimeException e) {
+      System.err.println("warm-up: " + e);
+      return FAILED;
+    }
+  }
+
+  private static ActorSystem<Void> start(ClusterNode host) {
+    try {
+      return ProcNode.start(
+          host,
+          END_AT_ONCE
+              .withFallback(ProcConfig.ofHost(System.getenv()))
+              .withFallback(ConfigFactory.defaultApplication()));
+    } catch (RuntimeException e) {
+      String proc = System.getenv().getOrDefault(ProcEnvironment.PROC_ID, "");
+      System.err.println("proc " + proc + ": can't start: " + e.getMessage());
+      System.exit(FAILED);
+      throw e;
+    }
+  }
+
+  private static ActorRef<ProcMessage> run(ActorSystem<Void> system, ProcEnvironment environment) {
+    environment.variables().forEach(System::setProperty);
+    CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+    NodeEnd end = NodeEnd.of(system, Duration.ofSeconds(END_S));
+    end.whenOver().thenRun(() -> exit(environment, exitCode, end));
+    ActorRef<ProcMessage> agent =
+        ProcNode.startAgent(
+            system,
+            environment,
+            code -> {
+              exitCode.complete(code);
+              system.terminate();
+              haltLater(code);
+            });
+    ExitWatch.start(
+        system,
+        environment.proc(),
+        () -> {
+          agent.tell(new ResourceMessage.StopAll("its process received a signal"));
+          end.whenOver().toCompletableFuture().join();
+        });
+    return agent;
+  }
+
+  /** Actors that do not stop keep an ActorSystem from terminating. Halting the JVM ends them. */
+  private static void haltLater(int code) {
+    CompletableFuture.delayedExecutor(END_S, TimeUnit.SECONDS)
+        .execute(() -> Runtime.getRuntime().halt(code));
+  }
+
+  private static void exit(
+      ProcEnvironment environment, CompletableFuture<Integer> exitCode, NodeEnd end) {
+    if (!exitCode.isDone()) {
+      System.err.println("proc " + environment.proc() + ": ends, " + end.why());
+    }
+    System.exit(exitCode.getNow(FAILED));
+  }
+}

@@ -1,0 +1,140 @@
+package io.rankmesh.internal.launch;
+
+import akka.actor.Address;
+import akka.actor.AddressFromURIString;
+import akka.actor.BootstrapSetup;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.host.HostSettings;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.SteadyClock;
+import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.process.FreePort;
+import io.rankmesh.internal.process.ProcConfig;
+import io.rankmesh.internal.process.ProcEnvironment;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+
+/** The ActorSystem and the agent of a proc with its own JVM. */
+final class ProcNode {
+  private static final String CLUSTER_MEMBER = "mesh.proc.cluster-member";
+  private static final int BIND_ATTEMPTS = 5;
+
+  /** A proc of a reserved world, which may not join. */
+  private static final ProcId NOBODY = ProcId.parse("hostspare[0]");
+
+  private ProcNode() {}
+
+  /** Starts the node of a proc. Blocks until it is a member of the cluster, if it has to be. */
+  static ActorSystem<Void> start(ClusterNode host, Config application) {
+    if (!ConfigFactory.defaultOverrides()
+        .withFallback(application)
+        .withFallback(ConfigFactory.defaultReference())
+        .getBoolean(CLUSTER_MEMBER)) {
+      return startOutsideCluster(host, application, BIND_ATTEMPTS);
+    }
+    NodeConfig config = NodeConfig.withRoles(MeshRoles.PROC).seeds(List.of(host.address()));
+    ActorSystem<Void> system = create(host, config, 0, application);
+    CompletableFuture<Void> up = new CompletableFuture<>();
+    Cluster.get(system).registerOnMemberUp(() -> up.complete(null));
+    MeshNode.get(system);
+    up.join();
+    return system;
+  }
+
+  /**
+   * The port is one that no member of the cluster uses. Akka would consider a proc at the port of a
+   * removed member as ended.
+   */
+  private static ActorSystem<Void> startOutsideCluster(
+      ClusterNode host, Config application, int attempts) {
+    int port = FreePort.find();
+    try {
+      return create(host, NodeConfig.detached(), port, application);
+    } catch (RuntimeException e) {
+      if (attempts > 1 && !FreePort.isFree(port)) { // another process has taken it meanwhile
+        return startOutsideCluster(host, application, attempts - 1);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Uses the hostname of the host, because the proc runs on the same machine, and the transport of
+   * the host instead of the user's keys.
+   */
+  private static ActorSystem<Void> create(
+      ClusterNode host, NodeConfig config, int port, Config application) {
+    Address address = AddressFromURIString.parse(host.address());
+    config.address(address.getHost().orElseThrow(), port);
+    Config all =
+        ProcConfig.transport(application)
+            .withFallback(config.insecure().over(application))
+            .resolve();
+    return ActorSystem.create(
+        Behaviors.empty(),
+        address.system(),
+        ActorSystemSetup.create(BootstrapSetup.create(all), new ProcHost(host.address())));
+  }
+
+  /** Starts the agent of the proc. {@code onEnd} receives the exit code. */
+  static ActorRef<ProcMessage> startAgent(
+      ActorSystem<?> system, ProcEnvironment environment, IntConsumer onEnd) {
+    return startAgent(system, environment, ProcessHandle.current().pid(), "mesh-proc", onEnd);
+  }
+
+  /**
+   * Starts an agent that the control plane refuses because of its name, and completes when that has
+   * happened. All code that starts a proc has then run once, so that the next start is fast.
+   */
+  static CompletableFuture<Integer> rehearse(ActorSystem<?> system, ClusterNode host) {
+    ProcEnvironment nobody = new ProcEnvironment(NOBODY, 0, host, Shape.parse("slot=1"), 0);
+    CompletableFuture<Integer> refused = new CompletableFuture<>();
+    startAgent(system, nobody, 0, "mesh-rehearsal", refused::complete);
+    return refused;
+  }
+
+  private static ActorRef<ProcMessage> startAgent(
+      ActorSystem<?> system,
+      ProcEnvironment environment,
+      long pid,
+      String name,
+      IntConsumer onEnd) {
+    Config config = system.settings().config();
+    ProcSettings settings = ProcSettings.from(config);
+    String node = system.address().toString();
+    long uid = Links.get(system).uid();
+    ProcSetup setup =
+        new ProcSetup(
+            environment.proc(),
+            settings.mode(),
+            new Incarnation(environment.start(), uid),
+            node,
+            config.getBoolean(CLUSTER_MEMBER) ? new ClusterNode(node, uid) : environment.host(),
+            pid,
+            HostSettings.from(config).labels(),
+            MeshNode.actorTypes(system),
+            Optional.of(MeshNode.hostAgent(system, environment.host().address())),
+            MeshNode.receptionist(system, environment.host().address()),
+            settings,
+            SteadyClock.start(),
+            onEnd);
+    return system.systemActorOf(ProcAgent.create(setup), name, ProcAgent.DISPATCHER);
+  }
+}

@@ -1,0 +1,66 @@
+package io.rankmesh.internal.membership;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.admin.NodeVersion;
+import io.rankmesh.internal.controlplane.Membership;
+import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.protocol.host.ClusterNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.StreamSupport;
+
+/** The control plane's view of Akka Cluster. */
+public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implements Membership {
+
+  @Override
+  public void subscribe(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> storedHosts) {
+    ActorRef<Object> feed =
+        system.systemActorOf(
+            MembershipFeed.create(subscriber, storedHosts),
+            "mesh-membership-" + subscriber.path().uid(),
+            Props.empty());
+    cluster.subscribe(
+        Adapter.toClassic(feed),
+        ClusterEvent.MemberEvent.class,
+        ClusterEvent.ReachabilityEvent.class);
+  }
+
+  static ClusterNode node(Member member) {
+    return new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
+  }
+
+  private static String version(Member member) {
+    return member.appVersion().version();
+  }
+
+  @Override
+  public List<NodeVersion> nodes() {
+    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+        .filter(member -> member.hasRole(MeshRoles.SYSTEM) || member.hasRole(MeshRoles.HOST))
+        .filter(member -> member.status() != MemberStatus.down())
+        .map(
+            member ->
+                new NodeVersion(
+                    member.address().toString(), member.hasRole(MeshRoles.SYSTEM), version(member)))
+        .sorted(Comparator.comparing(NodeVersion::node))
+        .toList();
+  }
+
+  /** Akka downs nodes by address. The filter protects a newer node at the same address. */
+  @Override
+  public void down(ClusterNode node) {
+    Iterable<Member> members = cluster.state().getMembers();
+    StreamSupport.stream(members.spliterator(), false)
+        .filter(member -> node(member).equals(node))
+        .forEach(member -> cluster.down(member.address()));
+  }
+}

@@ -1,0 +1,102 @@
+package io.rankmesh.internal.membership;
+
+import akka.actor.typed.ActorSystem;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.discovery.DiscoverySettings;
+import io.rankmesh.internal.downing.Leases;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.StreamSupport;
+
+/**
+ * The nodes of the control plane, as this node sees them. Logs the unreachable ones at intervals
+ * while there is no majority.
+ */
+public final class ControlPlaneMembers {
+  private final ActorSystem<?> system;
+  private final Cluster cluster;
+  private final Duration interval;
+  private final int nodes;
+  private volatile List<String> awaited = List.of();
+  private volatile Instant nextWarning = Instant.MIN;
+
+  public ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
+    this.system = system;
+    this.cluster = Cluster.get(system);
+    this.interval = interval;
+    this.nodes = DiscoverySettings.nodes(system.settings().config());
+  }
+
+  /** Returns the number of nodes that are up. */
+  public int upNodes() {
+    return (int)
+        controlPlane().stream().filter(member -> member.status() == MemberStatus.up()).count();
+  }
+
+  /**
+   * Returns how many nodes a read or write needs: a majority of the members, and of the configured
+   * number of nodes. So a minority gains nothing by removing the others.
+   */
+  public int quorum() {
+    long admitted =
+        controlPlane().stream()
+            .map(Member::status)
+            .filter(status -> status != MemberStatus.joining() && status != MemberStatus.weaklyUp())
+            .count();
+    return Math.max(Math.max(nodes, (int) admitted) / 2 + 1, Leases.get(system).majority());
+  }
+
+  /** Sets the former members for whose state a take-over has to wait. */
+  public void await(List<String> formerMembers) {
+    awaited = formerMembers;
+  }
+
+  /** Returns whether a take-over may begin if the replicator knows this number of nodes. */
+  public boolean isComplete(int replicas) {
+    return awaited.isEmpty() && replicas >= upNodes();
+  }
+
+  /** Returns whether another node of the control plane exists and is reachable. */
+  public boolean hasOthers() {
+    Set<Member> unreachable = cluster.state().getUnreachable();
+    return controlPlane().stream()
+        .anyMatch(
+            member ->
+                !unreachable.contains(member)
+                    && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress()));
+  }
+
+  /** Records an attempt that found no majority. */
+  public void missed() {
+    if (Instant.now().isAfter(nextWarning)) {
+      nextWarning = Instant.now().plus(interval);
+      Set<Member> unreachable = cluster.state().getUnreachable();
+      List<Member> all = controlPlane();
+      system
+          .log()
+          .warn(
+              "system: waits until a majority of the control plane nodes is up and can write to its"
+                  + " disks; needed: {}; members: {}; unreachable: {}",
+              awaited.isEmpty() ? quorum() : "more of " + awaited,
+              all.stream().map(ControlPlaneMembers::text).toList(),
+              all.stream().filter(unreachable::contains).map(ControlPlaneMembers::text).toList());
+    }
+  }
+
+  private List<Member> controlPlane() {
+    CurrentClusterState state = cluster.state();
+    return StreamSupport.stream(state.getMembers().spliterator(), false)
+        .filter(member -> member.hasRole(MeshRoles.SYSTEM))
+        .toList();
+  }
+
+  private static String text(Member member) {
+    return member.address() + " " + member.status();
+  }
+}

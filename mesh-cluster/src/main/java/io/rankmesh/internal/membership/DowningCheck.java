@@ -1,0 +1,38 @@
+package io.rankmesh.internal.membership;
+
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.Config;
+import io.rankmesh.MeshRoles;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Warns about settings with which lost nodes are never removed, or removed nodes keep running. */
+public final class DowningCheck {
+  private static final String PROVIDER = "akka.cluster.downing-provider-class";
+  private static final String SHUTDOWN = "akka.cluster.run-coordinated-shutdown-when-down";
+
+  private DowningCheck() {}
+
+  public static void warn(ActorSystem<?> system) {
+    complaints(system.settings().config()).forEach(system.log()::warn);
+  }
+
+  /** Returns the problems, each with its remedy. */
+  static List<String> complaints(Config config) {
+    List<String> complaints = new ArrayList<>();
+    if (config.getString(PROVIDER).isEmpty()) {
+      complaints.add(
+          PROVIDER
+              + " is empty: the ranks and the control plane of a lost node are not replaced until"
+              + " you run `mesh down`. Enable Akka's split brain resolver on every node");
+    }
+    if (!config.getBoolean(SHUTDOWN)
+        && config.getStringList("akka.cluster.roles").contains(MeshRoles.HOST)) {
+      complaints.add(
+          SHUTDOWN
+              + " is off: ranks may keep running after this host was downed. Turn it on, or"
+              + " terminate the ActorSystem when its node is removed");
+    }
+    return complaints;
+  }
+}

@@ -1,0 +1,148 @@
+package io.rankmesh.internal.membership;
+
+import akka.actor.Address;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import io.rankmesh.MeshException;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.proc.agent.ProcAgent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.StreamSupport;
+
+/**
+ * Downs unreachable members that the operator declares as stopped. Runs on every node, because the
+ * control plane may be among them.
+ */
+public final class ManualDowning {
+  private static final String NAME = "mesh-manual-downing";
+
+  /**
+   * Sent by {@code mesh down} to one member, which replies once. It is not repeated after a loss.
+   *
+   * @param nodes addresses, with or without {@code akka://mesh@}
+   */
+  record Down(List<String> nodes, ActorRef<Reply> replyTo) implements MeshSerializable {
+    Down {
+      nodes = List.copyOf(nodes);
+    }
+  }
+
+  /**
+   * The reply to {@link Down}.
+   *
+   * @param refusal why no node was downed
+   * @param unreachable the unreachable members that are not down
+   */
+  record Reply(Optional<String> refusal, List<String> unreachable) implements MeshSerializable {}
+
+  private ManualDowning() {}
+
+  public static void start(ActorSystem<?> system) {
+    Behavior<Down> behavior =
+        Behaviors.receive(
+            (context, down) -> {
+              down.replyTo().tell(down(context, down.nodes()));
+              return Behaviors.same();
+            });
+    system.systemActorOf(behavior, NAME, ProcAgent.DISPATCHER);
+  }
+
+  private static Reply down(ActorContext<?> context, List<String> nodes) {
+    Cluster cluster = Cluster.get(context.getSystem());
+    CurrentClusterState state = cluster.state();
+    List<Member> stopped = new ArrayList<>();
+    for (String node : nodes) {
+      Optional<Member> member =
+          StreamSupport.stream(state.getMembers().spliterator(), false)
+              .filter(it -> hasAddress(it, node))
+              .findFirst();
+      if (member.filter(state.getUnreachable()::contains).isEmpty()) {
+        String cause = member.isPresent() ? "is reachable from" : "is not in the cluster of";
+        String refusal = "node %s %s %s".formatted(node, cause, cluster.selfAddress());
+        return new Reply(Optional.of(refusal), unreachable(state, List.of()));
+      }
+      stopped.add(member.get());
+    }
+    context.setLoggerName(ManualDowning.class);
+    context.getLog().warn("downing {} at the operator's request", String.join(", ", nodes));
+    stopped.forEach(member -> cluster.down(member.address()));
+    return new Reply(Optional.empty(), unreachable(state, stopped));
+  }
+
+  private static boolean hasAddress(Member member, String node) {
+    String address = member.address().toString();
+    return address.equals(node) || address.endsWith("@" + node);
+  }
+
+  private static List<String> unreachable(CurrentClusterState state, List<Member> except) {
+    return state.getUnreachable().stream()
+        .filter(member -> member.status() != MemberStatus.down() && !except.contains(member))
+        .map(Member::address)
+        .map(Address::toString)
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Asks the first contact that responds to down the nodes. Completes with the other unreachable
+   * members, or fails with {@link MeshException}.
+   */
+  public static CompletableFuture<List<String>> request(
+      ActorSystem<?> system, List<String> contacts, List<String> nodes, Duration timeout) {
+    return firstToRespond(system, contacts, timeout)
+        .thenCompose(
+            member ->
+                AskPattern.<Down, Reply>ask(
+                    member, replyTo -> new Down(nodes, replyTo), timeout, system.scheduler()))
+        .exceptionallyCompose(silent -> noReply(system, contacts))
+        .thenApply(ManualDowning::result);
+  }
+
+  private static CompletableFuture<ActorRef<Down>> firstToRespond(
+      ActorSystem<?> system, List<String> contacts, Duration timeout) {
+    CompletableFuture<ActorRef<Down>> first = new CompletableFuture<>();
+    CompletableFuture.allOf(
+            contacts.stream()
+                .map(contact -> system.classicSystem().actorSelection(contact + "/system/" + NAME))
+                .map(actor -> actor.resolveOne(timeout).toCompletableFuture())
+                .map(found -> found.thenAccept(actor -> first.complete(Adapter.toTyped(actor))))
+                .toArray(CompletableFuture<?>[]::new))
+        .handle((all, failure) -> failure != null && first.completeExceptionally(failure));
+    return first;
+  }
+
+  private static CompletableFuture<Reply> noReply(ActorSystem<?> system, List<String> contacts) {
+    String otherwise = String.join(" or ", contacts) + "; use a running host or control plane node";
+    return SeedDiagnosis.of(system, contacts)
+        .thenApply(
+            reason -> {
+              throw new MeshException("no mesh answers at " + reason.orElse(otherwise));
+            });
+  }
+
+  private static List<String> result(Reply reply) {
+    if (reply.refusal().isEmpty()) {
+      return reply.unreachable();
+    }
+    throw new MeshException(
+        "%s, so no node was downed; only unreachable members can be downed: %s"
+            .formatted(
+                reply.refusal().get(),
+                reply.unreachable().isEmpty()
+                    ? "there are none"
+                    : String.join(", ", reply.unreachable())));
+  }
+}

@@ -1,0 +1,170 @@
+package io.rankmesh.internal.membership;
+
+import akka.actor.AddressFromURIString;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.controlplane.MembershipEvent.NodeRemoved;
+import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
+import io.rankmesh.internal.downing.LeaseSettings;
+import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.downing.ProcessProbe;
+import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.topology.ProcAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import scala.jdk.javaapi.DurationConverters;
+
+/**
+ * Translates cluster events for the control plane, until it stops. A removed host may still run its
+ * ranks. It is reported as unreachable until its lease has expired or was released, or its exit is
+ * certain (docs/adr/0008).
+ */
+final class MembershipFeed {
+  private static final Duration INTERVAL = Duration.ofMillis(50);
+
+  private final ActorContext<Object> context;
+  private final TimerScheduler<Object> timers;
+  private final ActorRef<MembershipEvent> subscriber;
+  private final Leases leases;
+  private final Duration expiry;
+
+  /** Hosts that are down or removed, and may still run ranks. */
+  private final Map<ClusterNode, ProcessProbe> lost = new HashMap<>();
+
+  private record Check() {}
+
+  private record Expired(ClusterNode host) {}
+
+  private MembershipFeed(
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers,
+      ActorRef<MembershipEvent> subscriber) {
+    context.setLoggerName(MembershipFeed.class);
+    this.context = context;
+    this.timers = timers;
+    this.subscriber = subscriber;
+    this.leases = Leases.get(context.getSystem());
+    // Akka's resolver lets the losing side run, and so renew leases, for its removal margin.
+    Duration margin =
+        DurationConverters.toJava(
+            Cluster.get(context.getSystem()).downingProvider().downRemovalMargin());
+    this.expiry = LeaseSettings.from(context.getSystem().settings().config()).expiry().plus(margin);
+  }
+
+  /**
+   * Creates the behaviour, which expects the state of the cluster and then its events.
+   *
+   * @param stored the hosts of the stored worlds, which may just have been removed
+   */
+  static Behavior<Object> create(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new MembershipFeed(context, timers, subscriber).running(stored)));
+  }
+
+  private Behavior<Object> running(Set<ClusterNode> stored) {
+    context.watch(subscriber);
+    return Behaviors.receive(Object.class)
+        .onMessage(CurrentClusterState.class, state -> onState(state, stored))
+        .onMessage(ClusterEvent.MemberEvent.class, event -> onMember(event.member()))
+        .onMessage(
+            ClusterEvent.UnreachableMember.class,
+            event -> report(new NodeUnreachable(node(event.member()))))
+        .onMessage(ClusterEvent.ReachableMember.class, event -> onReachable(node(event.member())))
+        .onMessage(Check.class, check -> onCheck())
+        .onMessage(Expired.class, expired -> stopped(expired.host::equals))
+        .onSignal(Terminated.class, signal -> Behaviors.stopped())
+        .build();
+  }
+
+  /** Reports lost nodes first, so that nothing starts on them. */
+  private Behavior<Object> onState(CurrentClusterState state, Set<ClusterNode> stored) {
+    Set<ClusterNode> nodes = new HashSet<>();
+    state.getMembers().forEach(member -> nodes.add(node(member)));
+    stored.stream().filter(nodes::add).forEach(host -> lose(host, true));
+    state.getUnreachable().forEach(member -> report(new NodeUnreachable(node(member))));
+    state.getMembers().forEach(this::onMember);
+    return report(new MembershipEvent.Members(nodes));
+  }
+
+  private Behavior<Object> onMember(Member member) {
+    ClusterNode node = node(member);
+    MemberStatus status = member.status();
+    boolean isHost = member.hasRole(MeshRoles.HOST);
+    if (status == MemberStatus.down() || status == MemberStatus.removed()) {
+      return isHost ? lose(node, status == MemberStatus.removed()) : report(new NodeRemoved(node));
+    }
+    stopped(old -> old.address().equals(node.address())); // one process per address
+    if (isHost && status == MemberStatus.up()) {
+      ProcAddress agent = new ProcAddress(member.address() + "/system/" + MeshNode.HOST_AGENT);
+      report(new MembershipEvent.HostUp(node, agent, member.appVersion().version()));
+    } else if (isHost && status == MemberStatus.leaving()) {
+      report(new NodeUnreachable(node)); // so that it gets no new procs
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onReachable(ClusterNode node) {
+    return lost.containsKey(node)
+        ? Behaviors.same()
+        : report(new MembershipEvent.NodeReachable(node));
+  }
+
+  /** Only the removal shows that all members have seen the host down, and renew no lease. */
+  private Behavior<Object> lose(ClusterNode host, boolean isRemoved) {
+    lost.computeIfAbsent(
+        host, first -> ProcessProbe.of(AddressFromURIString.parse(host.address())));
+    if (isRemoved) {
+      timers.startSingleTimer(new Expired(host), expiry);
+    }
+    onCheck();
+    if (lost.containsKey(host)) {
+      context.getLog().info("system: waits for the lease of the host on {} to expire", host);
+      report(new NodeUnreachable(host));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onCheck() {
+    stopped(host -> leases.isReleased(host) || lost.get(host).hasExited());
+    if (!lost.isEmpty()) {
+      timers.startSingleTimer(new Check(), INTERVAL);
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> stopped(Predicate<ClusterNode> hasStopped) {
+    for (ClusterNode host : lost.keySet().stream().filter(hasStopped).toList()) {
+      lost.remove(host);
+      timers.cancel(new Expired(host));
+      report(new NodeRemoved(host));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> report(MembershipEvent event) {
+    subscriber.tell(event);
+    return Behaviors.same();
+  }
+
+  private static ClusterNode node(Member member) {
+    return ClusterMembership.node(member);
+  }
+}

@@ -1,0 +1,39 @@
+package io.rankmesh.internal.membership;
+
+import akka.cluster.ConfigValidation;
+import akka.cluster.Invalid;
+import akka.cluster.JoinConfigCompatChecker;
+import akka.cluster.Valid$;
+import com.typesafe.config.Config;
+import java.util.List;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Refuses a node that wants to join a cluster with another protocol (SY-7). Akka calls this check
+ * on the node and in the cluster. Nodes of an application that do not have the mesh may join.
+ */
+public final class ProtocolCheck extends JoinConfigCompatChecker {
+  /**
+   * A joining node sends only the settings that its checks require, and a node with Cluster
+   * Sharding refuses it if this one is missing.
+   */
+  private static final String SHARDING = "akka.cluster.sharding.state-store-mode";
+
+  @Override
+  public Seq<String> requiredKeys() {
+    return CollectionConverters.asScala(
+            List.of(MeshVersion.PROTOCOL, MeshVersion.RELEASE, SHARDING))
+        .toSeq();
+  }
+
+  @Override
+  public ConfigValidation check(Config other, Config own) {
+    MeshVersion mine = MeshVersion.of(own);
+    MeshVersion theirs = other.hasPath(MeshVersion.PROTOCOL) ? MeshVersion.of(other) : mine;
+    return theirs.protocol() == mine.protocol()
+        ? Valid$.MODULE$
+        : new Invalid(
+            CollectionConverters.asScala(List.of(theirs + " can't work with " + mine)).toSeq());
+  }
+}

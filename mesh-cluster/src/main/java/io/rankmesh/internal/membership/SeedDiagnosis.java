@@ -1,0 +1,320 @@
+package io.rankmesh.internal.membership;
+
+import akka.actor.ActorSelection;
+import akka.actor.Address;
+import akka.actor.AddressFromURIString;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Adapter;
+import akka.remote.artery.tcp.ConfigSSLEngineProvider;
+import com.typesafe.config.Config;
+import io.rankmesh.NodeConfig;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateExpiredException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * Finds out why nodes do not answer. Akka itself ignores connections that fail and messages to
+ * another address than its own, so it can't report these mistakes.
+ */
+public final class SeedDiagnosis {
+  /**
+   * How long to wait for a connection, its rejection and an answer. A node that accepts a
+   * connection stays silent.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  /** The first TLS handshake of a JVM is slow. */
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The start of each connection between Akka's nodes: a magic word, and the control stream. */
+  private static final byte[] GREETING = {'A', 'K', 'K', 'A', 1};
+
+  private static final String UDP = "aeron-udp";
+
+  private static final String REFUSED =
+      "which refuses the certificate of this program; use the same keys with --tls";
+
+  private static final String CLOSED =
+      "which does not use TLS, or refuses the keys of this program; use the same keys everywhere,"
+          + " or --insecure for a mesh without TLS";
+  private static final String KEYS_IN_FILES = ConfigSSLEngineProvider.class.getName();
+
+  private final ActorSystem<?> system;
+  private final Config artery;
+  private final Executor blocking;
+
+  private SeedDiagnosis(ActorSystem<?> system) {
+    this.system = system;
+    this.artery = system.settings().config().getConfig("akka.remote.artery");
+    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  /**
+   * Returns why these nodes do not answer, with the remedy: {@code akka://mesh@10.0.0.1:25520,
+   * where nothing listens yet; ...}. Empty if one of them answers. Takes about 9 seconds at most.
+   *
+   * @param seeds addresses of nodes; at least one
+   */
+  public static CompletableFuture<Optional<String>> of(ActorSystem<?> system, List<String> seeds) {
+    SeedDiagnosis diagnosis = new SeedDiagnosis(system);
+    Map<String, CompletableFuture<Optional<String>>> reasons = new LinkedHashMap<>();
+    for (String seed : seeds) {
+      reasons.put(seed, diagnosis.reason(AddressFromURIString.parse(seed)));
+    }
+    return CompletableFuture.allOf(reasons.values().toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> text(reasons));
+  }
+
+  /** Lists the seeds with the same reason together. */
+  private static Optional<String> text(Map<String, CompletableFuture<Optional<String>>> reasons) {
+    if (reasons.values().stream().anyMatch(reason -> reason.join().isEmpty())) {
+      return Optional.empty();
+    }
+    Map<String, String> seeds = new LinkedHashMap<>();
+    reasons.forEach(
+        (seed, reason) ->
+            seeds.merge(reason.join().get(), seed, (one, other) -> one + " or " + other));
+    return Optional.of(
+        seeds.entrySet().stream()
+            .map(entry -> entry.getValue() + ", " + entry.getKey())
+            .collect(Collectors.joining("; or ")));
+  }
+
+  /**
+   * Asks Akka only if the machine accepts connections. To each address that does not answer, Akka
+   * tries to connect for a while.
+   */
+  private CompletableFuture<Optional<String>> reason(Address seed) {
+    return CompletableFuture.supplyAsync(() -> connectionProblem(seed), blocking)
+        .thenCompose(
+            problem ->
+                problem.isPresent()
+                    ? CompletableFuture.completedFuture(problem)
+                    : addressProblem(seed));
+  }
+
+  private CompletableFuture<Optional<String>> addressProblem(Address seed) {
+    return firstToAnswer(List.of(seed))
+        .exceptionallyCompose(
+            noAnswer ->
+                CompletableFuture.supplyAsync(() -> addresses(seed), blocking)
+                    .thenCompose(this::firstToAnswer))
+        .thenApply(
+            found ->
+                found.equals(seed)
+                    ? Optional.<String>empty()
+                    : Optional.of("whose node has another address; use " + found))
+        .exceptionally(
+            noAnswer ->
+                Optional.of(
+                    "which does not answer; a seed must be the address that its node prints when it"
+                        + " is up, and the node must be able to connect to "
+                        + system.address()));
+  }
+
+  /** Returns why this program can't exchange messages with a node; empty if it may be able to. */
+  private Optional<String> connectionProblem(Address seed) {
+    String host = seed.getHost().orElseThrow();
+    String transport = artery.getString("transport");
+    try (Socket socket = new Socket()) {
+      InetAddress ip = InetAddress.getByName(host);
+      if (transport.equals(UDP)) {
+        return Optional.empty();
+      }
+      int port = seed.getPort().orElseThrow();
+      socket.connect(new InetSocketAddress(ip, port), Math.toIntExact(TIMEOUT.toMillis()));
+      String own = artery.getString("canonical.hostname");
+      if (InetAddress.getByName(own).isLoopbackAddress() && !isOfThisMachine(ip)) {
+        return Optional.of(
+            "which can't reach this program at %s; give the address of this machine with --bind"
+                .formatted(own));
+      }
+      return transport.equals("tls-tcp") ? greetWithTls(socket, host, port) : greet(socket);
+    } catch (UnknownHostException e) {
+      return Optional.of("but the host name " + host + " is unknown on this machine");
+    } catch (ConnectException e) {
+      return Optional.of(
+          "where nothing listens yet; start `mesh system` there, or correct the address");
+    } catch (IOException e) {
+      return Optional.of(
+          "which can't be reached (%s); check the address and the firewall"
+              .formatted(e.getMessage()));
+    }
+  }
+
+  private static boolean isOfThisMachine(InetAddress ip) throws IOException {
+    return ip.isLoopbackAddress()
+        || ip.isAnyLocalAddress()
+        || NetworkInterface.getByInetAddress(ip) != null;
+  }
+
+  private static Optional<String> greet(Socket socket) {
+    return isAccepted(socket)
+        ? Optional.empty()
+        : Optional.of(
+            "which accepts only connections with TLS, or is no node; omit --insecure, or give the"
+                + " ActorSystem of an application the settings of TlsKeys");
+  }
+
+  /** Connects with the keys and settings of Akka's own connections. */
+  private Optional<String> greetWithTls(Socket socket, String host, int port) throws IOException {
+    if (!artery.getString("ssl.ssl-engine-provider").equals(KEYS_IN_FILES)) {
+      return Optional.empty();
+    }
+    ConfigSSLEngineProvider tls = new ConfigSSLEngineProvider(Adapter.toClassic(system));
+    try {
+      SSLContext context = SSLContext.getInstance(tls.SSLProtocol());
+      context.init(tls.keyManagers(), tls.trustManagers(), tls.createSecureRandom());
+      SSLSocket encrypted =
+          (SSLSocket) context.getSocketFactory().createSocket(socket, host, port, true);
+      if (tls.HostnameVerification()) {
+        SSLParameters parameters = encrypted.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        encrypted.setSSLParameters(parameters);
+      }
+      encrypted.setSoTimeout(Math.toIntExact(HANDSHAKE_TIMEOUT.toMillis()));
+      encrypted.startHandshake();
+      return isAccepted(encrypted) ? Optional.empty() : Optional.of(REFUSED);
+    } catch (SSLException e) {
+      return Optional.of(tlsProblem(e));
+    } catch (SocketException e) {
+      return Optional.of(CLOSED);
+    } catch (SocketTimeoutException e) {
+      return Optional.empty(); // a silent node is diagnosed next
+    } catch (GeneralSecurityException e) {
+      return Optional.empty(); // then Akka can't use the keys either, and has reported that
+    }
+  }
+
+  /** Returns whether the other side keeps the connection. */
+  private static boolean isAccepted(Socket socket) {
+    try {
+      socket.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
+      socket.getOutputStream().write(GREETING);
+      socket.getInputStream().read();
+      return false;
+    } catch (SocketTimeoutException accepted) {
+      return true;
+    } catch (IOException rejected) {
+      return false;
+    }
+  }
+
+  private String tlsProblem(Throwable failure) {
+    List<Throwable> causes =
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+    if (causes.stream().anyMatch(CertificateExpiredException.class::isInstance)) {
+      return "whose certificate has expired; renew it";
+    }
+    if (causes.stream().anyMatch(CertPathValidatorException.class::isInstance)
+        || causes.stream().anyMatch(CertPathBuilderException.class::isInstance)) {
+      return "which has other keys than "
+          + artery.getString("ssl.config-ssl-engine.key-store")
+          + "; if the mesh is yours, copy its directory of keys to this machine or select it with"
+          + " --tls, and start again";
+    }
+    if (causes.stream().anyMatch(e -> e instanceof EOFException || e instanceof SocketException)) {
+      return CLOSED;
+    }
+    String message = String.valueOf(causes.get(causes.size() - 1).getMessage());
+    return message.startsWith("Received fatal alert")
+        ? REFUSED
+        : "but the connection with TLS fails: " + message;
+  }
+
+  /**
+   * Returns other addresses that the node may have, as far as they accept connections. With each of
+   * the others, Akka would try to connect for 20 s.
+   */
+  private List<Address> addresses(Address seed) {
+    String host = seed.getHost().orElseThrow();
+    Stream<String> hosts = Stream.of(host);
+    try {
+      InetAddress ip = InetAddress.getByName(host);
+      hosts = Stream.of(host, ip.getHostAddress(), ip.getCanonicalHostName());
+      if (isOfThisMachine(ip)) {
+        InetAddress own = InetAddress.getLocalHost();
+        hosts =
+            Stream.concat(
+                hosts,
+                Stream.of("127.0.0.1", "localhost", own.getHostName(), own.getHostAddress()));
+      }
+    } catch (IOException e) {
+      // Only the names found so far are tried.
+    }
+    int port = seed.getPort().orElseThrow();
+    return hosts
+        .distinct()
+        .filter(name -> isOpen(name, port))
+        .flatMap(
+            name ->
+                Stream.of(seed.system(), NodeConfig.SYSTEM_NAME)
+                    .distinct()
+                    .map(cluster -> new Address("akka", cluster, name, port)))
+        .filter(address -> !address.equals(seed))
+        .toList();
+  }
+
+  private boolean isOpen(String host, int port) {
+    if (artery.getString("transport").equals(UDP)) {
+      return true;
+    }
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(host, port), Math.toIntExact(TIMEOUT.toMillis()));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Completes with the first address at which a node answers. Fails if none does. */
+  private CompletableFuture<Address> firstToAnswer(List<Address> addresses) {
+    CompletableFuture<Address> first = new CompletableFuture<>();
+    CompletableFuture<?>[] attempts =
+        addresses.stream()
+            .map(
+                address ->
+                    guardian(address)
+                        .resolveOne(TIMEOUT)
+                        .thenAccept(found -> first.complete(address))
+                        .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(attempts)
+        .whenComplete(
+            (all, noAnswer) ->
+                first.completeExceptionally(new NoSuchElementException("no node answers")));
+    return first;
+  }
+
+  /** Returns an actor that every node has. */
+  private ActorSelection guardian(Address node) {
+    return Adapter.toClassic(system).actorSelection(node + "/system");
+  }
+}

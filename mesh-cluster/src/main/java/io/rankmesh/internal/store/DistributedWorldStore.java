@@ -1,0 +1,256 @@
+package io.rankmesh.internal.store;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.controlplane.WorldStore.StoredState;
+import io.rankmesh.internal.controlplane.WorldStore.Superseded;
+import io.rankmesh.internal.controlplane.core.NewerRecords;
+import io.rankmesh.internal.store.RecordCollector.Found;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.WorldRecord;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Stores the records on the control plane's nodes with Akka Distributed Data (SA-19). Hosts keep
+ * copies, from which a take-over restores what these nodes have lost.
+ *
+ * <p>A take-over first writes its epoch to a majority and then reads. A save first writes to a
+ * majority and then checks for a newer epoch. The two majorities overlap, so either the save fails
+ * or the take-over has read its records.
+ */
+public record DistributedWorldStore(
+    Replicas replicas,
+    ActorRef<RecordCopier.Command> copier,
+    StoreSettings settings,
+    InstantSource clock)
+    implements WorldStore {
+  private static final Comparator<WorldRecord> BY_NAME =
+      Comparator.comparing(record -> record.world().name());
+
+  private static final int READS = 16;
+
+  private static final CompletionStage<Done> DONE =
+      CompletableFuture.completedStage(Done.getInstance());
+
+  /** If two nodes take over at the same time, both start again, and the later one wins. */
+  @Override
+  public CompletionStage<StoredState> takeOver() {
+    return readTerm()
+        .thenCompose(before -> readHosts().thenCompose(onHosts -> begin(before, onHosts)))
+        .exceptionallyCompose(
+            failure ->
+                cause(failure) instanceof Superseded
+                    ? takeOver()
+                    : CompletableFuture.failedStage(cause(failure)));
+  }
+
+  /**
+   * Reads and writes everything that a take-over reads and writes, and changes nothing. This loads
+   * and compiles the code, so that the first take-over of a JVM is faster.
+   */
+  public CompletionStage<Done> rehearse() {
+    return readTerm()
+        .thenCompose(term -> readHosts().thenApply(onHosts -> term))
+        .thenCompose(term -> term.map(this::rehearse).orElse(DONE));
+  }
+
+  private CompletionStage<Done> rehearse(LeadershipTerm term) {
+    return replicas
+        .write(LeadershipTerm.NAME, term, UnaryOperator.identity())
+        .thenCompose(
+            written ->
+                Source.from(Bucket.NAMES)
+                    .mapAsync(READS, this::rehearse)
+                    .runWith(Sink.ignore(), replicas.system()));
+  }
+
+  private CompletionStage<Done> rehearse(StoredData.Name<Bucket> name) {
+    return replicas
+        .read(name)
+        .thenCompose(read -> replicas.write(name, Bucket.empty(), UnaryOperator.identity()));
+  }
+
+  /** Returns the hosts of respawning worlds, according to the records on this node. */
+  public CompletionStage<List<String>> leaseHolders() {
+    return Source.from(Bucket.NAMES)
+        .mapAsync(READS, replicas::readHere)
+        .mapConcat(bucket -> bucket.map(Bucket::worlds).orElse(List.of()))
+        .collectType(WorldRecord.Created.class)
+        .filter(world -> world.request().recovery() instanceof Recovery.Respawn)
+        .mapConcat(WorldRecord.Created::hosts)
+        .map(host -> host.host().node())
+        .runWith(Sink.seq(), replicas.system());
+  }
+
+  private CompletionStage<Optional<LeadershipTerm>> readTerm() {
+    return replicas.whenComplete().thenCompose(complete -> replicas.read(LeadershipTerm.NAME));
+  }
+
+  private CompletionStage<Found> readHosts() {
+    return RecordCollector.collect(replicas.system(), settings.answerTimeout());
+  }
+
+  /**
+   * A node that knows no term continues the run of the system whose procs are running, if there is
+   * one.
+   */
+  private CompletionStage<StoredState> begin(Optional<LeadershipTerm> before, Found onHosts) {
+    Set<String> running = onHosts.systems();
+    if (before.isPresent() && !running.isEmpty() && !running.contains(before.get().executionId())) {
+      return CompletableFuture.failedStage(
+          new OtherSystem(place(), before.get().executionId(), String.join(", ", running)));
+    }
+    String me = UUID.randomUUID().toString();
+    long nowMs = Math.max(clock.millis(), onHosts.newest().value() + 1);
+    String execution = running.stream().sorted().findFirst().orElse(UUID.randomUUID().toString());
+    LeadershipTerm mine = LeadershipTerm.after(before, nowMs, me, execution);
+    return replicas
+        .write(LeadershipTerm.NAME, mine, current -> current.merge(mine))
+        .thenCompose(written -> replicas.read(LeadershipTerm.NAME))
+        .thenCompose(
+            now -> {
+              LeadershipTerm newest = now.orElse(mine);
+              return newest.isOwnedBy(me)
+                  ? inherit(newest, onHosts.records())
+                  : CompletableFuture.failedStage(new Superseded(mine.epoch(), newest.epoch()));
+            });
+  }
+
+  private String place() {
+    return settings.directory().map(Path::toString).orElse("in memory");
+  }
+
+  /**
+   * Limits the number of concurrent reads. Large buckets would otherwise time out and be requested
+   * again.
+   */
+  private CompletionStage<StoredState> inherit(LeadershipTerm mine, List<WorldRecord> onHosts) {
+    Map<StoredData.Name<Bucket>, List<WorldRecord>> copies = byBucket(onHosts);
+    return Source.from(Bucket.NAMES)
+        .mapAsync(READS, name -> inherit(name, mine.epoch(), copies.getOrDefault(name, List.of())))
+        .mapConcat(Bucket::worlds)
+        .runWith(Sink.seq(), replicas.system())
+        .thenCompose(
+            worlds ->
+                copy(worlds)
+                    .thenApply(
+                        copied ->
+                            new StoredState(
+                                mine.epoch(),
+                                mine.executionId(),
+                                worlds.stream().sorted(BY_NAME).toList())));
+  }
+
+  /**
+   * The read copies the majority's state to this node. The write continues from there in the new
+   * epoch, with the records that only hosts have.
+   */
+  private CompletionStage<Bucket> inherit(
+      StoredData.Name<Bucket> name, Epoch epoch, List<WorldRecord> copies) {
+    Instant forgotten = forgotten();
+    return replicas
+        .read(name)
+        .thenCompose(
+            read -> {
+              List<WorldRecord> stored = read.map(Bucket::worlds).orElse(List.of());
+              List<WorldRecord> newer = NewerRecords.of(copies, stored);
+              newer.forEach(record -> logFromHosts(record, stored));
+              return replicas.write(
+                  name, Bucket.empty(), bucket -> bucket.with(epoch, newer, forgotten));
+            })
+        .thenCompose(written -> replicas.readHere(name))
+        .thenApply(
+            here -> {
+              Bucket bucket = here.orElseThrow();
+              if (!bucket.epoch().equals(epoch)) {
+                throw new Superseded(epoch, bucket.epoch());
+              }
+              return bucket;
+            });
+  }
+
+  private void logFromHosts(WorldRecord record, List<WorldRecord> stored) {
+    boolean isOld = stored.stream().anyMatch(old -> old.world().equals(record.world()));
+    replicas
+        .system()
+        .log()
+        .warn(
+            "{}: taken over from its hosts, because the store {} has {}",
+            record.world(),
+            place(),
+            isOld ? "only an older record" : "no record of it");
+  }
+
+  /** Completes when the copies are on their way, so that they arrive before later commands. */
+  private CompletionStage<Done> copy(List<WorldRecord> stored) {
+    CompletableFuture<Done> sent = new CompletableFuture<>();
+    copier.tell(new RecordCopier.Copy(stored, sent));
+    return sent;
+  }
+
+  private static Map<StoredData.Name<Bucket>, List<WorldRecord>> byBucket(
+      List<WorldRecord> records) {
+    return records.stream().collect(Collectors.groupingBy(record -> Bucket.of(record.world())));
+  }
+
+  @Override
+  public CompletionStage<Done> save(Epoch epoch, List<WorldRecord> worlds) {
+    Instant forgotten = forgotten();
+    List<CompletableFuture<Done>> writes = new ArrayList<>();
+    byBucket(worlds)
+        .forEach(
+            (name, records) ->
+                writes.add(
+                    replicas
+                        .write(
+                            name, Bucket.empty(), bucket -> bucket.with(epoch, records, forgotten))
+                        .toCompletableFuture()));
+    return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
+        .thenCompose(written -> replicas.read(LeadershipTerm.NAME))
+        .thenCompose(
+            term -> {
+              if (term.isPresent() && term.get().epoch().compareTo(epoch) > 0) {
+                throw new Superseded(epoch, term.get().epoch());
+              }
+              return copy(worlds);
+            })
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(cause(failure)));
+  }
+
+  /**
+   * Notifies the other nodes of the control plane that the system has ended. Completes when they
+   * know or the timeout has expired.
+   */
+  public CompletionStage<Done> end() {
+    LeadershipTerm unknown = new LeadershipTerm(new Epoch(0), "", "", false);
+    return replicas.writeToAll(LeadershipTerm.NAME, unknown, LeadershipTerm::atEnd);
+  }
+
+  private Instant forgotten() {
+    return clock.instant().minus(settings.endedKept());
+  }
+
+  private static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? cause(failure.getCause())
+        : failure;
+  }
+}

@@ -1,0 +1,136 @@
+package io.rankmesh.internal.store;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.RecordCopy;
+import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+
+/**
+ * Reads the copies of records that the hosts keep, for one take-over (SA-19). Waits until all hosts
+ * have answered or the timeout has expired.
+ */
+final class RecordCollector {
+  private final ActorContext<Object> context;
+  private final PayloadCodec codec;
+  private final CompletableFuture<Found> result;
+  private final Set<String> waiting;
+  private final List<WorldRecord> records = new ArrayList<>();
+  private final Set<String> systems = new HashSet<>();
+  private Epoch newest = new Epoch(0);
+
+  /**
+   * What the hosts know about the control plane.
+   *
+   * @param records the copies, of which several may be of one world
+   * @param newest the newest epoch that any host has seen
+   * @param systems the runs of the system whose procs are running
+   */
+  record Found(List<WorldRecord> records, Epoch newest, Set<String> systems) {}
+
+  private enum Timeout {
+    EXPIRED
+  }
+
+  private RecordCollector(
+      ActorContext<Object> context, Set<String> awaited, CompletableFuture<Found> result) {
+    this.context = context;
+    this.codec = new PayloadCodec(context.getSystem());
+    this.waiting = new HashSet<>(awaited);
+    this.result = result;
+  }
+
+  /**
+   * Asks all hosts that are up, and waits for those that are reachable, or for all if none is.
+   * Completes at once if there are no hosts.
+   */
+  static CompletionStage<Found> collect(ActorSystem<?> system, Duration timeout) {
+    CurrentClusterState state = Cluster.get(system).state();
+    Set<String> hosts = hosts(state, Set.of());
+    Set<String> reachable = hosts(state, state.getUnreachable());
+    if (hosts.isEmpty()) {
+      return CompletableFuture.completedFuture(new Found(List.of(), new Epoch(0), Set.of()));
+    }
+    CompletableFuture<Found> result = new CompletableFuture<>();
+    Behavior<Object> collector =
+        Behaviors.setup(
+            context ->
+                new RecordCollector(context, reachable.isEmpty() ? hosts : reachable, result)
+                    .start(hosts, timeout));
+    system.systemActorOf(collector, "mesh-records-" + UUID.randomUUID(), ProcAgent.DISPATCHER);
+    return result;
+  }
+
+  private static Set<String> hosts(CurrentClusterState state, Set<Member> without) {
+    return StreamSupport.stream(state.getMembers().spliterator(), false)
+        .filter(member -> member.hasRole(MeshRoles.HOST))
+        .filter(member -> member.status() == MemberStatus.up())
+        .filter(member -> !without.contains(member))
+        .map(Member::address)
+        .map(Object::toString)
+        .collect(Collectors.toSet());
+  }
+
+  private Behavior<Object> start(Set<String> hosts, Duration timeout) {
+    for (String host : hosts) {
+      MeshNode.hostAgent(context.getSystem(), host)
+          .tell(new HostMessage.ReadRecords(context.getSelf().narrow()));
+    }
+    context.scheduleOnce(timeout, context.getSelf(), Timeout.EXPIRED);
+    return Behaviors.receive(Object.class)
+        .onMessage(HostMessage.KeptRecords.class, this::onRecords)
+        .onMessage(Timeout.class, expired -> onTimeout())
+        .build();
+  }
+
+  private Behavior<Object> onRecords(HostMessage.KeptRecords kept) {
+    kept.copies().forEach(copy -> read(copy).ifPresent(records::add));
+    kept.servedSystem().ifPresent(systems::add);
+    newest = kept.newest().compareTo(newest) > 0 ? kept.newest() : newest;
+    if (kept.isLast()) {
+      waiting.remove(kept.node());
+    }
+    return waiting.isEmpty() ? complete() : Behaviors.same();
+  }
+
+  private Optional<WorldRecord> read(RecordCopy copy) {
+    try {
+      return Optional.of(codec.decode(copy.content(), WorldRecord.class));
+    } catch (IllegalArgumentException e) {
+      context.getLog().error("{}: a copy of its record is ignored: {}", copy.world(), e.toString());
+      return Optional.empty();
+    }
+  }
+
+  private Behavior<Object> onTimeout() {
+    context.getLog().info("system: takes over without the records of {}", waiting);
+    return complete();
+  }
+
+  private Behavior<Object> complete() {
+    result.complete(new Found(records, newest, systems));
+    return Behaviors.stopped();
+  }
+}

@@ -1,0 +1,114 @@
+package io.rankmesh.internal.store;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.RecordCopy;
+import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gives copies of the stored records to a few hosts of each world, in case the control plane's
+ * nodes lose them (SA-19).
+ *
+ * <p>A host keeps a copy for a limited time. Copies of running worlds are renewed after half of
+ * that time. The last record of an ended world goes to the hosts that have the previous one.
+ */
+public final class RecordCopier {
+  private final ActorRefResolver resolver;
+  private final PayloadCodec codec;
+  private final int copies;
+  private final Duration time;
+
+  /** The newest copy of each running world, with the hosts that have it. */
+  private final Map<WorldId, Sent> sent = new HashMap<>();
+
+  private record Sent(RecordCopy copy, List<ProcAddress> hosts) {}
+
+  sealed interface Command {}
+
+  /** Copies records that are stored. {@code sent} completes when the messages are on their way. */
+  record Copy(List<WorldRecord> records, CompletableFuture<Done> sent) implements Command {}
+
+  private record Renew() implements Command {}
+
+  private RecordCopier(ActorContext<Command> context, StoreSettings settings) {
+    this.resolver = ActorRefResolver.get(context.getSystem());
+    this.codec = new PayloadCodec(context.getSystem());
+    this.copies = settings.hostCopies();
+    this.time = settings.endedKept();
+  }
+
+  /** Creates the actor, which survives a record that it can't copy. */
+  public static Behavior<Command> create(StoreSettings settings) {
+    Behavior<Command> copier =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> {
+                      timers.startTimerWithFixedDelay(
+                          new Renew(), settings.endedKept().dividedBy(2));
+                      return new RecordCopier(context, settings).running();
+                    }));
+    return Behaviors.supervise(copier).onFailure(SupervisorStrategy.resume());
+  }
+
+  private Behavior<Command> running() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Copy.class, this::onCopy)
+        .onMessage(Renew.class, renew -> onRenew())
+        .build();
+  }
+
+  private Behavior<Command> onCopy(Copy copy) {
+    try {
+      copy.records().forEach(this::copy);
+    } finally {
+      copy.sent().complete(Done.getInstance()); // the stored records are valid without copies
+    }
+    return Behaviors.same();
+  }
+
+  private void copy(WorldRecord record) {
+    List<ProcAddress> before =
+        sent.containsKey(record.world()) ? sent.get(record.world()).hosts() : List.of();
+    if (record instanceof WorldRecord.Created created) {
+      List<ProcAddress> now =
+          created.hosts().stream().limit(copies).map(host -> host.host().agent()).toList();
+      Sent next = new Sent(copyOf(record), now.isEmpty() ? before : now);
+      sent.put(record.world(), next);
+      send(next);
+    } else if (!before.isEmpty()) {
+      sent.remove(record.world());
+      send(new Sent(copyOf(record), before));
+    }
+  }
+
+  private RecordCopy copyOf(WorldRecord record) {
+    return new RecordCopy(record.world(), record.version(), codec.encode(record));
+  }
+
+  private void send(Sent copy) {
+    for (ProcAddress host : copy.hosts()) {
+      ActorRef<HostMessage> agent = resolver.resolveActorRef(host.reference());
+      agent.tell(new HostMessage.KeepRecord(copy.copy(), time));
+    }
+  }
+
+  private Behavior<Command> onRenew() {
+    sent.values().forEach(this::send);
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,274 @@
+package io.rankmesh.internal.store;
+
+import io.rankmesh.MeshException;
+import io.rankmesh.internal.membership.MeshVersion;
+import io.rankmesh.internal.process.PrivateDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.CRC32C;
+
+/**
+ * The values that one node stores on its disk: a file for each name, in a directory that no other
+ * process uses at the same time. Not thread-safe.
+ *
+ * <p>A file is replaced as a whole: the new content is written to a temporary file and forced to
+ * the disk, and then the file is renamed. So a crash leaves the old value or the new one. Each file
+ * has a checksum. A file that is damaged or missing is refused, and never taken for an unknown
+ * value.
+ */
+public final class StoreDirectory implements AutoCloseable {
+  private static final long MAGIC = 0x72616e6b6d657368L; // "rankmesh"
+
+  /** Magic number, protocol, length of the content, checksum of the content. */
+  private static final int HEADER = Long.BYTES + 3 * Integer.BYTES;
+
+  private static final String TEMPORARY = ".tmp";
+  private static final String LOCK = "lock";
+
+  /** An empty file that exists as soon as every name has a file. */
+  private static final String COMPLETE = "complete";
+
+  /** A file with the release that has written the values, for errors. */
+  private static final String RELEASE = "release";
+
+  private static final String START_EMPTY =
+      "restore it from a backup, or delete the directory to start without it";
+
+  private final Path directory;
+  private final List<String> names;
+  private final MeshVersion version;
+  private final Map<String, byte[]> values = new LinkedHashMap<>();
+  private final Set<String> unwritten = new LinkedHashSet<>();
+  private Closeable lock;
+  private boolean isReleaseWritten;
+
+  private StoreDirectory(Path directory, List<String> names, MeshVersion version, Closeable lock) {
+    this.directory = directory;
+    this.names = names;
+    this.version = version;
+    this.lock = lock;
+  }
+
+  /**
+   * Creates or opens a directory, and reads all its values. Deletes temporary files that a crash
+   * has left.
+   *
+   * @param names the names of all values
+   * @param version the version of this program, which reads the values of its own protocol and of
+   *     earlier ones
+   * @throws MeshException if the directory can't be used, or if a file is damaged, missing, of a
+   *     later protocol or of another program; the message states the reason and the remedy
+   */
+  static StoreDirectory open(Path directory, List<String> names, MeshVersion version) {
+    Closeable lock = null;
+    try {
+      lock = lock(directory);
+      StoreDirectory store = new StoreDirectory(directory, names, version, lock);
+      store.read();
+      return store;
+    } catch (IOException e) {
+      close(lock);
+      throw new MeshException(
+          "store %s: %s; use another directory, or `off` to store nothing on the disk"
+              .formatted(directory, reason(e)));
+    } catch (MeshException e) {
+      close(lock);
+      throw e;
+    }
+  }
+
+  /** Returns whether a directory has the values of a control plane node. */
+  public static boolean exists(Path directory) {
+    return Files.exists(directory.resolve(COMPLETE));
+  }
+
+  /**
+   * Deletes all values in a directory that nobody uses.
+   *
+   * @throws IOException if a file can't be deleted
+   */
+  public static void clear(Path directory, List<String> names) throws IOException {
+    Files.deleteIfExists(directory.resolve(COMPLETE));
+    for (String name : names) {
+      Files.deleteIfExists(directory.resolve(name));
+    }
+  }
+
+  private static Closeable lock(Path directory) throws IOException {
+    PrivateDirectory.create(directory);
+    return PrivateDirectory.lock(directory)
+        .orElseThrow(() -> new IOException("another process uses the directory"));
+  }
+
+  private static void close(Closeable lock) {
+    try {
+      if (lock != null) {
+        lock.close();
+      }
+    } catch (IOException e) {
+      // The lock ends with this process at the latest.
+    }
+  }
+
+  private void read() throws IOException {
+    for (Path left : PrivateDirectory.list(directory, "*" + TEMPORARY)) {
+      Files.delete(left);
+    }
+    boolean isComplete = Files.exists(directory.resolve(COMPLETE));
+    for (String name : names) {
+      Path file = directory.resolve(name);
+      if (Files.exists(file)) {
+        values.put(name, content(file, Files.readAllBytes(file)));
+      } else if (isComplete) {
+        throw refusal(file, "the file is missing", START_EMPTY);
+      }
+    }
+  }
+
+  private byte[] content(Path file, byte[] all) throws IOException {
+    ByteBuffer header = ByteBuffer.wrap(all);
+    if (all.length < HEADER || header.getLong() != MAGIC) {
+      throw refusal(file, "this is no file of a control plane, or it is damaged", START_EMPTY);
+    }
+    int protocol = header.getInt();
+    if (protocol > version.protocol()) {
+      Path release = directory.resolve(RELEASE);
+      String writer = Files.exists(release) ? Files.readString(release) : "of a later version";
+      throw refusal(
+          file,
+          "the file is from %s, and this is %s"
+              .formatted(new MeshVersion(writer, protocol), version),
+          "start the version that has written it");
+    }
+    int length = header.getInt();
+    int checksum = header.getInt();
+    byte[] content = Arrays.copyOfRange(all, HEADER, all.length);
+    if (content.length != length || checksum(content) != checksum) {
+      throw refusal(file, "the file is damaged, its checksum is wrong", START_EMPTY);
+    }
+    return content;
+  }
+
+  /** Returns an error about a file that can't be used. */
+  public static MeshException refusal(Path file, String reason, String remedy) {
+    return new MeshException("store %s: %s; %s".formatted(file, reason, remedy));
+  }
+
+  private static int checksum(byte[] content) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(content);
+    return (int) checksum.getValue();
+  }
+
+  Path path() {
+    return directory;
+  }
+
+  /** Returns the stored values by name, without those that were never stored. */
+  Map<String, byte[]> values() {
+    return Map.copyOf(values);
+  }
+
+  /** Replaces a value. The next {@link #flush} writes it. The array must not be changed. */
+  void put(String name, byte[] value) {
+    if (!Arrays.equals(values.put(name, value), value)) {
+      unwritten.add(name);
+    }
+  }
+
+  /**
+   * Writes the changed values, in the order of their changes. After a failure, the next call writes
+   * the rest. If the directory was deleted, it is created again with all values.
+   *
+   * @throws IOException if not all values are on the disk
+   */
+  void flush() throws IOException {
+    if (unwritten.isEmpty()) {
+      return;
+    }
+    if (Files.notExists(directory.resolve(LOCK))) {
+      lock.close();
+      lock = lock(directory);
+      unwritten.addAll(values.keySet());
+      isReleaseWritten = false;
+    }
+    if (!isReleaseWritten) {
+      Files.writeString(directory.resolve(RELEASE), version.release());
+      isReleaseWritten = true;
+    }
+    for (String name : unwritten) {
+      write(name, values.get(name));
+    }
+    if (values.keySet().containsAll(names) && Files.notExists(directory.resolve(COMPLETE))) {
+      Files.createFile(directory.resolve(COMPLETE));
+    }
+    force(directory);
+    unwritten.clear();
+  }
+
+  private void write(String name, byte[] content) throws IOException {
+    ByteBuffer all = ByteBuffer.allocate(HEADER + content.length);
+    all.putLong(MAGIC).putInt(version.protocol()).putInt(content.length).putInt(checksum(content));
+    all.put(content).flip();
+    replace(directory.resolve(name), all);
+  }
+
+  /** Replaces the content of a file atomically. */
+  public static void replace(Path target, ByteBuffer all) throws IOException {
+    Path temporary = target.resolveSibling(target.getFileName() + TEMPORARY);
+    try (FileChannel file =
+        FileChannel.open(
+            temporary,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      while (all.hasRemaining()) {
+        file.write(all);
+      }
+      file.force(true);
+    }
+    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Makes renamed files survive a power failure. */
+  public static void force(Path directory) throws IOException {
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
+        entries.force(true);
+      }
+    }
+  }
+
+  /** Returns why an operation has failed, without the name of the exception. */
+  public static String reason(IOException e) {
+    if (e instanceof AccessDeniedException denied) {
+      return "no permission for " + denied.getFile();
+    }
+    if (e instanceof NoSuchFileException missing) {
+      return missing.getFile() + " does not exist";
+    }
+    return e instanceof FileSystemException file && file.getReason() == null
+        ? e.toString()
+        : e.getMessage();
+  }
+
+  @Override
+  public void close() {
+    close(lock);
+  }
+}

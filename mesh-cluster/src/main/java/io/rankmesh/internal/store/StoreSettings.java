@@ -1,0 +1,44 @@
+package io.rankmesh.internal.store;
+
+import com.typesafe.config.Config;
+import io.rankmesh.protocol.settings.Settings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The section {@code mesh.store}: settings for the replicated data of the control plane's nodes.
+ *
+ * @param directory where this node stores its data on the disk; empty if only in memory
+ * @param answerTimeout how long to wait for the other nodes before a request is repeated
+ * @param warningInterval interval between warnings while there is no majority
+ * @param gossipInterval interval at which two nodes compare their data
+ * @param endedKept how long the record of an ended world is kept
+ * @param hostCopies how many hosts of a world keep a copy of its record
+ */
+public record StoreSettings(
+    Optional<Path> directory,
+    Duration answerTimeout,
+    Duration warningInterval,
+    Duration gossipInterval,
+    Duration endedKept,
+    int hostCopies) {
+  private static final String OFF = "off";
+
+  /**
+   * Reads {@code mesh.store}.
+   *
+   * @throws IllegalArgumentException if a value is invalid; names its path (SY-4)
+   */
+  public static StoreSettings from(Config root) {
+    Settings in = Settings.at(root, "mesh.store");
+    String directory = in.text("directory");
+    return new StoreSettings(
+        directory.equals(OFF) ? Optional.empty() : Optional.of(Path.of(directory)),
+        in.positiveDuration("answer-timeout"),
+        in.positiveDuration("warning-interval"),
+        in.positiveDuration("gossip-interval"),
+        in.positiveDuration("ended-kept"),
+        in.integer("host-copies", 0, 100));
+  }
+}

@@ -1,0 +1,126 @@
+package io.rankmesh.internal.launch;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ddata.typed.javadsl.Replicator;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Join;
+import akka.cluster.typed.Leave;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.membership.ControlPlaneMembers;
+import io.rankmesh.internal.store.LeadershipTerm;
+import io.rankmesh.protocol.system.StopReply;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.testing.Waiting;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Several nodes with role mesh-system, in one JVM. */
+class ControlPlaneNodeTest {
+  private final List<ActorSystem<Void>> systems = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    systems.forEach(ActorSystem::terminate);
+    systems.forEach(system -> get(system.getWhenTerminated()));
+  }
+
+  @Test
+  @DisplayName("SA-17: all control-plane nodes end with the system, including standby nodes")
+  void standbyNodesEndWithTheSystem() {
+    MeshNode first = node();
+    MeshNode second = node();
+    MeshNode third = node();
+    snapshot(second);
+
+    get(
+        AskPattern.<SystemMessage, StopReply>ask(
+            third.controlPlane(),
+            replyTo ->
+                new SystemMessage.Stop(
+                    new StopScope.Everything(), Duration.ofSeconds(1), false, replyTo),
+            Waiting.LIMIT,
+            systems.get(2).scheduler()));
+
+    get(second.whenEnded());
+    get(third.whenEnded());
+    leave(1);
+    leave(2);
+    get(first.whenEnded());
+  }
+
+  @Test
+  @DisplayName(
+      "SA-1, SA-19: when the active control-plane node leaves, another one continues the same run")
+  void aNodeThatLeavesHandsOver() {
+    node();
+    MeshNode second = node();
+    SystemSnapshot before = snapshot(second);
+    Waiting.until("the second node was gossiped to", () -> knowsOfTheReign(systems.get(1)));
+
+    leave(0);
+
+    assertThat(snapshot(second).executionId()).isEqualTo(before.executionId());
+    assertThat(second.whenEnded().toCompletableFuture()).isNotDone();
+  }
+
+  private MeshNode node() {
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            NodeConfig.SYSTEM_NAME,
+            NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).load());
+    systems.add(system);
+    MeshNode node = MeshNode.get(system);
+    Cluster cluster = Cluster.get(system);
+    cluster.manager().tell(Join.create(Cluster.get(systems.get(0)).selfMember().address()));
+    Waiting.untilAsserted(
+        () ->
+            assertThat(new ControlPlaneMembers(system, Duration.ofDays(1)).upNodes())
+                .isEqualTo(systems.size()));
+    return node;
+  }
+
+  private SystemSnapshot snapshot(MeshNode node) {
+    return get(
+        new ControlPlaneClient(systems.get(1), node.controlPlane()).snapshot(SnapshotFilter.all()));
+  }
+
+  private void leave(int node) {
+    Cluster cluster = Cluster.get(systems.get(node));
+    cluster.manager().tell(Leave.create(cluster.selfMember().address()));
+    get(systems.get(node).getWhenTerminated());
+  }
+
+  /**
+   * Returns whether the node has received the leadership term. A new node does not know earlier
+   * data: docs/adr/0015.
+   */
+  private static boolean knowsOfTheReign(ActorSystem<?> system) {
+    ActorRef<Replicator.Command> store =
+        ActorRefResolver.get(system).resolveActorRef("akka://mesh/system/mesh-store");
+    CompletionStage<Replicator.GetResponse<LeadershipTerm>> term =
+        AskPattern.ask(
+            store,
+            replyTo -> new Replicator.Get<>(LeadershipTerm.NAME, Replicator.readLocal(), replyTo),
+            Waiting.LIMIT,
+            system.scheduler());
+    return get(term) instanceof Replicator.GetSuccess<LeadershipTerm>;
+  }
+}

@@ -1,0 +1,56 @@
+package io.rankmesh.internal.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rankmesh.internal.discovery.FormerCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LastMembersTest {
+  private static final FormerCluster MEMBERS =
+      new FormerCluster(
+          List.of("akka://mesh@10.0.0.1:25520"), List.of("akka://mesh@10.0.0.2:41234"));
+
+  @TempDir private Path directory;
+
+  @Test
+  @DisplayName("SA-25: a control plane node remembers the members of its cluster")
+  void remembersMembers() throws IOException {
+    LastMembers members = LastMembers.in(directory.resolve("new"));
+    assertThat(members.read()).isEqualTo(FormerCluster.NONE);
+
+    members.write(MEMBERS);
+    assertThat(LastMembers.in(directory.resolve("new")).read()).isEqualTo(MEMBERS);
+    members.write(FormerCluster.NONE);
+    assertThat(members.read()).isEqualTo(FormerCluster.NONE);
+  }
+
+  @Test
+  @DisplayName("SA-25: members that can't be stored are reported, and the old ones remain")
+  void reportsAFailure() throws IOException {
+    LastMembers members = LastMembers.in(directory);
+    members.write(MEMBERS);
+    Files.createDirectory(directory.resolve("members.tmp"));
+
+    assertThatThrownBy(() -> members.write(FormerCluster.NONE)).isInstanceOf(IOException.class);
+    assertThat(members.read()).isEqualTo(MEMBERS);
+  }
+
+  @Test
+  @DisplayName("SA-25: members that can't be read are not taken for an empty cluster")
+  void refusesAnUnreadableFile() throws IOException {
+    LastMembers members = LastMembers.in(directory);
+    Files.writeString(members.file(), "akka://mesh@10.0");
+    assertThatThrownBy(members::read).hasMessageContainingAll("damaged", "--force-new-cluster");
+
+    Files.delete(members.file());
+    Files.createDirectory(members.file());
+    assertThatThrownBy(members::read).hasMessageContaining(members.file() + ": can't be read");
+  }
+}

@@ -1,0 +1,166 @@
+package io.rankmesh.internal.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.NodeConfig;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class NodeConfigTest {
+  private static final String STABLE_AFTER = "akka.cluster.split-brain-resolver.stable-after";
+
+  @Test
+  void settingsOfTheProgramOverrideTheApplication() {
+    Config config =
+        NodeConfig.withRoles(MeshRoles.HOST)
+            .address("127.0.0.1", 4711)
+            .seeds(List.of("akka://mesh@127.0.0.1:25520"))
+            .over(ConfigFactory.parseString("akka.remote.artery.canonical.port = 1"));
+    assertThat(config.getInt("akka.remote.artery.canonical.port")).isEqualTo(4711);
+    assertThat(config.getStringList("akka.cluster.roles")).containsExactly("mesh-host");
+  }
+
+  @Test
+  void theApplicationOverridesTheProgramsTuning() {
+    Config config =
+        NodeConfig.withRoles()
+            .over(ConfigFactory.parseString("akka.cluster.gossip-interval = 500ms"));
+    assertThat(config.getDuration("akka.cluster.gossip-interval").toMillis()).isEqualTo(500);
+    assertThat(config.getDuration("akka.cluster.leader-actions-interval").toMillis())
+        .isEqualTo(200);
+  }
+
+  @Test
+  void aProgramIsAClusterNodeWithoutJavaSerialization() {
+    Config config = NodeConfig.withRoles().load();
+    assertThat(config.getString("akka.actor.provider")).isEqualTo("cluster");
+    assertThat(config.getBoolean("akka.actor.allow-java-serialization")).isFalse();
+    assertThat(config.getString("akka.cluster.downing-provider-class")).endsWith("MeshDowning");
+  }
+
+  @Test
+  void aProgramWritesSeveralLargeMessagesAtOnce() {
+    Config writes =
+        NodeConfig.withRoles().load().getConfig("akka.remote.artery.advanced.materializer.io.tcp");
+    assertThat(writes.getBytes("write-buffer-size")).isEqualTo(128 * 1024);
+    assertThat(writes.hasPath("coalesce-writes")).isTrue(); // one of Akka's other settings there
+  }
+
+  @Test
+  @DisplayName("SY-8: a cluster without seeds works with a majority of the control plane nodes")
+  void aClusterWithoutSeedsNeedsAMajority() {
+    String needed = "akka.cluster.role.mesh-system.min-nr-of-members";
+    Config five = ConfigFactory.parseString("mesh.control-plane-nodes = 5");
+    NodeConfig system = NodeConfig.withRoles(MeshRoles.SYSTEM);
+
+    assertThat(system.load().hasPath(needed)).isFalse();
+    assertThat(system.discover("dns:mesh").load().getInt(needed)).isEqualTo(2);
+    assertThat(system.over(five).getInt(needed)).isEqualTo(3);
+    assertThat(system.seeds(List.of()).over(five).getInt(needed)).isEqualTo(3);
+  }
+
+  @Test
+  @DisplayName("SY-8: the seeds of a standalone mesh are its control plane nodes")
+  void theSeedsAreTheControlPlaneNodes() {
+    assertThat(nodes("akka://mesh@a:1", "akka://mesh@self:1", "akka://mesh@c:1")).isEqualTo(3);
+    assertThat(nodes("akka://mesh@a:1", "akka://mesh@c:1")).isEqualTo(1);
+    assertThat(nodes("akka://shop@a:1", "akka://shop@self:1")).isEqualTo(1);
+  }
+
+  private static int nodes(String... seeds) {
+    return NodeConfig.withRoles(MeshRoles.SYSTEM)
+        .address("self", 1)
+        .seeds(List.of(seeds))
+        .load()
+        .getInt("mesh.control-plane-nodes");
+  }
+
+  @Test
+  @DisplayName("SY-8: nodes that discover each other gossip less, unless set otherwise")
+  void discoveredNodesGossipLess() {
+    String interval = "akka.cluster.gossip-interval";
+    NodeConfig host = NodeConfig.withRoles(MeshRoles.HOST);
+    assertThat(host.over(ConfigFactory.empty()).getDuration(interval))
+        .isEqualTo(Duration.ofMillis(200));
+
+    host.discover("dns:mesh");
+    assertThat(host.over(ConfigFactory.empty()).getDuration(interval))
+        .isEqualTo(Duration.ofSeconds(1));
+    Config own = ConfigFactory.parseString(interval + " = 2s");
+    assertThat(host.over(own).getDuration(interval)).isEqualTo(Duration.ofSeconds(2));
+    assertThat(host.fast().over(ConfigFactory.empty()).getDuration(interval))
+        .isEqualTo(Duration.ofMillis(200));
+  }
+
+  @Test
+  @DisplayName("SY-4: one setting selects fast detection")
+  void fastDetectionIsOneSetting() {
+    Config normal = NodeConfig.withRoles(MeshRoles.HOST).load();
+    Config fast = NodeConfig.withRoles(MeshRoles.HOST).fast().load();
+    Config said =
+        NodeConfig.withRoles(MeshRoles.HOST)
+            .over(ConfigFactory.parseString("mesh.detection = fast"));
+
+    assertThat(normal.getDuration(STABLE_AFTER)).isEqualTo(Duration.ofSeconds(7));
+    assertThat(List.of(fast, said))
+        .allMatch(config -> config.getDuration(STABLE_AFTER).toSeconds() < 3);
+  }
+
+  @Test
+  void theApplicationOverridesFastDetection() {
+    Config config =
+        NodeConfig.withRoles().fast().over(ConfigFactory.parseString(STABLE_AFTER + " = 3s"));
+
+    assertThat(config.getDuration(STABLE_AFTER)).isEqualTo(Duration.ofSeconds(3));
+  }
+
+  @Test
+  @DisplayName(
+      "SY-4: an unknown detection is refused, and the error contains the setting and its "
+          + "possible values")
+  void anUnknownDetectionIsRefused() {
+    assertThatThrownBy(
+            () ->
+                NodeConfig.withRoles()
+                    .over(ConfigFactory.parseString("mesh.detection = instantaneous")))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("mesh.detection must be normal, fast or patient, was instantaneous");
+  }
+
+  @Test
+  @DisplayName("SA-19: the first seed node waits longer than the others before it forms a cluster")
+  void theFirstSeedWaitsForTheOthers() {
+    List<String> seeds = List.of("akka://mesh@127.0.0.1:4711", "akka://mesh@127.0.0.1:4712");
+
+    assertThat(seedTimeout(4711, seeds)).isEqualTo(Duration.ofSeconds(5));
+    assertThat(seedTimeout(4712, seeds)).isEqualTo(Duration.ofSeconds(1));
+  }
+
+  private static Duration seedTimeout(int port, List<String> seeds) {
+    return NodeConfig.withRoles(MeshRoles.SYSTEM)
+        .address("127.0.0.1", port)
+        .seeds(seeds)
+        .load()
+        .getDuration("akka.cluster.seed-node-timeout");
+  }
+
+  @Test
+  @DisplayName("SY-3: without TCP ports, a program uses the failure detector of Akka")
+  void aProgramWithoutTcpPorts() {
+    String detector = "akka.cluster.failure-detector.implementation-class";
+    NodeConfig node = NodeConfig.withRoles(MeshRoles.HOST);
+
+    assertThat(node.over(ConfigFactory.empty()).getString(detector))
+        .isEqualTo("io.rankmesh.internal.downing.ProbingFailureDetector");
+    assertThat(
+            node.over(ConfigFactory.parseString("akka.remote.artery.transport = aeron-udp"))
+                .getString(detector))
+        .isEqualTo("akka.remote.PhiAccrualFailureDetector");
+  }
+}

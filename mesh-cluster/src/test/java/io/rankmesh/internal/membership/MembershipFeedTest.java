@@ -1,0 +1,132 @@
+package io.rankmesh.internal.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.Cluster;
+import akka.cluster.MemberStatus;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.controlplane.MembershipEvent.HostUp;
+import io.rankmesh.internal.controlplane.MembershipEvent.Members;
+import io.rankmesh.internal.controlplane.MembershipEvent.NodeRemoved;
+import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
+import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.testing.ReservedPorts;
+import io.rankmesh.testing.Waiting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class MembershipFeedTest {
+  private final List<ActorTestKit> kits = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    kits.forEach(ActorTestKit::shutdownTestKit);
+  }
+
+  @Test
+  @DisplayName("SY-3: a downed host that still runs is only unreachable until its exit is certain")
+  void aDownedHost() {
+    String settings = "akka.cluster.run-coordinated-shutdown-when-down = off";
+    ActorSystem<Void> control = node(MeshRoles.SYSTEM, settings);
+    ActorSystem<Void> host = node(MeshRoles.HOST, settings);
+    TestProbe<MembershipEvent> events = subscribe(Set.of());
+    ClusterNode node = ClusterMembership.node(Cluster.get(host).selfMember());
+    Waiting.until("the lease", () -> !Leases.get(host).remaining().isZero());
+
+    Cluster.get(control).down(Cluster.get(host).selfAddress());
+    ActorSystem<Void> next = node(MeshRoles.HOST, settings);
+    ClusterNode later = ClusterMembership.node(Cluster.get(next).selfMember());
+
+    assertThat(until(events, event -> event instanceof HostUp up && up.node().equals(later)))
+        .contains(new NodeUnreachable(node))
+        .doesNotContain(new NodeRemoved(node));
+    host.terminate();
+    until(events, new NodeRemoved(node)::equals);
+
+    Leases.get(next).release();
+    Waiting.until("the release", () -> Leases.get(control).isReleased(later));
+    Cluster.get(control).down(Cluster.get(next).selfAddress());
+    assertThat(until(events, new NodeRemoved(later)::equals))
+        .doesNotContain(new NodeUnreachable(later));
+  }
+
+  @Test
+  @DisplayName("SY-3: a new control plane waits for the lease of a host that was removed before")
+  void aStoredHost() throws IOException {
+    node(
+        MeshRoles.SYSTEM,
+        "akka.cluster { failure-detector.acceptable-heartbeat-pause = 200ms, split-brain-resolver.stable-after = 200ms }");
+    try (ServerSocket paused = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+      ClusterNode host = new ClusterNode("akka://mesh@127.0.0.1:" + paused.getLocalPort(), 1);
+      long startNs = System.nanoTime();
+
+      assertThat(until(subscribe(Set.of(host)), new NodeRemoved(host)::equals))
+          .startsWith(new NodeUnreachable(host))
+          .anyMatch(event -> event instanceof Members members && members.nodes().contains(host));
+      assertThat(Duration.ofNanos(System.nanoTime() - startNs))
+          .isGreaterThan(Duration.ofMillis(400));
+    }
+  }
+
+  @Test
+  @DisplayName(
+      "SY-3: a control plane that has grown to three nodes needs two, even after two have left")
+  void aGrownControlPlane() {
+    ActorSystem<Void> first = node(MeshRoles.SYSTEM, "");
+    List<ActorSystem<Void>> others =
+        List.of(node(MeshRoles.SYSTEM, ""), node(MeshRoles.SYSTEM, ""));
+    Waiting.until("the majority", () -> Leases.get(first).majority() == 2);
+
+    others.forEach(node -> Cluster.get(node).leave(Cluster.get(node).selfAddress()));
+    Waiting.until("the removal", () -> Cluster.get(first).state().members().size() == 1);
+
+    assertThat(new ControlPlaneMembers(first, Duration.ofDays(1)).quorum()).isEqualTo(2);
+  }
+
+  private ActorSystem<Void> node(String role, String settings) {
+    Config own =
+        ConfigFactory.parseString(settings).withFallback(ConfigFactory.defaultApplication());
+    ActorTestKit kit =
+        ActorTestKit.create(
+            NodeConfig.SYSTEM_NAME,
+            NodeConfig.withRoles(role).address("127.0.0.1", ReservedPorts.next()).over(own));
+    kits.add(kit);
+    Cluster cluster = Cluster.get(kit.system());
+    cluster.join(Cluster.get(kits.get(0).system()).selfAddress());
+    Waiting.until("the node", () -> cluster.selfMember().status() == MemberStatus.up());
+    return kit.system();
+  }
+
+  private TestProbe<MembershipEvent> subscribe(Set<ClusterNode> stored) {
+    ActorSystem<Void> control = kits.get(0).system();
+    TestProbe<MembershipEvent> events = TestProbe.create(control);
+    new ClusterMembership(control, Cluster.get(control)).subscribe(events.ref(), stored);
+    return events;
+  }
+
+  private static List<MembershipEvent> until(
+      TestProbe<MembershipEvent> events, Predicate<MembershipEvent> isLast) {
+    List<MembershipEvent> received = new ArrayList<>();
+    do {
+      received.add(events.receiveMessage());
+    } while (!isLast.test(received.get(received.size() - 1)));
+    return received;
+  }
+}

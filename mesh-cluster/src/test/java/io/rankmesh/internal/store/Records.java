@@ -1,0 +1,94 @@
+package io.rankmesh.internal.store;
+
+import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.RecordVersion;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Sample records of worlds. */
+final class Records {
+  private static final Instant NOW = Instant.parse("2026-02-03T04:05:06.789012345Z");
+
+  /** The version of all records. */
+  static final RecordVersion VERSION = new RecordVersion(new Epoch(7), 3);
+
+  private Records() {}
+
+  /** Returns the record of an unhealthy world, with a value for each field. */
+  static WorldRecord.Created world(String name, int hosts) {
+    WorldId world = new WorldId(name);
+    return new WorldRecord.Created(
+        VERSION,
+        new WorldRequest(
+            "request-7",
+            world,
+            Shape.parse("host=" + hosts + ",slot=4"),
+            4,
+            new Environment.Jvm(List.of("-Xmx1g", "-XX:+UseSerialGC")),
+            Labels.of("team", "vision"),
+            Labels.of("gpu", "a100"),
+            new Recovery.Respawn(3, Duration.ofMinutes(10)),
+            ProcLifecycle.MANAGING_SYSTEM,
+            Optional.of(new ProcAddress("akka://driver@10.0.0.9:25520/system/mesh-create-1#7"))),
+        new WorldStatus.Unhealthy(NOW),
+        IntStream.range(0, hosts).mapToObj(rank -> host(world, rank)).toList(),
+        List.of(
+            new ProcStarts(world, RankSet.range(1, 4 * hosts), 3),
+            new ProcStarts(world, RankSet.range(0, 1), 9)),
+        List.of(new WorldRecord.Moved(RankSet.range(3, 4), hosts)),
+        List.of(new WorldRecord.Restart(RankSet.range(1, 2), Optional.of(0))),
+        Optional.of(new Rendezvous("10.0.0.1", 29_500, 4)),
+        List.of(
+            new WorldRecord.Lost(
+                RankSet.range(0, 1),
+                new ProcHealth.Exited(
+                    new ProcExit(new ProcExit.Outcome.Signaled(9), List.of("out of memory")))),
+            new WorldRecord.Lost(RankSet.range(2, 3), new ProcHealth.Expired(true))),
+        List.of(new WorldRecord.Death(0, NOW, "was ended by signal 9")),
+        FailureGroup.of(
+            List.of(
+                RankFailure.ofProc(world.proc(2), new ProcHealth.Expired(true), NOW, "node", 7))),
+        Optional.of(NOW.plusSeconds(30)),
+        Optional.of(
+            new WorldRecord.Ending(
+                Optional.of(List.of("rank 0 is gone")), false, Duration.ofSeconds(5), NOW)));
+  }
+
+  static WorldRecord.Ended ended(String name, Instant at) {
+    return new WorldRecord.Ended(VERSION, new WorldId(name), 9, at);
+  }
+
+  private static WorldRecord.Host host(WorldId world, int rank) {
+    String node = "akka://mesh@10.0." + rank / 256 + "." + rank % 256 + ":" + (30000 + rank);
+    return new WorldRecord.Host(
+        rank,
+        new HostNode(
+            node,
+            new Incarnation(1_769_999_999_999L + 7919L * rank, 0x9E3779B97F4A7C15L * (rank + 1)),
+            Optional.of(HostId.of(world, rank)),
+            new ProcAddress(node + "/system/mesh-host")));
+  }
+}

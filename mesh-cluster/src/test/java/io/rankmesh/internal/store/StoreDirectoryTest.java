@@ -1,0 +1,199 @@
+package io.rankmesh.internal.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rankmesh.MeshException;
+import io.rankmesh.internal.membership.MeshVersion;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files on a real disk, some of them damaged. */
+class StoreDirectoryTest {
+  private static final List<String> NAMES = List.of("one", "two");
+
+  private static final MeshVersion VERSION = new MeshVersion("0.2.0", 1);
+
+  @TempDir private Path parent;
+  private Path path;
+
+  @BeforeEach
+  void chooseADirectory() {
+    path = parent.resolve("state").resolve("node");
+  }
+
+  @Test
+  @DisplayName("SA-19: values are read as they were written, also after a new start")
+  void valuesSurvive() throws IOException {
+    try (StoreDirectory first = open()) {
+      assertThat(first.values()).isEmpty();
+      put(first, "one", "a");
+      put(first, "one", "b");
+      put(first, "two", "");
+    }
+    assertThat(texts()).isEqualTo(Map.of("one", "b", "two", ""));
+  }
+
+  @Test
+  @DisplayName("SA-19: a crash during a write leaves the old value")
+  void aTemporaryFileIsIgnored() throws IOException {
+    write("old", "old");
+    Files.writeString(path.resolve("one.tmp"), "half of a new val");
+
+    assertThat(texts()).isEqualTo(Map.of("one", "old", "two", "old"));
+    assertThat(path.resolve("one.tmp")).doesNotExist();
+  }
+
+  @Test
+  @DisplayName("SA-19: a torn, damaged or foreign file is refused, not taken for an unknown value")
+  void aDamagedFileIsRefused() throws IOException {
+    write("a long value", "b");
+    byte[] good = Files.readAllBytes(path.resolve("one"));
+
+    truncate(good.length - 1);
+    refuses("one: the file is damaged, its checksum is wrong; restore it from a backup");
+    truncate(7);
+    refuses("one: this is no file of a control plane, or it is damaged; restore it");
+    truncate(0);
+    refuses("one: this is no file of a control plane");
+    Files.writeString(path.resolve("one"), "#!/bin/sh\necho this is a long enough script");
+    refuses("one: this is no file of a control plane");
+    for (int i = 0; i < good.length; i++) {
+      byte[] bad = good.clone();
+      bad[i] ^= 4;
+      Files.write(path.resolve("one"), bad);
+      refuses("one: ");
+    }
+    Files.delete(path.resolve("one"));
+    refuses("one: the file is missing; restore it");
+
+    Files.write(path.resolve("one"), good);
+    assertThat(texts()).containsEntry("one", "a long value");
+  }
+
+  @Test
+  @DisplayName("SY-7: the state of a later protocol is refused, and the error has both versions")
+  void aLaterProtocolIsRefused() throws IOException {
+    MeshVersion next = new MeshVersion("0.3.0", VERSION.protocol() + 1);
+    write("a", "b");
+    try (StoreDirectory later = StoreDirectory.open(path, NAMES, next)) {
+      assertThat(later.values()).hasSize(2);
+      put(later, "one", "c");
+    }
+
+    refuses(
+        "one: the file is from mesh 0.3.0 (protocol 2), and this is mesh 0.2.0 (protocol 1); start the"
+            + " version that has written it");
+  }
+
+  @Test
+  @DisplayName("SA-19: only one node at a time can use a directory")
+  void aSecondUserIsRefused() throws IOException {
+    try (StoreDirectory first = open()) {
+      assertThat(first.path()).isEqualTo(path);
+      refuses(": another process uses the directory; use another directory, or `off`");
+    }
+    open().close();
+  }
+
+  @Test
+  void aDirectoryThatCannotBeUsedIsRefused() throws IOException {
+    path = Files.writeString(parent.resolve("file"), "").resolve("node");
+    refuses(": " + parent.resolve("file"));
+    path = Path.of("/proc/rankmesh"); // nobody can create it, not even root
+    refuses("use another directory, or `off` to store nothing on the disk");
+  }
+
+  @Test
+  @DisplayName("SA-19: values that do not fit on the disk are written when there is room again")
+  void aFullDiskRecovers() throws IOException {
+    try (StoreDirectory store = open()) {
+      put(store, "one", "a");
+      put(store, "two", "a");
+      Path full = Files.createSymbolicLink(path.resolve("one.tmp"), Path.of("/dev/full"));
+      store.put("one", bytes("b"));
+      store.put("two", bytes("b"));
+
+      assertThatThrownBy(store::flush)
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("space");
+      Files.delete(full);
+      store.flush();
+    }
+    assertThat(texts()).isEqualTo(Map.of("one", "b", "two", "b"));
+  }
+
+  @Test
+  @DisplayName("SA-19: a directory that was deleted is created again with all values")
+  void aDeletedDirectoryIsCreatedAgain() throws IOException {
+    try (StoreDirectory store = open()) {
+      put(store, "one", "a");
+      put(store, "two", "a");
+      deleteDirectory();
+      put(store, "one", "b");
+    }
+    assertThat(texts()).isEqualTo(Map.of("one", "b", "two", "a"));
+  }
+
+  private StoreDirectory open() {
+    return StoreDirectory.open(path, NAMES, VERSION);
+  }
+
+  private void write(String one, String two) throws IOException {
+    try (StoreDirectory store = open()) {
+      put(store, "one", one);
+      put(store, "two", two);
+    }
+  }
+
+  private static void put(StoreDirectory store, String name, String value) throws IOException {
+    store.put(name, bytes(value));
+    store.flush();
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private Map<String, String> texts() {
+    try (StoreDirectory store = open()) {
+      return store.values().entrySet().stream()
+          .collect(
+              Collectors.toMap(
+                  Map.Entry::getKey, e -> new String(e.getValue(), StandardCharsets.UTF_8)));
+    }
+  }
+
+  private void refuses(String reason) {
+    assertThatThrownBy(this::open)
+        .isInstanceOf(MeshException.class)
+        .hasMessageStartingWith("store " + path)
+        .hasMessageContaining(reason);
+  }
+
+  private void truncate(int length) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path.resolve("one").toFile(), "rw")) {
+      file.setLength(length);
+    }
+  }
+
+  private void deleteDirectory() throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      for (Path file : files.toList()) {
+        Files.delete(file);
+      }
+    }
+    Files.delete(path);
+  }
+}

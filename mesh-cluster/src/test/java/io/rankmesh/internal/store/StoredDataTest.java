@@ -1,0 +1,135 @@
+package io.rankmesh.internal.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.serialization.Serialization;
+import akka.serialization.SerializationExtension;
+import akka.serialization.jackson.JacksonObjectMapperProvider;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.testing.TestKits;
+import io.rankmesh.topology.WorldId;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Serialization of the data that the control-plane nodes store. */
+class StoredDataTest {
+  private static final int MESH_STORE = 7370621;
+  private static final int ARTERY_FRAME = 256 * 1024;
+  private static final Epoch EPOCH = new Epoch(1_770_000_000_000L);
+  private static final WorldRecord ENDED =
+      Records.ended("gone", Instant.parse("2026-02-03T04:05:06Z"));
+  private static final WorldRecord ENDING =
+      new WorldRecord.SystemEnding(
+          Records.VERSION,
+          WorldId.SYSTEM,
+          new WorldRecord.Ending(Optional.empty(), true, Duration.ofSeconds(5), Instant.EPOCH));
+
+  @AutoClose("shutdownTestKit")
+  private static ActorTestKit kit;
+
+  @BeforeAll
+  static void start() {
+    kit = TestKits.create();
+  }
+
+  @Test
+  @DisplayName(
+      "SY-1, SA-19: each kind of record is unchanged by serialization, small or compressed")
+  void everyRecordIsReadAsItWasWritten() {
+    verify(bucket(Records.world("train", 2), ENDED, ENDING));
+    verify(bucket(Records.world("large", 1000)));
+    verify(new LeadershipTerm(EPOCH, "owner", "execution", true));
+  }
+
+  @Test
+  @DisplayName("SY-2: unknown fields from newer nodes are ignored in a bucket and its records")
+  void unknownFieldsAreTolerated() throws IOException {
+    Bucket bucket = bucket(Records.world("train", 2));
+    ObjectNode tree = tree(bucket);
+    tree.put("colour", "blue");
+    ((ObjectNode) tree.at("/worlds/0")).putObject("quota").put("procs", 7);
+    ((ObjectNode) tree.at("/worlds/0/request/recovery")).put("backoff", "PT1S");
+    ((ObjectNode) tree.at("/worlds/0/hosts/0")).put("zone", "b");
+
+    assertThat(read(tree)).isEqualTo(bucket);
+  }
+
+  @Test
+  @DisplayName("SY-2, SA-19: worlds that an earlier version has stored are kept")
+  void missingListsAreEmpty() throws IOException {
+    WorldRecord.Created stored = Records.world("train", 2);
+    ObjectNode tree = tree(bucket(stored));
+    ((ObjectNode) tree.at("/worlds/0")).remove(List.of("moved", "restarts", "failures"));
+
+    WorldRecord.Created read = (WorldRecord.Created) read(tree).worlds().get(0);
+
+    assertThat(read)
+        .usingRecursiveComparison()
+        .ignoringFields("moved", "restarts", "failures")
+        .isEqualTo(stored);
+    assertThat(read.moved()).isEmpty();
+    assertThat(read.restarts()).isEmpty();
+    assertThat(read.failures()).isEmpty();
+  }
+
+  @Test
+  @DisplayName(
+      "SA-19: the buckets of 1,000 worlds, or of one world with 2,000 hosts, fit into Artery's "
+          + "frames")
+  void bucketsFitAFrame() {
+    Map<String, List<WorldRecord>> buckets =
+        IntStream.range(0, 1000)
+            .mapToObj(i -> (WorldRecord) Records.world("world" + i, 50))
+            .collect(Collectors.groupingBy(record -> Bucket.of(record.world()).id()));
+    assertThat(buckets.values())
+        .allSatisfy(
+            worlds ->
+                assertThat(size(worlds.toArray(WorldRecord[]::new))).isLessThan(ARTERY_FRAME / 2));
+    assertThat(size(Records.world("large", 2000))).isLessThan(ARTERY_FRAME / 2);
+  }
+
+  private static Bucket bucket(WorldRecord... worlds) {
+    return new Bucket(EPOCH, 1, List.of(worlds));
+  }
+
+  private static int size(WorldRecord... worlds) {
+    return serialization().serialize(bucket(worlds)).get().length;
+  }
+
+  private static void verify(StoredData data) {
+    kit.serializationTestKit().verifySerialization(data, true);
+  }
+
+  private static ObjectNode tree(Bucket bucket) throws IOException {
+    return (ObjectNode) mapper().readTree(serialization().serialize(bucket).get());
+  }
+
+  private static Bucket read(ObjectNode tree) throws IOException {
+    byte[] bytes = mapper().writeValueAsBytes(tree);
+    return (Bucket) serialization().deserialize(bytes, MESH_STORE, Bucket.class.getName()).get();
+  }
+
+  private static ObjectMapper mapper() {
+    return JacksonObjectMapperProvider.get(kit.system())
+        .getOrCreate("mesh-store", Optional.of(new CBORFactory()));
+  }
+
+  private static Serialization serialization() {
+    return SerializationExtension.get(kit.system());
+  }
+}

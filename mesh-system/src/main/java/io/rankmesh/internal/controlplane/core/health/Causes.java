@@ -1,0 +1,108 @@
+package io.rankmesh.internal.controlplane.core.health;
+
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.FailureHistory;
+import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.topology.ActorId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Describes why a world is unhealthy, with the probable cause first (FA-1). */
+public final class Causes {
+  /**
+   * Maximum number of lines, so that an event about a lost host with thousands of procs stays
+   * small.
+   */
+  private static final int MOST_LINES = 20;
+
+  /** Maximum characters of a reason. Snapshots contain one reason per proc. */
+  private static final int MOST_CHARACTERS = 300;
+
+  private Causes() {}
+
+  /** Returns the failures of a world since it was last LIVE. */
+  static WorldProblems problems(WorldState world) {
+    FailureHistory failures = world.failures();
+    WorldProblems problems = WorldProblems.ofGroups(failures.all());
+    return new WorldProblems(
+        problems.problems(),
+        failures.omitted(),
+        problems.first().flatMap(first -> world.restarts().used(world, first.rank())),
+        world.evictionAt());
+  }
+
+  /** Returns the failures in text, then the ranks that were given up or have not joined again. */
+  static List<String> of(WorldState world, Collection<ProcSupervisionState> unhealthy) {
+    List<String> causes = new ArrayList<>(problems(world).lines());
+    causes.addAll(world.restarts().givenUp(world));
+    causes.addAll(world.restarts().awaited(world, ranks(unhealthy)));
+    return first(MOST_LINES + 1, causes);
+  }
+
+  /** Returns the first lines of a long list, and the number of the others. */
+  public static List<String> first(int most, List<String> lines) {
+    if (lines.size() <= most) {
+      return lines;
+    }
+    List<String> first = new ArrayList<>(lines.subList(0, most - 1));
+    first.add("and " + (lines.size() - most + 1) + " more");
+    return first;
+  }
+
+  private static Set<Integer> ranks(Collection<ProcSupervisionState> procs) {
+    return procs.stream().map(state -> state.proc().rank().value()).collect(Collectors.toSet());
+  }
+
+  /** Returns the first failure of the proc's actors and the number of further failures. */
+  static Optional<String> failure(ProcSupervisionState state) {
+    int more = state.failedActors().size() - 1;
+    String others =
+        more < 1 ? "" : ", and " + more + (more == 1 ? " more failure" : " more failures");
+    return state.failedActors().stream()
+        .findFirst()
+        .map(first -> cut("actor " + first.actor() + " " + first.cause()) + others);
+  }
+
+  /** Truncates the text to the length that snapshots allow. */
+  public static String cut(String text) {
+    return text.length() <= MOST_CHARACTERS ? text : text.substring(0, MOST_CHARACTERS) + " ...";
+  }
+
+  /** Returns the failures in a report that are not in {@code before}. */
+  public static List<ActorSupervisionEvent> newFailures(
+      ProcSupervisionState before, ProcSupervisionState report) {
+    Set<ActorSupervisionEvent> known = new HashSet<>(before.failedActors());
+    return report.failedActors().stream().filter(known::add).toList();
+  }
+
+  public static FailedActor failedActor(ActorSupervisionEvent event) {
+    return new FailedActor(event.actor(), error(event), event.occurredAt());
+  }
+
+  /** Returns the actors that failed last, oldest first, each with its last failure. */
+  static List<FailedActor> lastFailures(ProcSupervisionState state) {
+    Map<ActorId, FailedActor> last = new LinkedHashMap<>();
+    for (ActorSupervisionEvent event : state.failedActors()) {
+      last.remove(event.actor());
+      last.put(
+          event.actor(), new FailedActor(event.actor(), cut(error(event)), event.occurredAt()));
+    }
+    return last.values().stream().skip(Math.max(0, last.size() - ProcInfo.MAX_FAILED)).toList();
+  }
+
+  private static String error(ActorSupervisionEvent event) {
+    return event.cause() instanceof Cause.Failed failed ? failed.error() : event.cause().toString();
+  }
+}

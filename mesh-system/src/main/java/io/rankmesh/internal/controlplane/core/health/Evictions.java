@@ -1,0 +1,140 @@
+package io.rankmesh.internal.controlplane.core.health;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a world is LIVE, and evicts worlds that have lost procs and do not recover in
+ * time (SA-7, SA-13).
+ */
+public record Evictions(MeshState state, Shutdowns shutdowns) {
+  /**
+   * Updates the status of a world after a change, unless the world is being stopped. The eviction
+   * deadline starts when a proc is lost, and is cancelled when no proc is lost any more.
+   *
+   * <p>A failed actor makes its world unhealthy but does not start the deadline. The other procs
+   * continue, and the owner of the actor decides what to do (PA-23). Detached procs may end at any
+   * time, so their world is not evicted. Nor is a world of programs, unless they restart jointly:
+   * the others continue to their end.
+   */
+  public void review(WorldState world, Instant now) {
+    if (state.isStopping(world.id())) {
+      return;
+    }
+    if (world.refresh(unhealthy(world).findAny().isEmpty() && !world.hasLost(), now)) {
+      state.changed(world);
+      state.publish(world, event(world));
+      if (world.status().isOver()) {
+        state.cancelEviction(world);
+        startDeadline(world, state.limits().worldRetention(), now);
+      }
+    }
+    if (world.status().isOver()) {
+      return;
+    }
+    if (world.restartsJointly() && world.restarts().hasGivenUp()) {
+      shutdowns.evict(world, causes(world), now); // the other ranks can't continue alone
+      return;
+    }
+    boolean hasLost =
+        unhealthy(world).anyMatch(proc -> !(proc.health() instanceof ProcHealth.Alive));
+    if (!hasLost && !world.hasLost() && !world.restarts().isUnderWay()) {
+      state.cancelEviction(world);
+    } else if (world.isSupervised()
+        && !world.hasIndependentRanks()
+        && world.evictionAt().isEmpty()) {
+      startDeadline(world, state.limits().worldEviction(), now);
+    }
+  }
+
+  private void startDeadline(WorldState world, Duration after, Instant now) {
+    state.changed(world);
+    world.evictionAt(Optional.of(now.plus(after)));
+    state.emit(new Effect.StartDeadline(new Deadline.Eviction(world.id()), after));
+  }
+
+  /** Returns the event for the new status of a world. */
+  private WorldEvent.Change event(WorldState world) {
+    if (world.status() instanceof WorldStatus.Live) {
+      return new WorldEvent.Live(world.id());
+    }
+    if (world.status() instanceof WorldStatus.Completed) {
+      return new WorldEvent.Completed(world.id());
+    }
+    return world.status() instanceof WorldStatus.Failed
+        ? new WorldEvent.Failed(world.id(), causes(world))
+        : new WorldEvent.Unhealthy(world.id(), causes(world));
+  }
+
+  /**
+   * Evicts a world whose deadline has expired: stops its remaining procs and removes it. A world
+   * whose programs have ended is only removed.
+   */
+  public void deadlineExpired(WorldId id, Instant now) {
+    Optional<WorldState> expired = state.world(id).filter(world -> world.evictionAt().isPresent());
+    if (expired.filter(world -> world.status().isOver()).isPresent()) {
+      StopScope world = new StopScope.Worlds(List.of(id));
+      shutdowns.stop(world, state.limits().procStop(), Optional.empty(), now);
+    } else if (expired.filter(this::waitsForLease).isPresent()) {
+      startDeadline(expired.get(), state.limits().worldEviction(), now);
+    } else {
+      expired.ifPresent(world -> shutdowns.evict(world, causes(world), now));
+    }
+  }
+
+  /** The ranks of an unreachable host may still run, so the world has had no chance to recover. */
+  private boolean waitsForLease(WorldState world) {
+    return canRecover(world)
+        && world.hosts().byRank().values().stream()
+            .anyMatch(host -> state.ledger().isUnreachable(host.clusterNode()));
+  }
+
+  /** Gives a world the whole timeout to replace the ranks of a host that it has waited for. */
+  public void hostGone(WorldState world, Instant now) {
+    if (world.evictionAt().isPresent() && waitsForLease(world)) {
+      startDeadline(world, state.limits().worldEviction(), now);
+    }
+  }
+
+  private boolean canRecover(WorldState world) {
+    return world.respawns()
+        && !world.restarts().hasGivenUp()
+        && !world.status().isOver()
+        && !state.isStopping(world.id());
+  }
+
+  /** Evicts the worlds of an owner that has ended or can't be reached. */
+  public void ownerLost(ProcAddress subscriber, Instant now) {
+    for (WorldState world : state.worlds()) {
+      if (world.owner().equals(Optional.of(subscriber)) && !state.isStopping(world.id())) {
+        String cause = "its creator at " + subscriber.node() + " has ended or can't be reached";
+        shutdowns.evict(world, List.of(cause), now);
+      }
+    }
+  }
+
+  public List<String> causes(WorldState world) {
+    return Causes.of(world, unhealthy(world).toList());
+  }
+
+  /** Returns the unhealthy procs, except those that are being removed. */
+  private Stream<ProcSupervisionState> unhealthy(WorldState world) {
+    return state.ledger().unhealthy(world.id()).stream()
+        .filter(proc -> world.slot(proc.proc()).map(world::hasRankOf).orElse(true));
+  }
+}

@@ -1,0 +1,113 @@
+package io.rankmesh.internal.controlplane.core.health;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.Labels;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates snapshots of the worlds for users and tools (SA-8). */
+public record Snapshots(MeshState state) {
+
+  public List<WorldSnapshot> matching(SnapshotFilter filter) {
+    return state.worlds().stream()
+        .filter(world -> filter.matchesWorld(world.id(), world.labels()))
+        .map(world -> snapshot(world, filter))
+        .toList();
+  }
+
+  private WorldSnapshot snapshot(WorldState world, SnapshotFilter filter) {
+    List<HostInfo> hosts = new ArrayList<>();
+    world
+        .hosts()
+        .byRank()
+        .forEach(
+            (rank, host) ->
+                hosts.add(
+                    new HostInfo(HostId.of(world.id(), rank), host.node(), world.ranksOn(rank))));
+    List<ProcInfo> procs = new ArrayList<>();
+    List<ProcSlot> slots = world.slots();
+    for (ProcSlot slot : slots) {
+      slot.joined()
+          .map(proc -> info(proc, world.labelsOf(proc)))
+          .filter(info -> filter.matchesProc(info.labels()))
+          .ifPresent(procs::add);
+    }
+    return new WorldSnapshot(
+        world.id(),
+        world.shape(),
+        world.status(),
+        world.labels(),
+        hosts,
+        procs,
+        pending(world, slots),
+        Causes.problems(world));
+  }
+
+  private ProcInfo info(JoinRequest proc, Labels labels) {
+    Optional<ProcSupervisionState> known = state.ledger().state(proc.proc());
+    ProcHealth health = known.map(ProcSupervisionState::health).orElseGet(ProcHealth.Alive::new);
+    return new ProcInfo(
+        proc.proc(),
+        proc.incarnation(),
+        proc.node(),
+        proc.pid(),
+        proc.address(),
+        labels,
+        health,
+        known.flatMap(Causes::failure),
+        known.map(Causes::lastFailures).orElse(List.of()));
+  }
+
+  /**
+   * Returns the pending ranks in order. Adjacent ranks with the same state share one entry, so that
+   * worlds with millions of ranks stay small.
+   */
+  public static List<PendingRanks> pending(WorldState world, List<ProcSlot> slots) {
+    List<PendingRanks> runs = new ArrayList<>();
+    int next = 0;
+    for (ProcSlot slot : slots) {
+      int rank = slot.proc().rank().value();
+      addRun(runs, world, next, rank - next, ProcSlot.NO_HOST);
+      if (slot.joined().isEmpty()) {
+        addRun(runs, world, rank, 1, slot.stage().doing());
+      }
+      next = rank + 1;
+    }
+    if (world.shape().isKnown()) {
+      addRun(runs, world, next, world.shape().size() - next, ProcSlot.NO_HOST);
+      return runs;
+    }
+    return List.of();
+  }
+
+  /** Adds a run of ranks or extends the last one; does nothing if {@code count} is 0. */
+  private static void addRun(
+      List<PendingRanks> runs, WorldState world, int first, int count, String doing) {
+    if (count == 0) {
+      return;
+    }
+    int last = runs.size() - 1;
+    if (last >= 0 && continues(runs.get(last), first, doing)) {
+      PendingRanks run = runs.get(last);
+      runs.set(last, new PendingRanks(run.first(), run.count() + count, doing));
+    } else {
+      runs.add(new PendingRanks(world.id().proc(first), count, doing));
+    }
+  }
+
+  private static boolean continues(PendingRanks run, int first, String doing) {
+    return run.doing().equals(doing) && run.first().rank().value() + run.count() == first;
+  }
+}

@@ -1,0 +1,303 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.core.health.Evictions;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Creates worlds and decides which host runs which ranks, at the creation of a world and when a
+ * host arrives (SA-4 to SA-6).
+ */
+public record RankPlacement(MeshState state, Evictions evictions) {
+  /** Limit for procs inside a host's JVM. Any {@link RankSet} of them fits into one message. */
+  private static final int MOST_LOCAL_PROCS_PER_HOST = 100_000;
+
+  // Worlds
+
+  public UpsertWorldReply upsert(WorldRequest request, Instant now) {
+    Optional<WorldState> known = state.world(request.world());
+    boolean isStopping = state.isStopping(request.world());
+    if (!isStopping && known.filter(world -> isRepeated(request, world)).isPresent()) {
+      return new UpsertWorldReply.Accepted(request.world());
+    }
+    Optional<Refusal> refusal =
+        isStopping ? Optional.of(stopping(request.world())) : refusal(request, known);
+    if (refusal.isPresent()) {
+      return new UpsertWorldReply.Refused(refusal.get());
+    }
+    WorldState world = state.worldOrAwaiting(request.world());
+    world.create(request, now);
+    request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
+    state.changed(world);
+    state.publish(world, new WorldEvent.Created(world.id(), request.shape()));
+    List.copyOf(world.hosts().byRank().keySet()).forEach(rank -> schedule(world, rank, now));
+    useDedicatedHosts(world, now);
+    useSpareHosts(world, now);
+    evictions.review(world, now);
+    return new UpsertWorldReply.Accepted(world.id());
+  }
+
+  /** Returns whether the caller repeats a request because it did not receive the answer. */
+  private static boolean isRepeated(WorldRequest request, WorldState world) {
+    return world.request().filter(known -> known.id().equals(request.id())).isPresent();
+  }
+
+  /** Returns why the world can't be created; empty if it can (SA-20). */
+  private Optional<Refusal> refusal(WorldRequest request, Optional<WorldState> known) {
+    Shape shape = request.shape();
+    if (request.world().isReserved()) {
+      return refuse(
+          request.world(),
+          "the name is reserved for hosts, the control plane and clients",
+          "choose a name other than system or user that does not start with \"host\"");
+    }
+    if (!shape.isKnown()) {
+      return refuse(
+          request.world(), "its shape is unknown", "give it a shape such as host=2,slot=4");
+    }
+    if (request.procsPerHost() < 1) {
+      return refuse(
+          request.world(),
+          "procs per host is " + request.procsPerHost(),
+          "give each host at least one proc");
+    }
+    Optional<Refusal> tooMany = tooManyOnOneHost(request);
+    if (tooMany.isPresent()) {
+      return tooMany;
+    }
+    if (known.flatMap(WorldState::request).isPresent()) {
+      return refuse(request.world(), "it already exists", "stop it first, or choose another name");
+    }
+    return known.stream()
+        .flatMap(state -> state.slots().stream())
+        .filter(slot -> !shape.contains(slot.proc().rank()))
+        .findFirst()
+        .flatMap(
+            slot ->
+                refuse(
+                    request.world(),
+                    slot.proc() + " has joined and is outside the shape " + shape,
+                    "use a shape that holds every joined rank"));
+  }
+
+  /** Returns why no host could run its ranks, if that is the case. */
+  Optional<Refusal> tooManyOnOneHost(WorldRequest request) {
+    int mostOnOneHost = Math.min(request.procsPerHost(), request.shape().size());
+    boolean local = request.environment() instanceof Environment.Local;
+    int most = local ? MOST_LOCAL_PROCS_PER_HOST : state.limits().processesPerHost();
+    return mostOnOneHost <= most
+        ? Optional.empty()
+        : refuse(
+            request.world(),
+            "a host would get " + mostOnOneHost + (local ? " LOCAL procs" : " procs"),
+            "give each host at most " + most);
+  }
+
+  private static Optional<Refusal> refuse(WorldId world, String reason, String next) {
+    return Optional.of(new Refusal("world " + world, reason, next));
+  }
+
+  private static Refusal stopping(WorldId world) {
+    return new Refusal("world " + world, "it is being stopped", "try again when it has ended");
+  }
+
+  // Hosts
+
+  /**
+   * Adds a new host and offers it to worlds. A refused host is kept, but no world uses it. Not
+   * called while the whole system stops.
+   *
+   * @return the reason why the host is refused, if it is
+   */
+  public Optional<Refusal> hostArrived(HostNode host, Instant now) {
+    Optional<Refusal> refusal = host.dedicated().flatMap(id -> refusal(id, host));
+    state.hosts().add(host);
+    if (refusal.isPresent()) {
+      state.emit(new Effect.RefuseHost(host, refusal.get()));
+    } else if (host.dedicated().isPresent()) {
+      HostId id = host.dedicated().get();
+      use(host, state.worldOrAwaiting(id.serves()), id.rank().value(), now);
+    } else {
+      offer(host, now);
+    }
+    return refusal;
+  }
+
+  private Optional<Refusal> refusal(HostId id, HostNode host) {
+    String subject = "host " + id + " on " + host.node();
+    if (id.serves().isReserved()) {
+      return Optional.of(
+          new Refusal(
+              subject,
+              "no world may be called " + id.serves(),
+              "start it as a host of another world"));
+    }
+    if (state.isStopping(id.serves())) {
+      return Optional.of(stopping(id.serves()));
+    }
+    return state
+        .world(id.serves())
+        .flatMap(world -> world.hosts().at(id.rank().value()))
+        .map(
+            first ->
+                new Refusal(
+                    subject,
+                    "the host on " + first.node() + " already has this name",
+                    "start it with another host rank"));
+  }
+
+  /**
+   * Offers a host to the worlds that need more hosts, because it is reachable again or has answered
+   * after a take-over. The previous control plane may not have reached it.
+   */
+  public void hostUsable(ClusterNode node, Instant now) {
+    state.hosts().on(node).filter(state.hosts()::isForAnyWorld).ifPresent(host -> offer(host, now));
+  }
+
+  /**
+   * Offers only the given host. All other hosts were already offered to every world that needs one.
+   */
+  private void offer(HostNode host, Instant now) {
+    for (WorldState world : state.worlds()) {
+      OptionalInt wanted = world.wantedHost();
+      if (wanted.isPresent() && !state.isStopping(world.id()) && !world.hosts().isOn(host.node())) {
+        use(host, world, wanted.getAsInt(), now);
+      }
+    }
+  }
+
+  /**
+   * Uses the hosts that were started for this world but have no rank in it. They served an evicted
+   * world of this name, or were refused because their rank was taken.
+   */
+  private void useDedicatedHosts(WorldState world, Instant now) {
+    for (HostNode host : state.hosts().dedicatedTo(world.id())) {
+      int hostRank = host.dedicated().orElseThrow().rank().value();
+      if (world.hosts().at(hostRank).isEmpty()) {
+        use(host, world, hostRank, now);
+      }
+    }
+  }
+
+  private void useSpareHosts(WorldState world, Instant now) {
+    OptionalInt wanted = world.wantedHost();
+    while (wanted.isPresent() && useSpareHost(world, wanted.getAsInt(), now)) {
+      wanted = world.wantedHost();
+    }
+  }
+
+  /** Gives the host rank to a spare host. Returns false if there is none. */
+  boolean useSpareHost(WorldState world, int hostRank, Instant now) {
+    Optional<HostNode> spare = state.hosts().spareFor(world);
+    spare.ifPresent(host -> use(host, world, hostRank, now));
+    return spare.isPresent();
+  }
+
+  /** Assigns the host to a host rank of the world. */
+  void use(HostNode host, WorldState world, int hostRank, Instant now) {
+    state.hosts().use(host);
+    world.hosts().add(hostRank, host);
+    if (world.firstHost().equals(Optional.of(host))) {
+      world.rendezvous(Optional.empty());
+    }
+    state.changed(world);
+    if (world.request().isPresent()) {
+      schedule(world, hostRank, now);
+    }
+  }
+
+  // Ranks
+
+  /** Starts the ranks of the host that were never started. */
+  private void schedule(WorldState world, int hostRank, Instant now) {
+    ProcStarts starts = world.schedule(hostRank, state.nextStart(now));
+    if (!starts.ranks().isEmpty()) {
+      spawn(world, world.hosts().at(hostRank).orElseThrow(), starts);
+    }
+  }
+
+  /**
+   * Requests the host to start these procs. It starts no proc twice. Programs start as soon as
+   * there is a port at which they can find each other.
+   */
+  public void spawn(WorldState world, HostNode host, ProcStarts starts) {
+    WorldRequest request = world.request().orElseThrow();
+    if (world.runsPrograms() && world.rendezvous().isEmpty()) {
+      world.firstHost().ifPresent(h -> state.emit(new Effect.FindPort(h, world.id())));
+    } else {
+      state.emit(
+          new Effect.SpawnProcs(
+              host,
+              starts,
+              request.environment(),
+              request.shape(),
+              world.rendezvous(),
+              world.respawns()));
+    }
+  }
+
+  public void portFound(Effect.FindPort request, int port) {
+    Optional<WorldState> waiting = waiting(request);
+    if (waiting.isPresent()) {
+      WorldState world = waiting.get();
+      String node = request.host().node();
+      String address = node.substring(node.indexOf('@') + 1, node.lastIndexOf(':'));
+      int procsPerHost = world.request().orElseThrow().procsPerHost();
+      world.rendezvous(
+          Optional.of(new Rendezvous(address.replaceAll("[\\[\\]]", ""), port, procsPerHost)));
+      state.changed(world);
+      for (HostNode host : world.hosts().byRank().values()) {
+        ProcStarts.of(world.startsOn(host)).forEach(starts -> spawn(world, host, starts));
+      }
+    }
+  }
+
+  public void portSilent(Effect.FindPort request) {
+    waiting(request).ifPresent(world -> state.emit(request));
+  }
+
+  /** Returns the world of the request, if it still waits for a port of this host. */
+  private Optional<WorldState> waiting(Effect.FindPort request) {
+    return state
+        .world(request.world())
+        .filter(world -> !state.isStopping(world.id()) && world.rendezvous().isEmpty())
+        .filter(world -> world.firstHost().equals(Optional.of(request.host())));
+  }
+
+  /** Repeats a start request that the host did not answer, if any of its procs is still awaited. */
+  public void spawnSilent(Effect.SpawnProcs spawn) {
+    state
+        .world(spawn.procs().world())
+        .filter(world -> !state.isStopping(world.id()) && state.hosts().contains(spawn.host()))
+        .filter(world -> spawn.procs().stream().anyMatch(start -> isScheduled(world, start)))
+        .ifPresent(world -> state.emit(spawn));
+  }
+
+  private static boolean isScheduled(WorldState world, ProcStart start) {
+    return world
+        .slot(start.proc())
+        .filter(slot -> slot.start() == start.start() && world.hasRankOf(slot))
+        .filter(slot -> slot.stage() instanceof ProcSlot.Scheduled || slot.isAssumed())
+        .isPresent();
+  }
+}

@@ -1,0 +1,236 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.core.health.Causes;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldRestarts;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Starts ranks that wait for a host: lost ones (SA-14), those that were stopped to start again
+ * (SA-26), and new ones (SA-28).
+ */
+public record RankRestarts(MeshState state, RankPlacement placement) {
+  /**
+   * The guard of a lost host kills its programs within 4 s. Procs with the mesh's own JVM end at
+   * once.
+   */
+  private static final Duration PROGRAMS_END = Duration.ofSeconds(5);
+
+  // Ends of ranks
+
+  /**
+   * Schedules the restart of a rank whose newest start was lost, if its world is configured for it.
+   * If the old process may still run, its host ends that process.
+   */
+  public void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
+    if (!state.isStopping(world.id())
+        && world.request().isPresent()
+        && world.request().get().recovery() instanceof Recovery.Respawn limits
+        && world.restarts().died(slot, Causes.cut(health.toString()), limits, now)) {
+      state.changed(world);
+    }
+  }
+
+  /**
+   * Handles the end of a rank that is restarted on request (SA-26). Its new host is used from now
+   * on. A host without any other rank of the world is released.
+   */
+  public void stopped(WorldState world, ProcSlot slot) {
+    int rank = slot.proc().rank().value();
+    int before = world.hostRankOf(rank);
+    WorldRestarts.Requested restart = world.restarts().requested().get(rank);
+    world.restarts().stopped(rank);
+    if (restart != null && restart.hostRank().isPresent()) {
+      world.move(rank, restart.hostRank().get());
+      release(world, before);
+      if (rank == 0) {
+        world.rendezvous(Optional.empty());
+      }
+    }
+    state.ledger().remove(slot.proc());
+    world.put(slot.at(new ProcSlot.Stopped()));
+    state.changed(world);
+  }
+
+  /** Handles the end of a rank that its world no longer has (SA-28), and releases its host. */
+  public void removed(WorldState world, ProcSlot slot) {
+    int rank = slot.proc().rank().value();
+    int before = world.hostRankOf(rank);
+    Optional<Integer> destination =
+        Optional.ofNullable(world.restarts().requested().get(rank))
+            .flatMap(WorldRestarts.Requested::hostRank);
+    state.ledger().remove(slot.proc());
+    state.addresses().unbind(slot.proc());
+    world.remove(slot);
+    release(world, before);
+    destination.ifPresent(hostRank -> release(world, hostRank));
+    state.changed(world);
+    if (slot.start() != ProcSlot.NEVER) {
+      state.publish(world, new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Removed()));
+    }
+  }
+
+  private void release(WorldState world, int hostRank) {
+    world.removeEmptyHost(hostRank).ifPresent(state.hosts()::release);
+  }
+
+  /** Returns whether the newest start of the rank has ended. */
+  boolean hasEnded(ProcSlot slot) {
+    return slot.isLost()
+        || slot.hasCompleted()
+        || slot.joined().isPresent() && state.ledger().isGone(slot.proc());
+  }
+
+  /**
+   * Returns whether the rank was lost with its host, and has no lease that would have stopped it.
+   */
+  public boolean mayStillRun(WorldState world, ProcSlot slot) {
+    Optional<ProcHealth> health =
+        slot.stage() instanceof ProcSlot.Lost lost
+            ? Optional.of(lost.health())
+            : state
+                .ledger()
+                .state(slot.proc())
+                .filter(slot::isJoinOf)
+                .map(ProcSupervisionState::health);
+    return !world.respawns()
+        && health.equals(Optional.of(new ProcHealth.Expired(true)))
+        && slot.host().filter(host -> !state.isRemoved(host.clusterNode())).isEmpty();
+  }
+
+  /** Requests the hosts to end these ranks in order. */
+  void end(Collection<ProcSlot> slots) {
+    Map<HostNode, List<ProcStart>> byHost = new LinkedHashMap<>();
+    slots.forEach(
+        slot ->
+            byHost
+                .computeIfAbsent(slot.host().orElseThrow(), host -> new ArrayList<>())
+                .add(new ProcStart(slot.proc(), slot.start())));
+    byHost.forEach(
+        (host, procs) ->
+            ProcStarts.of(procs).forEach(some -> state.emit(new Effect.EndProcs(host, some))));
+  }
+
+  /** Returns why no rank of the world can be restarted or removed, if that is the case. */
+  Optional<Refusal> refusal(WorldId id) {
+    String subject = "world " + id;
+    Optional<WorldState> world = state.world(id).filter(its -> its.request().isPresent());
+    if (world.isEmpty()) {
+      return Optional.of(new Refusal(subject, "it does not exist", "create it first"));
+    }
+    if (state.isStopping(id)) {
+      return Optional.of(new Refusal(subject, "it is being stopped", "create it again"));
+    }
+    return world.get().status().isOver()
+        ? Optional.of(new Refusal(subject, "its programs have ended", "create it again"))
+        : Optional.empty();
+  }
+
+  // Starts
+
+  /** Delays restarts in a world that had programs on a lost host. */
+  public void awaitProgramsEnd(WorldState world) {
+    if (world.runsPrograms()) {
+      world.restarts().hold(true);
+      state.emit(new Effect.StartDeadline(new Deadline.ProgramsEnd(world.id()), PROGRAMS_END));
+    }
+  }
+
+  /** Permits restarts again. */
+  public void programsEnded(WorldId id) {
+    state.world(id).ifPresent(world -> world.restarts().hold(false));
+  }
+
+  /**
+   * Starts waiting ranks if hosts are available. The ranks of a host start together: on the same
+   * host if it is running, else on a spare host. Call this method after every input that may have
+   * changed either.
+   */
+  public void startWaiting(Instant now) {
+    for (WorldState world : state.worlds()) {
+      if (!world.restarts().isReady(world) || state.isStopping(world.id())) {
+        continue;
+      }
+      if (world.restartsJointly()) {
+        restartAll(world, now);
+      } else {
+        world.restarts().waiting(world).forEach((rank, some) -> start(world, rank, some, now));
+      }
+    }
+  }
+
+  /**
+   * Restarts every rank as soon as all hosts are available. If ranks were lost, running procs are
+   * replaced. Otherwise, their actors stop first.
+   */
+  private void restartAll(WorldState world, Instant now) {
+    Map<Integer, RankSet> ranks = world.ranksByHost();
+    List<HostNode> hosts = new ArrayList<>();
+    for (int hostRank : ranks.keySet()) {
+      if (world.hosts().at(hostRank).isEmpty()) {
+        placement.useSpareHost(world, hostRank, now);
+      }
+      world.hosts().at(hostRank).filter(state.hosts()::isUsable).ifPresent(hosts::add);
+    }
+    if (hosts.size() < ranks.size()) {
+      return;
+    }
+    boolean isRequested = world.restarts().isOnlyRequested();
+    List<ProcSlot> running = isRequested ? running(world) : List.of();
+    state.changed(world);
+    if (!running.isEmpty()) {
+      running.forEach(slot -> world.restarts().request(slot, Optional.empty()));
+      end(running);
+      return;
+    }
+    world.rendezvous(Optional.empty());
+    ranks.forEach(
+        (hostRank, some) -> {
+          ProcStarts starts = world.restart(some, hostRank, state.nextStart(now));
+          if (!isRequested) {
+            some.stream().forEach(world.restarts()::missing);
+          }
+          placement.spawn(world, world.hosts().at(hostRank).orElseThrow(), starts);
+        });
+  }
+
+  /** Returns the ranks whose newest start was requested from a host and has not ended. */
+  List<ProcSlot> running(WorldState world) {
+    return world.slots().stream()
+        .filter(slot -> slot.host().isPresent() && !slot.isStopped() && !hasEnded(slot))
+        .toList();
+  }
+
+  private void start(WorldState world, int hostRank, RankSet waiting, Instant now) {
+    if (world.hosts().at(hostRank).isEmpty()) {
+      placement.useSpareHost(world, hostRank, now);
+    }
+    Optional<HostNode> host = world.hosts().at(hostRank).filter(state.hosts()::isUsable);
+    if (host.isPresent()) {
+      ProcStarts starts = world.restart(waiting, hostRank, state.nextStart(now));
+      state.changed(world);
+      placement.spawn(world, host.get(), starts);
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.rankmesh.internal.controlplane.core.routing;
+
+import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Sends the addresses of procs to other procs, and notifies them of changes (RT-1 to RT-3, RT-7).
+ */
+public record Routing(MeshState state) {
+  /** Answers a request for the address of a proc, and notifies the asker of later changes. */
+  public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
+    Optional<JoinRequest> known = state.addresses().find(proc);
+    if (known.isEmpty() || state.ledger().isGone(proc)) {
+      send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, missing(proc)));
+      return;
+    }
+    if (isSubscriber(asker)) {
+      state.addresses().subscribe(asker, proc);
+    }
+    sendAddress(List.of(replyTo), proc, known.get());
+  }
+
+  /** Sends the new address of a proc to all procs that have received an older one. */
+  public void moved(ProcId proc, List<ProcId> subscribers) {
+    unbind(subscribers, proc, List.of());
+    sendAddress(addresses(subscribers), proc, state.addresses().find(proc).orElseThrow());
+  }
+
+  /**
+   * Handles procs that have ended together, and notifies the procs that know their addresses. If a
+   * world is being stopped, they receive one notification at its end instead.
+   */
+  public void ended(List<ProcSupervisionState> gone) {
+    gone.forEach(last -> state.addresses().forgetSubscriber(last.proc()));
+    for (ProcSupervisionState last : gone) {
+      if (!state.isStopping(last.proc().world())) {
+        unbind(state.addresses().forgetDestination(last.proc()), last.proc(), List.of(last));
+      }
+    }
+  }
+
+  /** Handles the end of the detached procs on a node that is gone. */
+  public void detachedEnded(ClusterNode node) {
+    for (ProcId proc : state.addresses().detachedOn(node)) {
+      state.addresses().forgetSubscriber(proc);
+      unbind(state.addresses().forgetDestination(proc), proc, List.of());
+      state.addresses().unbind(proc);
+    }
+  }
+
+  /** Notifies the procs that know addresses in a world that ends (RT-7). */
+  public void ends(WorldState world) {
+    unbind(
+        state.addresses().subscribersOf(world.id()),
+        world.id(),
+        world.allSlots().stream()
+            .flatMap(slot -> state.ledger().state(slot.proc()).stream())
+            .toList());
+  }
+
+  /**
+   * @param gone the last states of the procs under the name
+   */
+  private void unbind(List<ProcId> subscribers, MeshName prefix, List<ProcSupervisionState> gone) {
+    Set<Long> ended = nodes(gone, this::hasProcessEnded);
+    Set<Long> removed =
+        nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired lost && lost.forGood());
+    send(addresses(subscribers), new Unbind(state.epoch(), prefix, ended, removed));
+  }
+
+  private static Set<Long> nodes(
+      List<ProcSupervisionState> procs, Predicate<ProcSupervisionState> selected) {
+    return procs.stream()
+        .filter(selected)
+        .map(proc -> proc.incarnation().nodeUid())
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns whether the host has reported the end of a process that no other proc shared. */
+  private boolean hasProcessEnded(ProcSupervisionState proc) {
+    boolean ownProcess =
+        state
+            .world(proc.proc().world())
+            .flatMap(WorldState::request)
+            .filter(request -> !(request.environment() instanceof Environment.Local))
+            .isPresent();
+    return ownProcess
+        && proc.health() instanceof ProcHealth.Exited exited
+        && (exited.exit().outcome() instanceof Outcome.Exited
+            || exited.exit().outcome() instanceof Outcome.Signaled
+            || exited.exit().outcome() instanceof Outcome.OutOfMemory
+            || exited.exit().outcome() instanceof Outcome.Silent
+            || exited.exit().outcome() instanceof Outcome.LeaseExpired
+            || exited.exit().outcome() instanceof Outcome.Forgotten);
+  }
+
+  /**
+   * Returns whether the asker is notified of address changes. Clients keep no addresses, and procs
+   * that are unknown or gone can't be notified (RT-2).
+   */
+  private boolean isSubscriber(ProcId asker) {
+    return !asker.world().equals(WorldId.USER)
+        && state.addresses().find(asker).isPresent()
+        && !state.ledger().isGone(asker);
+  }
+
+  /**
+   * Returns the addresses of subscribed procs. Each has one, because a proc without an address is
+   * not subscribed.
+   */
+  private List<ProcAddress> addresses(List<ProcId> procs) {
+    return procs.stream()
+        .map(proc -> state.addresses().find(proc).orElseThrow().address())
+        .toList();
+  }
+
+  private void sendAddress(List<ProcAddress> recipients, ProcId proc, JoinRequest entry) {
+    send(recipients, new UpdateAddress(state.epoch(), proc, entry.incarnation(), entry.address()));
+  }
+
+  private void send(List<ProcAddress> recipients, MailboxAdminMessage message) {
+    if (!recipients.isEmpty()) {
+      state.emit(new Effect.NotifyProcs(recipients, message));
+    }
+  }
+
+  /**
+   * Returns the unknown part of the name: the proc or its world. The world of clients always
+   * exists.
+   */
+  private MeshName missing(ProcId proc) {
+    boolean isKnown = proc.world().equals(WorldId.USER) || state.world(proc.world()).isPresent();
+    return isKnown ? proc : proc.world();
+  }
+}

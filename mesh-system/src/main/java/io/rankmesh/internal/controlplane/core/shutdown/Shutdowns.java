@@ -1,0 +1,378 @@
+package io.rankmesh.internal.controlplane.core.shutdown;
+
+import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.internal.controlplane.core.routing.Routing;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.JoinRequest;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.WorldRecord.Ending;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Stops worlds or the whole system (SA-16, SA-17).
+ *
+ * <p>Each proc and host is requested to stop once. While the whole system stops, the state has a
+ * shutdown of the world {@code system}, which waits for all hosts and ends last.
+ */
+public final class Shutdowns {
+  private final MeshState state;
+  private final Routing routing;
+  private final Set<ClusterNode> endingHosts = new HashSet<>();
+  private final List<Waiter> waiters = new ArrayList<>();
+
+  /** A caller that waits for the outcome. It is answered once, when its last world has ended. */
+  private record Waiter(
+      Consumer<ShutdownReport> caller, Set<WorldId> remaining, List<ShutdownReport> parts) {}
+
+  public Shutdowns(MeshState state, Routing routing) {
+    this.state = state;
+    this.routing = routing;
+  }
+
+  /**
+   * Stops the worlds in the scope, or everything if one of them manages the system.
+   *
+   * @return the worlds that are being stopped
+   */
+  public List<WorldId> stop(
+      StopScope scope,
+      Duration procTimeout,
+      Optional<Consumer<ShutdownReport>> caller,
+      Instant now) {
+    List<WorldId> worlds = worlds(scope);
+    boolean everything = scope instanceof StopScope.Everything;
+    if (!everything
+        && worlds.stream()
+            .flatMap(id -> state.world(id).stream())
+            .anyMatch(WorldState::managesSystem)) {
+      return stop(new StopScope.Everything(), procTimeout, caller, now);
+    }
+    for (WorldId world : worlds) {
+      if (state.shutdown(world).isEmpty()) {
+        stop(
+            state.world(world).orElseThrow(),
+            ending(Optional.empty(), everything, procTimeout, now),
+            now);
+      }
+    }
+    List<WorldId> stopping = new ArrayList<>(worlds);
+    if (everything) {
+      stopping.add(WorldId.SYSTEM);
+      stopHosts(procTimeout, now);
+    }
+    caller.ifPresent(
+        its -> waiters.add(new Waiter(its, new TreeSet<>(stopping), new ArrayList<>())));
+    stopping.forEach(this::finishIfComplete);
+    answerWaiters();
+    return worlds;
+  }
+
+  private List<WorldId> worlds(StopScope scope) {
+    if (scope instanceof StopScope.Worlds some) {
+      return some.worlds().stream().distinct().filter(id -> state.world(id).isPresent()).toList();
+    }
+    return state.worlds().stream()
+        .map(WorldState::id)
+        .filter(id -> !id.equals(WorldId.USER))
+        .toList();
+  }
+
+  /** Stops everything because the proc that manages the system is lost (SA-3). */
+  public void stopEverything(Instant now) {
+    stop(new StopScope.Everything(), state.limits().procStop(), Optional.empty(), now);
+  }
+
+  /** Stops the remaining procs of a world that has not recovered in time (SA-13). */
+  public void evict(WorldState world, List<String> causes, Instant now) {
+    stop(world, ending(Optional.of(causes), false, state.limits().procStop(), now), now);
+    if (world.managesSystem()) {
+      stopEverything(now);
+    }
+    finishIfComplete(world.id());
+  }
+
+  private Ending ending(
+      Optional<List<String>> evictedFor, boolean everything, Duration procTimeout, Instant now) {
+    Instant until = now.plus(state.limits().grace(procTimeout));
+    return new Ending(evictedFor, everything, procTimeout, until);
+  }
+
+  private void stop(WorldState world, Ending ending, Instant now) {
+    WorldShutdown shutdown = begin(world.id(), ending, false, now);
+    state.cancelEviction(world);
+    stopProcs(world, shutdown);
+    for (HostNode host : world.hosts().byRank().values()) {
+      shutdown.awaitHost(host.clusterNode());
+      stopOnHost(host, world.id(), ending);
+    }
+  }
+
+  /** Requests the procs to stop, or their host if they run in its JVM. */
+  private void stopProcs(WorldState world, WorldShutdown shutdown) {
+    Map<HostNode, List<ProcStart>> insideHosts = new LinkedHashMap<>();
+    for (ProcSlot slot : world.allSlots()) {
+      if (slot.joined().isPresent() && !state.ledger().isGone(slot.proc())) {
+        if (slot.isInsideHost()) {
+          shutdown.awaitProc(slot.joined().get());
+          insideHosts
+              .computeIfAbsent(slot.host().orElseThrow(), host -> new ArrayList<>())
+              .add(new ProcStart(slot.proc(), slot.start()));
+        } else {
+          stopProc(shutdown, slot.joined().get());
+        }
+      }
+    }
+    Duration timeout = shutdown.ending().procTimeout();
+    insideHosts.forEach(
+        (host, procs) ->
+            ProcStarts.of(procs)
+                .forEach(some -> state.emit(new Effect.StopLocalProcs(host, some, timeout))));
+  }
+
+  private void stopHosts(Duration procTimeout, Instant now) {
+    if (!state.isEnding()) {
+      Ending ending = ending(Optional.empty(), true, procTimeout, now);
+      WorldShutdown system = begin(WorldId.SYSTEM, ending, false, now);
+      for (HostNode host : state.hosts().all()) {
+        system.awaitHost(host.clusterNode());
+        endHost(host, procTimeout);
+      }
+    }
+  }
+
+  /** Begins or restores a shutdown and the timer for the rest of its grace period. */
+  private WorldShutdown begin(WorldId id, Ending ending, boolean isRestored, Instant now) {
+    WorldShutdown shutdown = new WorldShutdown(id, ending, isRestored);
+    state.add(shutdown);
+    state.emit(
+        new Effect.StartDeadline(
+            new Deadline.StopGrace(id), Duration.between(now, ending.until())));
+    return shutdown;
+  }
+
+  private void stopProc(WorldShutdown shutdown, JoinRequest proc) {
+    shutdown.awaitProc(proc);
+    state.emit(
+        new Effect.StopProc(
+            proc.proc(),
+            proc.incarnation(),
+            proc.address(),
+            state.hosts().on(proc.member()),
+            shutdown.ending().procTimeout()));
+  }
+
+  /**
+   * Requests the host to end its procs of the world. The host itself also ends if the whole system
+   * stops, or if the host was started for this world and the world was not evicted.
+   */
+  private void stopOnHost(HostNode host, WorldId world, Ending ending) {
+    boolean endsWithTheWorld = host.dedicated().isPresent() && ending.evictedFor().isEmpty();
+    if (ending.everything() || endsWithTheWorld) {
+      endHost(host, ending.procTimeout());
+    } else {
+      state.emit(new Effect.StopWorldOnHost(host, world, ending.procTimeout()));
+    }
+  }
+
+  /** Requests the host to end itself, only once per host. */
+  public void endHost(HostNode host, Duration timeout) {
+    if (endingHosts.add(host.clusterNode())) {
+      state.emit(new Effect.StopHost(host, timeout));
+    }
+  }
+
+  /** Returns whether the host was requested to end. */
+  public boolean isEnding(HostNode host) {
+    return endingHosts.contains(host.clusterNode());
+  }
+
+  /** Stops a host that arrives while the whole system stops. */
+  public void hostArrivedAtTheEnd(HostNode host) {
+    state.hosts().add(host);
+    state.shutdown(WorldId.SYSTEM).orElseThrow().awaitHost(host.clusterNode());
+    endHost(host, state.limits().procStop());
+  }
+
+  // Repetitions
+
+  /**
+   * Continues a stop that was in progress when the control plane moved. Which hosts and procs were
+   * already notified is unknown, so all are notified again when they report (SA-19).
+   */
+  public void restore(WorldId id, Ending ending, Instant now) {
+    WorldShutdown shutdown = begin(id, ending, true, now);
+    state
+        .world(id)
+        .ifPresent(
+            world -> {
+              state.cancelEviction(world);
+              world.hosts().byRank().values().forEach(h -> shutdown.awaitHost(h.clusterNode()));
+            });
+  }
+
+  /** Repeats the stop request to a host that has reported. */
+  public void repeatToHost(WorldId world, HostNode host) {
+    WorldShutdown shutdown =
+        state.shutdown(world).or(() -> state.shutdown(WorldId.SYSTEM)).orElseThrow();
+    stopOnHost(host, world, shutdown.ending());
+  }
+
+  /** Repeats the stop request to a proc that has joined again. */
+  public void repeatToProc(JoinRequest request) {
+    stopProc(state.shutdown(request.proc().world()).orElseThrow(), request);
+  }
+
+  /** Repeats the request to end a host that did not answer, until the host is gone. */
+  public void hostSilent(Effect.StopHost stop) {
+    if (state.hosts().contains(stop.host()) && endingHosts.contains(stop.host().clusterNode())) {
+      state.emit(stop);
+    }
+  }
+
+  /**
+   * Repeats a stop request that the host did not answer. The repetition ends when the host is gone
+   * or a new world has the same name (SA-16).
+   */
+  public void hostSilent(Effect.StopWorldOnHost stop) {
+    boolean isNewWorld = state.world(stop.world()).isPresent() && !state.isStopping(stop.world());
+    if (state.hosts().contains(stop.host()) && !isNewWorld) {
+      state.emit(stop);
+    }
+  }
+
+  // Answers
+
+  public void procAnswered(ProcStopResult result) {
+    progress(result.proc().world(), shutdown -> shutdown.procAnswered(result));
+  }
+
+  public void procExited(ProcId proc, long start, Instant now) {
+    progress(proc.world(), shutdown -> shutdown.procEnded(proc, start, now));
+  }
+
+  /**
+   * Handles the answer of a host. If {@code world} is empty, the host itself has ended, and the
+   * answer counts for all worlds.
+   */
+  public void hostAnswered(Optional<WorldId> world, HostStopResult result) {
+    if (world.isPresent()) {
+      progress(world.get(), shutdown -> shutdown.hostAnswered(result));
+    } else {
+      progressAll(shutdown -> shutdown.hostAnswered(result));
+    }
+  }
+
+  /**
+   * Stops waiting for a removed node. A new host on the same node will be requested to stop, too.
+   */
+  public void nodeGone(ClusterNode node) {
+    endingHosts.remove(node);
+    progressAll(shutdown -> shutdown.nodeGone(node));
+  }
+
+  private void progress(WorldId world, Consumer<WorldShutdown> input) {
+    state.shutdown(world).ifPresent(input);
+    finishIfComplete(world);
+  }
+
+  private void progressAll(Consumer<WorldShutdown> input) {
+    List<WorldShutdown> all = state.shutdowns();
+    all.forEach(input);
+    all.forEach(shutdown -> finishIfComplete(shutdown.world()));
+  }
+
+  // The end
+
+  /**
+   * Ends the stop of a world when its grace period has expired, even if answers are missing. The
+   * period is extended as long as processes end: many JVMs on few CPUs take longer.
+   */
+  public void graceOver(WorldId world, Instant now) {
+    Instant extended =
+        state.shutdowns().stream()
+            .filter(s -> world.equals(WorldId.SYSTEM) || world.equals(s.world()))
+            .map(shutdown -> shutdown.lastEnd().plus(state.limits().stopMargin()))
+            .max(Comparator.naturalOrder())
+            .orElse(now);
+    if (extended.isAfter(now)) {
+      Duration rest = Duration.between(now, extended);
+      state.emit(new Effect.StartDeadline(new Deadline.StopGrace(world), rest));
+      return;
+    }
+    if (world.equals(WorldId.SYSTEM)) {
+      state.shutdowns().stream().filter(s -> !s.world().equals(world)).forEach(this::finish);
+    }
+    state.shutdown(world).ifPresent(this::finish);
+  }
+
+  /** The shutdown of the system is complete only after that of all worlds. */
+  private void finishIfComplete(WorldId world) {
+    state
+        .shutdown(world)
+        .filter(WorldShutdown::isComplete)
+        .filter(s -> !world.equals(WorldId.SYSTEM) || state.shutdowns().size() == 1)
+        .ifPresent(this::finish);
+  }
+
+  private void finish(WorldShutdown shutdown) {
+    WorldId id = shutdown.world();
+    state.remove(shutdown);
+    state.emit(new Effect.CancelDeadline(new Deadline.StopGrace(id)));
+    state.world(id).ifPresent(world -> remove(world, shutdown));
+    for (Waiter waiter : waiters) {
+      if (waiter.remaining().remove(id)) {
+        waiter.parts().add(shutdown.outcome());
+      }
+    }
+    answerWaiters();
+    if (id.equals(WorldId.SYSTEM)) {
+      state.emit(new Effect.EndSystem());
+    } else {
+      finishIfComplete(WorldId.SYSTEM);
+    }
+  }
+
+  private void remove(WorldState world, WorldShutdown shutdown) {
+    routing.ends(world);
+    state.remove(world);
+    if (!shutdown.isEviction()) {
+      world.hosts().byRank().values().stream()
+          .filter(host -> host.dedicated().isPresent())
+          .forEach(host -> state.hosts().remove(host.node()));
+    }
+    state.publish(world, shutdown.end());
+  }
+
+  private void answerWaiters() {
+    for (Waiter waiter : List.copyOf(waiters)) {
+      if (waiter.remaining().isEmpty()) {
+        waiters.remove(waiter);
+        state.emit(new Effect.Answer(waiter.caller(), ShutdownReport.join(waiter.parts())));
+      }
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.rankmesh.internal.controlplane.core.state;
+
+import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** An action that the core has decided on; {@code EffectRunner} runs it. */
+public sealed interface Effect {
+  /** Requests the host to start these procs and awaits its answer (SA-6). */
+  record SpawnProcs(
+      HostNode host,
+      ProcStarts procs,
+      Environment environment,
+      Shape shape,
+      Optional<Rendezvous> rendezvous,
+      boolean isLeased)
+      implements Effect {}
+
+  /** Requests a free port of the host for the programs of this world. */
+  record FindPort(HostNode host, WorldId world) implements Effect {}
+
+  /** Notifies the host that no world uses it. */
+  record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
+
+  /** Requests the host to end procs that start again, or whose ranks were removed. */
+  record EndProcs(HostNode host, ProcStarts procs) implements Effect {}
+
+  /**
+   * Requests the proc to stop.
+   *
+   * @param host the host of a JVM proc that has no cluster node of its own
+   */
+  record StopProc(
+      ProcId proc,
+      Incarnation incarnation,
+      ProcAddress address,
+      Optional<HostNode> host,
+      Duration timeout)
+      implements Effect {}
+
+  /** Requests the host to stop procs inside its JVM. */
+  record StopLocalProcs(HostNode host, ProcStarts procs, Duration timeout) implements Effect {}
+
+  /** Requests the host to end its procs of this world. */
+  record StopWorldOnHost(HostNode host, WorldId world, Duration timeout) implements Effect {}
+
+  /** Requests the host to end all its procs, then itself. */
+  record StopHost(HostNode host, Duration timeout) implements Effect {}
+
+  /** Calls {@link Worlds#deadlineOver} after the given time. */
+  record StartDeadline(Deadline deadline, Duration after) implements Effect {}
+
+  /** Cancels the call of {@link Worlds#deadlineOver} for this deadline. */
+  record CancelDeadline(Deadline deadline) implements Effect {}
+
+  /**
+   * Calls {@link Worlds#ownerLost} if this subscriber does not subscribe or renew its subscription
+   * in time.
+   */
+  record AwaitOwner(ProcAddress subscriber) implements Effect {}
+
+  /** Answers a caller that has waited for the outcome of a stop. */
+  record Answer(Consumer<ShutdownReport> caller, ShutdownReport report) implements Effect {}
+
+  /** Sends the event to the subscribers whose filter matches the labels of its world. */
+  record Publish(WorldEvent.Change event, Labels worldLabels) implements Effect {}
+
+  /** Sends a change of the address book to procs (RT-2, RT-3, RT-7). */
+  record NotifyProcs(List<ProcAddress> recipients, MailboxAdminMessage message) implements Effect {}
+
+  /** Downs a node whose process has ended, without waiting for the failure detector. */
+  record DownNode(ClusterNode node) implements Effect {}
+
+  /** Ends the control plane after everything has stopped. */
+  record EndSystem() implements Effect {}
+
+  /** A deadline with one timer, which can be cancelled. */
+  sealed interface Deadline {
+    WorldId world();
+
+    /**
+     * The end of the grace period of a stopping world or, for {@code system}, of the whole system
+     * (SA-16, SA-17).
+     */
+    record StopGrace(WorldId world) implements Deadline {}
+
+    /** The time at which a world is evicted because it has not recovered (SA-13). */
+    record Eviction(WorldId world) implements Deadline {}
+
+    /** The time at which the programs of a lost host have certainly ended (SA-14). */
+    record ProgramsEnd(WorldId world) implements Deadline {}
+  }
+}

@@ -1,0 +1,77 @@
+package io.rankmesh.internal.controlplane.core.state;
+
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.ProcId;
+import java.util.Optional;
+
+/**
+ * The request of a proc to join. It also describes the proc after it has joined.
+ *
+ * @param member the cluster member that the proc depends on: the proc's own node or, if that is no
+ *     member, the node of its host
+ */
+public record JoinRequest(
+    ProcId proc,
+    Incarnation incarnation,
+    String node,
+    ClusterNode member,
+    long pid,
+    ProcAddress address,
+    Labels labels,
+    ProcLifecycle lifecycle) {
+  /** Creates the request of a proc whose node is a member of the cluster. */
+  public JoinRequest(
+      ProcId proc,
+      Incarnation incarnation,
+      String node,
+      long pid,
+      ProcAddress address,
+      Labels labels,
+      ProcLifecycle lifecycle) {
+    this(
+        proc,
+        incarnation,
+        node,
+        new ClusterNode(node, incarnation.nodeUid()),
+        pid,
+        address,
+        labels,
+        lifecycle);
+  }
+
+  /**
+   * Returns the same request with the world's own name object, to save the memory of deserialized
+   * copies.
+   */
+  public JoinRequest in(WorldState world) {
+    return new JoinRequest(
+        world.id().proc(proc.rank().value()),
+        incarnation,
+        node,
+        member,
+        pid,
+        address,
+        labels,
+        lifecycle);
+  }
+
+  /** Returns the node of the proc, which need not be a member of the cluster. */
+  ClusterNode ownNode() {
+    return new ClusterNode(node, incarnation.nodeUid());
+  }
+
+  /**
+   * Returns the slot of the joined proc. The host that started the proc is taken from the known
+   * slot.
+   */
+  public ProcSlot slot(Optional<ProcSlot> known) {
+    Optional<HostNode> host =
+        known.filter(slot -> slot.start() == incarnation.start()).flatMap(ProcSlot::host);
+    return new ProcSlot(proc, incarnation.start(), host, new ProcSlot.Joined(this));
+  }
+}

@@ -1,0 +1,238 @@
+package io.rankmesh.internal.controlplane.core.state;
+
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.core.Worlds;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.RecordVersion;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The state of the control plane that all decisions share, and the effects of the current input.
+ *
+ * <p>An input changes this state and {@linkplain #emit emits} effects. {@link Worlds#takeEffects}
+ * returns them.
+ */
+public final class MeshState {
+  /** Maximum number of removed nodes and of ended worlds that are remembered. */
+  private static final int REMEMBERED = 1_000;
+
+  private final Epoch epoch;
+  private final Limits limits;
+  private final Map<WorldId, WorldState> worlds = new TreeMap<>();
+  private final Map<WorldId, WorldShutdown> shutdowns = new TreeMap<>();
+  private final SupervisionLedger ledger = new SupervisionLedger();
+  private final AddressBook addresses = new AddressBook();
+  private final HostPool hosts = new HostPool();
+  private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
+  private final Map<WorldId, Long> endedWorlds = new Latest<>();
+  private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
+  private Set<WorldId> changed = new TreeSet<>();
+  private List<Effect> effects = new ArrayList<>();
+  private long lastStart;
+  private long lastRevision;
+
+  private static final class Latest<K, V> extends LinkedHashMap<K, V> {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
+      return size() > REMEMBERED;
+    }
+  }
+
+  public MeshState(Epoch epoch, Limits limits) {
+    this.epoch = epoch;
+    this.limits = limits;
+  }
+
+  public Epoch epoch() {
+    return epoch;
+  }
+
+  public Limits limits() {
+    return limits;
+  }
+
+  public SupervisionLedger ledger() {
+    return ledger;
+  }
+
+  public AddressBook addresses() {
+    return addresses;
+  }
+
+  public HostPool hosts() {
+    return hosts;
+  }
+
+  // Effects and changes
+
+  public void emit(Effect effect) {
+    effects.add(effect);
+  }
+
+  public void publish(WorldState world, WorldEvent.Change event) {
+    emit(new Effect.Publish(event, world.labels()));
+  }
+
+  /** Returns the effects since the last call. */
+  public List<Effect> takeEffects() {
+    List<Effect> taken = effects;
+    effects = new ArrayList<>();
+    return taken;
+  }
+
+  /** Marks a world whose record must be stored. Worlds that are not created yet are not stored. */
+  public void changed(WorldState world) {
+    if (world.request().isPresent()) {
+      changed.add(world.id());
+    }
+  }
+
+  /** Returns the worlds whose records have changed since the last call. */
+  public Set<WorldId> takeChanged() {
+    Set<WorldId> taken = changed;
+    changed = new TreeSet<>();
+    return taken;
+  }
+
+  /** Returns a version for the next record, larger than all versions before. */
+  public RecordVersion nextVersion() {
+    lastRevision++;
+    return new RecordVersion(epoch, lastRevision);
+  }
+
+  // Worlds
+
+  /** Returns all worlds, ordered by name. */
+  public List<WorldState> worlds() {
+    return List.copyOf(worlds.values());
+  }
+
+  public Optional<WorldState> world(WorldId id) {
+    return Optional.ofNullable(worlds.get(id));
+  }
+
+  public WorldState worldOrAwaiting(WorldId id) {
+    return worlds.computeIfAbsent(id, WorldState::new);
+  }
+
+  /** Removes a world with its slots, addresses and supervision (RT-7), and releases its hosts. */
+  public void remove(WorldState world) {
+    changed(world);
+    worlds.remove(world.id());
+    ended(world.id(), world.newestStart());
+    ledger.remove(world.id());
+    addresses.unbind(world.id());
+    world.hosts().byRank().values().forEach(hosts::release);
+  }
+
+  public void cancelEviction(WorldState world) {
+    if (world.evictionAt().isPresent()) {
+      changed(world);
+      world.evictionAt(Optional.empty());
+      emit(new Effect.CancelDeadline(new Deadline.Eviction(world.id())));
+    }
+  }
+
+  // Worlds that are being stopped. While the whole system stops, `system` is one of them.
+
+  public void add(WorldShutdown shutdown) {
+    WorldId id = shutdown.world();
+    shutdowns.put(id, shutdown);
+    world(id).ifPresentOrElse(this::changed, () -> changed.add(id));
+  }
+
+  public void remove(WorldShutdown shutdown) {
+    shutdowns.remove(shutdown.world());
+  }
+
+  public Optional<WorldShutdown> shutdown(WorldId world) {
+    return Optional.ofNullable(shutdowns.get(world));
+  }
+
+  public List<WorldShutdown> shutdowns() {
+    return List.copyOf(shutdowns.values());
+  }
+
+  /** Returns whether the whole system is being stopped, so that nothing new may start. */
+  public boolean isEnding() {
+    return shutdowns.containsKey(WorldId.SYSTEM);
+  }
+
+  public boolean isStopping(WorldId world) {
+    return isEnding() || shutdowns.containsKey(world);
+  }
+
+  // Hosts that are being drained
+
+  /** Returns the hosts that are being drained, with whether ranks that can't move are stopped. */
+  public Map<HostNode, Boolean> drains() {
+    return Collections.unmodifiableMap(drains);
+  }
+
+  public void drain(HostNode host, boolean isForced) {
+    hosts.draining(host, true);
+    if (!Optional.of(isForced).equals(Optional.ofNullable(drains.put(host, isForced)))) {
+      changed.add(WorldId.SYSTEM);
+    }
+  }
+
+  /** Ends the drain of a host. Does nothing if it is not being drained. */
+  public void cancelDrain(HostNode host) {
+    if (drains.remove(host) != null) {
+      changed.add(WorldId.SYSTEM);
+      if (hosts.contains(host)) {
+        hosts.draining(host, false);
+      }
+    }
+  }
+
+  // Incarnations. Late messages from removed nodes and ended worlds are ignored (SA-21).
+
+  public void removed(ClusterNode node) {
+    removedNodes.put(node, true);
+  }
+
+  public boolean isRemoved(ClusterNode node) {
+    return removedNodes.containsKey(node);
+  }
+
+  /** Records that a world has ended, with the newest start number of its procs. */
+  public void ended(WorldId world, long newestStart) {
+    endedWorlds.merge(world, newestStart, Math::max);
+    startUsed(newestStart);
+  }
+
+  /** Returns the newest start number of the ended worlds with this name, or -1. */
+  public long endedStart(WorldId world) {
+    return endedWorlds.getOrDefault(world, -1L);
+  }
+
+  /**
+   * Returns a new start number: the current time in milliseconds, but always larger than all
+   * earlier numbers, because clocks can go back and world names are reused.
+   */
+  public long nextStart(Instant now) {
+    lastStart = Math.max(now.toEpochMilli(), lastStart + 1);
+    return lastStart;
+  }
+
+  /** Records a start number that an earlier control plane has used. */
+  public void startUsed(long start) {
+    lastStart = Math.max(lastStart, start);
+  }
+}

@@ -1,0 +1,217 @@
+package io.rankmesh.internal.controlplane.core.state;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.WorldSupervisionReply;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The health of every supervised proc, indexed by world and by node.
+ *
+ * <p>The unhealthy procs of a world are stored separately, so that the cost of a change does not
+ * depend on the size of the world.
+ */
+public final class SupervisionLedger {
+  private static final int GONE = 3;
+
+  /**
+   * Maximum number of failures that are kept per proc, because an actor may fail and be replaced
+   * for as long as its proc runs. More than one report contains, so that a repeated report is
+   * recognized.
+   */
+  public static final int MAX_FAILURES = 100;
+
+  private final Map<WorldId, WorldEntry> worlds = new HashMap<>();
+  private final Multimap<ClusterNode, ProcId> byNode = new Multimap<>();
+  private final Set<ClusterNode> unreachable = new HashSet<>();
+
+  private static final class WorldEntry {
+    final Map<ProcId, Entry> procs = new HashMap<>();
+    final Map<ProcId, ProcSupervisionState> unhealthy = new TreeMap<>();
+  }
+
+  private record Entry(JoinRequest join, ProcSupervisionState state) {
+    static Entry of(JoinRequest join, ProcHealth health, List<ActorSupervisionEvent> failedActors) {
+      return new Entry(
+          join,
+          new ProcSupervisionState(
+              join.proc(), join.incarnation(), join.address(), health, failedActors));
+    }
+  }
+
+  /**
+   * Starts the supervision of a proc, or restarts it after a new join. The proc is alive unless its
+   * node is unreachable.
+   */
+  public void start(JoinRequest join) {
+    entry(join.proc()).ifPresent(before -> unindex(before.join()));
+    ProcHealth health =
+        isUnreachable(join.member()) ? new ProcHealth.Expired(false) : new ProcHealth.Alive();
+    put(Entry.of(join, health, List.of()));
+    byNode.add(join.member(), join.proc());
+  }
+
+  private void unindex(JoinRequest join) {
+    byNode.remove(join.member(), join.proc());
+  }
+
+  /**
+   * Records a report on a proc's health.
+   *
+   * @return the new state if it has changed; empty also if the proc is not supervised (SA-11)
+   */
+  public Optional<ProcSupervisionState> update(ProcId proc, ProcHealth health) {
+    return entry(proc).flatMap(entry -> change(entry, health, List.of()));
+  }
+
+  /**
+   * Records the report of a proc's agent: the health of the proc, and the actors that failed since
+   * the last report (SA-10). Only the cluster can find an unreachable proc alive again.
+   *
+   * @return the new state if it has changed
+   */
+  public Optional<ProcSupervisionState> update(ProcSupervisionState report) {
+    return entry(report.proc())
+        .flatMap(
+            entry -> {
+              ProcHealth known = entry.state().health();
+              ProcHealth health =
+                  report.health() instanceof ProcHealth.Alive ? known : report.health();
+              return change(entry, health, report.failedActors());
+            });
+  }
+
+  /** Records a report on every proc of a node, and returns the states that have changed. */
+  public List<ProcSupervisionState> updateNode(ClusterNode node, ProcHealth health) {
+    if (isUnreachable(health)) {
+      unreachable.add(node);
+    } else {
+      unreachable.remove(node);
+    }
+    return byNode.get(node).stream().flatMap(proc -> update(proc, health).stream()).toList();
+  }
+
+  public boolean isUnreachable(ClusterNode node) {
+    return unreachable.contains(node);
+  }
+
+  public Optional<ProcSupervisionState> state(ProcId proc) {
+    return entry(proc).map(Entry::state);
+  }
+
+  /** Returns whether the proc can never answer again because it ended or its node was removed. */
+  public boolean isGone(ProcId proc) {
+    return state(proc).filter(state -> isFinal(state.health())).isPresent();
+  }
+
+  /** Returns whether the system must end with this proc (SA-3). */
+  public boolean managesSystem(ProcId proc) {
+    return entry(proc)
+        .filter(e -> e.join().lifecycle() == ProcLifecycle.MANAGING_SYSTEM)
+        .isPresent();
+  }
+
+  /** Returns the unhealthy procs of a world in rank order. */
+  public Collection<ProcSupervisionState> unhealthy(WorldId world) {
+    return worlds.containsKey(world) ? worlds.get(world).unhealthy.values() : List.of();
+  }
+
+  /** Returns the answer to a supervision query (SA-9). */
+  public WorldSupervisionReply query(WorldId world) {
+    return worlds.containsKey(world)
+        ? new WorldSupervisionReply.Supervised(world, List.copyOf(unhealthy(world)))
+        : new WorldSupervisionReply.NotSupervised(world);
+  }
+
+  /** Ends the supervision of a proc that was stopped to start again. */
+  public void remove(ProcId proc) {
+    entry(proc)
+        .ifPresent(
+            entry -> {
+              unindex(entry.join());
+              worlds.get(proc.world()).procs.remove(proc);
+              worlds.get(proc.world()).unhealthy.remove(proc);
+            });
+  }
+
+  /** Removes a world and all its procs. */
+  void remove(WorldId world) {
+    WorldEntry entry = worlds.remove(world);
+    if (entry != null) {
+      entry.procs.values().forEach(its -> unindex(its.join()));
+    }
+  }
+
+  private Optional<ProcSupervisionState> change(
+      Entry entry, ProcHealth reported, List<ActorSupervisionEvent> failed) {
+    ProcSupervisionState old = entry.state();
+    ProcHealth health = after(old.health(), reported);
+    Set<ActorSupervisionEvent> all = new LinkedHashSet<>(old.failedActors());
+    if (!all.addAll(failed) && health.equals(old.health())) {
+      return Optional.empty();
+    }
+    List<ActorSupervisionEvent> latest =
+        all.stream().skip(Math.max(0, all.size() - MAX_FAILURES)).toList();
+    Entry changed = Entry.of(entry.join(), health, latest);
+    put(changed);
+    return Optional.of(changed.state());
+  }
+
+  private void put(Entry entry) {
+    ProcId proc = entry.state().proc();
+    WorldEntry world = worlds.computeIfAbsent(proc.world(), w -> new WorldEntry());
+    world.procs.put(proc, entry);
+    if (entry.state().isHealthy()) {
+      world.unhealthy.remove(proc);
+    } else {
+      world.unhealthy.put(proc, entry.state());
+    }
+  }
+
+  private Optional<Entry> entry(ProcId proc) {
+    WorldEntry world = worlds.get(proc.world());
+    return world == null ? Optional.empty() : Optional.ofNullable(world.procs.get(proc));
+  }
+
+  /**
+   * Returns the health after the report {@code reported}. The more severe state wins, and the
+   * earlier one if both are equally severe. The exit of a process outranks the removal of its node
+   * because the exit is more precise. The only way back is from temporarily unreachable to alive.
+   */
+  public static ProcHealth after(ProcHealth known, ProcHealth reported) {
+    boolean comesBack = isUnreachable(known) && reported instanceof ProcHealth.Alive;
+    return comesBack || rank(reported) > rank(known) ? reported : known;
+  }
+
+  /** Returns whether the proc has ended, as opposed to being unreachable. */
+  public static boolean isFinal(ProcHealth health) {
+    return rank(health) >= GONE;
+  }
+
+  private static boolean isUnreachable(ProcHealth health) {
+    return health instanceof ProcHealth.Expired expired && !expired.forGood();
+  }
+
+  private static int rank(ProcHealth health) {
+    if (health instanceof ProcHealth.Alive) {
+      return 0;
+    }
+    if (health instanceof ProcHealth.Expired expired) {
+      return expired.forGood() ? GONE : 1;
+    }
+    return health instanceof ProcHealth.ConnectionFailure ? 2 : GONE + 1;
+  }
+}

@@ -1,0 +1,144 @@
+package io.rankmesh.internal.controlplane.core.state;
+
+import io.rankmesh.admin.ProcEnd;
+import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.system.WorldRecord.Ending;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** One world that is being stopped: which procs and hosts were notified, and their answers. */
+public final class WorldShutdown {
+  private final WorldId world;
+  private final Ending ending;
+  private final boolean isRestored;
+  private final Map<ProcId, Incarnation> requested = new HashMap<>();
+  private final Map<ProcId, ClusterNode> awaitedProcs = new TreeMap<>();
+  private final Map<String, ClusterNode> awaitedHosts = new TreeMap<>();
+  private final Set<MeshName> stopped = new LinkedHashSet<>();
+  private final List<ActorId> actorsStopped = new ArrayList<>();
+  private final List<ActorId> actorsAborted = new ArrayList<>();
+  private final Map<ProcId, ProcEnd> ended = new TreeMap<>();
+  private Instant lastEnd = Instant.EPOCH;
+
+  /**
+   * @param isRestored whether the stop began under a previous control plane. Which procs and hosts
+   *     were notified is then unknown.
+   */
+  public WorldShutdown(WorldId world, Ending ending, boolean isRestored) {
+    this.world = world;
+    this.ending = ending;
+    this.isRestored = isRestored;
+  }
+
+  public WorldId world() {
+    return world;
+  }
+
+  public Ending ending() {
+    return ending;
+  }
+
+  public boolean isRestored() {
+    return isRestored;
+  }
+
+  /**
+   * Returns whether the world was evicted, not stopped by a user. Hosts that were started for an
+   * evicted world stay up for a new world of the same name.
+   */
+  public boolean isEviction() {
+    return ending.evictedFor().isPresent();
+  }
+
+  /** Returns the event that subscribers receive when the stop is complete. */
+  public WorldEvent.Change end() {
+    return ending
+        .evictedFor()
+        .<WorldEvent.Change>map(causes -> new WorldEvent.Evicted(world, causes))
+        .orElseGet(() -> new WorldEvent.Stopped(world));
+  }
+
+  public void awaitProc(JoinRequest proc) {
+    requested.put(proc.proc(), proc.incarnation());
+    awaitedProcs.put(proc.proc(), proc.member());
+  }
+
+  public void awaitHost(ClusterNode node) {
+    awaitedHosts.put(node.address(), node);
+  }
+
+  /** Handles the answer of a proc. Answers of other incarnations are ignored (SA-21). */
+  public void procAnswered(ProcStopResult result) {
+    if (!result.incarnation().equals(requested.get(result.proc()))) {
+      return;
+    }
+    if (result.ignored().isEmpty() && stopped.add(result.proc())) {
+      actorsStopped.addAll(result.stopped());
+      actorsAborted.addAll(result.aborted());
+    }
+    awaitedProcs.remove(result.proc());
+  }
+
+  /** Returns when the last process has ended; long ago if none has. */
+  public Instant lastEnd() {
+    return lastEnd;
+  }
+
+  /** Stops waiting for a proc whose process has ended and can't answer any more. */
+  public void procEnded(ProcId proc, long start, Instant now) {
+    lastEnd = now;
+    if (requested.containsKey(proc) && requested.get(proc).start() == start) {
+      awaitedProcs.remove(proc);
+    }
+  }
+
+  public void hostAnswered(HostStopResult result) {
+    awaitedHosts.remove(result.node());
+    result
+        .each()
+        .filter(end -> end.proc().world().equals(world))
+        .forEach(
+            end -> {
+              ended.put(end.proc(), end);
+              awaitedProcs.remove(end.proc());
+            });
+  }
+
+  /** Stops waiting for a node that is gone, and for all procs on it. */
+  public void nodeGone(ClusterNode node) {
+    awaitedHosts.values().removeIf(node::equals);
+    awaitedProcs.values().removeIf(node::equals);
+  }
+
+  public boolean isComplete() {
+    return awaitedProcs.isEmpty() && awaitedHosts.isEmpty();
+  }
+
+  public ShutdownReport outcome() {
+    List<String> unanswered = new ArrayList<>();
+    awaitedProcs.forEach((proc, node) -> unanswered.add("proc " + proc + " on " + node));
+    awaitedHosts.keySet().forEach(node -> unanswered.add("host on " + node));
+    return new ShutdownReport(
+        world.equals(WorldId.SYSTEM) ? List.of() : List.of(world),
+        List.copyOf(stopped),
+        List.copyOf(actorsStopped),
+        List.copyOf(actorsAborted),
+        List.copyOf(ended.values()),
+        List.copyOf(unanswered));
+  }
+}
