@@ -62,7 +62,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What mesh.jar doesn't bring along: docs/performance.md puts both on the class path. -->
+        <!-- What mesh.jar doesn't bring along: docs/reference/performance.md puts both on the class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

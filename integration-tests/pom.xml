@@ -115,7 +115,7 @@
 
   <profiles>
     <profile>
-      <!-- A mesh under faults, instead of the other integration tests: docs/reliability.md. -->
+      <!-- A mesh under faults, instead of the other integration tests: docs/explanation/fault-tolerance.md. -->
       <id>chaos</id>
       <properties>
         <mesh.chaos.seed/>

@@ -19,14 +19,14 @@ class ReadmeTest {
     Documentation.assertJavaIsPartOf(
         "README.md", source("Greeter.java"), source("ReadmeExample.java"));
     Documentation.assertJavaIsPartOf(
-        "docs/guide.md",
+        "docs/how-to/use-actors.md",
         source("Ring.java"),
         source("Counter.java"),
         source("SlicesExample.java"),
         source("OwnerExample.java"),
         source("RespawnExample.java"),
         source("ResizeExample.java"));
-    Documentation.assertJavaIsPartOf("docs/programs.md", source("ProgramsExample.java"));
+    Documentation.assertJavaIsPartOf("docs/how-to/run-programs.md", source("ProgramsExample.java"));
   }
 
   private static Path source(String file) {

@@ -24,7 +24,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/testing.md for SystemActor and ProcAgent. They use only the public API. */
+/**
+ * The examples of docs/how-to/test.md for SystemActor and ProcAgent. They use only the public API.
+ */
 class ProtocolsTest {
   private final ActorTestKit kit =
       ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));

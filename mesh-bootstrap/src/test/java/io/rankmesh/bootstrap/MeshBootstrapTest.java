@@ -92,7 +92,7 @@ class MeshBootstrapTest {
             }
             """
                 .formatted(MeshRoles.SYSTEM, MeshRoles.HOST, endpoints, port));
-    List<String> documented = Documentation.blocks("docs/embedding.md", "hocon");
+    List<String> documented = Documentation.blocks("docs/how-to/embed.md", "hocon");
     Config settings =
         own.withFallback(
                 ConfigFactory.parseString(

@@ -39,7 +39,8 @@ class NewCommandTest {
     Main.run("new", project.toString());
     try (Stream<Path> files = Files.walk(project)) {
       Documentation.assertJavaIsPartOf(
-          "docs/first-program.md", files.filter(Files::isRegularFile).toArray(Path[]::new));
+          "docs/tutorial/first-program.md",
+          files.filter(Files::isRegularFile).toArray(Path[]::new));
     }
   }
 }

@@ -20,7 +20,7 @@ public final class Documentation {
   /**
    * Returns the code blocks of a page, in order.
    *
-   * @param page path in the repository, such as {@code docs/guide.md}
+   * @param page path in the repository, such as {@code docs/how-to/use-actors.md}
    * @param language as after the backticks, such as {@code java}
    */
   public static List<String> blocks(String page, String language) {

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/testing.md. */
+/** The examples of docs/how-to/test.md. */
 @MeshTest
 class TallyTest {
   @Test
@@ -59,7 +59,7 @@ class TallyTest {
   @Test
   void theCodeInTheDocumentationIsTested() {
     Documentation.assertJavaIsPartOf(
-        "docs/testing.md",
+        "docs/how-to/test.md",
         Path.of("src/test/java/io/rankmesh/testkit/Tally.java"),
         Path.of("src/test/java/io/rankmesh/testkit/TallyTest.java"),
         Path.of("src/test/java/com/example/ProtocolsTest.java"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ExamplesIT {
   @Test
   void runsAsDescribedInTheReadme() throws Exception {
-    String guide = Files.readString(Path.of("../docs/guide.md"));
+    String guide = Files.readString(Path.of("../docs/how-to/use-actors.md"));
     List<MatchResult> commands =
         Pattern.compile("integration-tests/target/classes \\\\\n +(io\\S+) (.+)")
             .matcher(guide)

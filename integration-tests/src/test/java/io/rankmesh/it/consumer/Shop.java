@@ -6,7 +6,7 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import java.util.concurrent.CompletableFuture;
 
-/** An application with its own cluster. The example of docs/embedding.md. */
+/** An application with its own cluster. The example of docs/how-to/embed.md. */
 public final class Shop {
   private Shop() {}
 

@@ -68,7 +68,7 @@ class DependencyIT {
 
   @Test
   void meshBomSetsTheVersionsAsDocumented() throws Exception {
-    String documented = Documentation.blocks("docs/embedding.md", "xml").get(0);
+    String documented = Documentation.blocks("docs/how-to/embed.md", "xml").get(0);
     String withoutVersion = TESTKIT.replaceAll("<version>[^<]*</version>", "");
     int end = documented.lastIndexOf("</dependencies>");
     runs("", documented.substring(0, end) + withoutVersion + documented.substring(end));

@@ -31,11 +31,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The instructions of docs/embedding.md: a mesh joins the cluster of an application, {@code shop}.
+ * The instructions of docs/how-to/embed.md: a mesh joins the cluster of an application, {@code
+ * shop}.
  */
 @Tag("faults")
 class EmbeddingIT {
-  private static final String PAGE = "docs/embedding.md";
+  private static final String PAGE = "docs/how-to/embed.md";
   private static final List<String> BLOCKS = Documentation.blocks(PAGE, "hocon");
 
   /** The settings of the application before the update. */

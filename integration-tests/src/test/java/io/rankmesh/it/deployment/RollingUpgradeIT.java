@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The upgrade of a running mesh, in the order of docs/deploying.md. */
+/** The upgrade of a running mesh, in the order of docs/how-to/deploy.md. */
 @Tag("faults")
 class RollingUpgradeIT {
   private static final int NODES = 3;
