@@ -1,7 +1,7 @@
 /**
- * Casts on a node (AM-3, AM-4). One envelope per node travels over the link, in order with all
- * other messages that this node sends there. The receiving node hands the cast to its members, and
- * collects and combines their answers.
+ * Casts on a node. One envelope per node travels over the link, in order with all other messages
+ * that this node sends there. The receiving node hands the cast to its members, and collects and
+ * combines their answers.
  *
  * <p>The path of a cast: {@link io.rankmesh.internal.cast.Caster} sends it, {@link
  * io.rankmesh.internal.cast.LocalFanout.CastPort} takes it from the link, and {@link

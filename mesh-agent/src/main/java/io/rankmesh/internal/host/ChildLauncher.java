@@ -381,7 +381,7 @@ final class ChildLauncher {
 
   /**
    * Terminates all processes because the host stops. This includes processes that are still being
-   * launched (HA-5). The guard of the launcher kills processes that ignore the termination.
+   * launched. The guard of the launcher kills processes that ignore the termination.
    */
   void close(Collection<RunningChild> running) {
     archive.close();

@@ -67,7 +67,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Starts, monitors and ends the procs of a host. Reports each start and each end to the control
- * plane once, and again if the control plane repeats its SpawnProc (HA-4).
+ * plane once, and again if the control plane repeats its SpawnProc.
  *
  * <p>A stop first waits until its procs have ended by themselves. It then terminates (SIGTERM) and
  * finally kills (SIGKILL) those that are still running. Every stop completes, because SIGKILL ends

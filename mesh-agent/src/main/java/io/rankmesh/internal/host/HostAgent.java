@@ -44,9 +44,9 @@ import java.util.stream.IntStream;
  * The agent of one host. It announces the host to the control plane, and starts and stops procs at
  * the control plane's request ({@link ChildSupervisor}).
  *
- * <p>While two control planes are running, the host obeys only the one with the newest epoch
- * (SA-19). Commands of the other one have no effect. If such a command expects a reply, the reply
- * states that the command was ignored.
+ * <p>While two control planes are running, the host obeys only the one with the newest epoch.
+ * Commands of the other one have no effect. If such a command expects a reply, the reply states
+ * that the command was ignored.
  */
 public final class HostAgent {
   /** Maximum size of the records in one message, far below Artery's limit of 256 KiB. */
@@ -135,8 +135,8 @@ public final class HostAgent {
   }
 
   /**
-   * Lets the actors in the host's procs stop before the host's ActorSystem does (HA-5). The procs
-   * of a host that was removed from the cluster may already run elsewhere, so they end immediately.
+   * Lets the actors in the host's procs stop before the host's ActorSystem does. The procs of a
+   * host that was removed from the cluster may already run elsewhere, so they end immediately.
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<Command> self) {
     shutdown.addTask(

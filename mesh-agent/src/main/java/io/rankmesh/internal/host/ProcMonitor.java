@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Monitors the JVM procs of a host, which are no members of the cluster (HA-12). The host requests
- * a heartbeat from each process at intervals. A proc that does not answer is reported as
- * unreachable, and killed if it stays silent.
+ * Monitors the JVM procs of a host, which are no members of the cluster. The host requests a
+ * heartbeat from each process at intervals. A proc that does not answer is reported as unreachable,
+ * and killed if it stays silent.
  */
 final class ProcMonitor {
   private final TimerScheduler<Command> timers;

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Notifies the procs of a host when another control plane has taken over, so that they join the new
- * one. Repeats the notification until each proc has rejoined (SA-19).
+ * one. Repeats the notification until each proc has rejoined.
  */
 final class RejoinCoordinator {
   private final TimerScheduler<Command> timers;

@@ -12,8 +12,7 @@ import java.util.function.Function;
 
 /**
  * JVMs that have started but belong to no proc yet, so that the next procs of the host start at
- * once (HA-13). They have the options and code of the JVM proc that the host has started last.
- * Thread-safe.
+ * once. They have the options and code of the JVM proc that the host has started last. Thread-safe.
  */
 final class SpareProcs {
   private final int count;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Limits how many JVMs a host starts at the same time. More starts than CPUs would take longer in
- * total, and the first proc would join as late as the last (HA-11). Thread-safe.
+ * total, and the first proc would join as late as the last. Thread-safe.
  */
 final class StartTurns {
   private final int max;

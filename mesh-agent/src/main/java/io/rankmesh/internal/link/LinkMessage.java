@@ -3,7 +3,7 @@ package io.rankmesh.internal.link;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
 
-/** A message between the two ends of a link, serialized by {@link LinkSerializer} (SY-1). */
+/** A message between the two ends of a link, serialized by {@link LinkSerializer}. */
 sealed interface LinkMessage {
   /**
    * A frame for the receiving end.

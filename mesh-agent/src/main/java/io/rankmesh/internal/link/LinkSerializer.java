@@ -31,11 +31,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Serializes the frames and acks of links (SY-1). Payloads are copied once, between their array and
+ * Serializes the frames and acks of links. Payloads are copied once, between their array and
  * Artery's buffer.
  *
  * <p>A later version of a frame or ack has another manifest, so that older nodes refuse and report
- * it (SY-2).
+ * it.
  */
 public final class LinkSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {

@@ -136,16 +136,12 @@ public final class Links implements Extension {
                     lost.get()));
   }
 
-  /**
-   * Returns a message to its sender. If the sender's proc is gone, the message is logged (RT-6).
-   */
+  /** Returns a message to its sender. If the sender's proc is gone, the message is logged. */
   public void returnToSender(Outgoing message, UndeliverableReason why) {
     returnToSender(new ReturnedMessage(message.envelope(), why));
   }
 
-  /**
-   * Returns a message to its sender. If the sender's proc is gone, the message is logged (RT-6).
-   */
+  /** Returns a message to its sender. If the sender's proc is gone, the message is logged. */
   public void returnToSender(ReturnedMessage undeliverable) {
     LinkedProc proc = procs.get(undeliverable.sender().owner());
     if (proc != null) {

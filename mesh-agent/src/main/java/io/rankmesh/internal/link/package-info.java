@@ -1,6 +1,5 @@
 /**
- * Reliable links between nodes (RT-5). All procs of a node share one link per ordered pair of
- * nodes.
+ * Reliable links between nodes. All procs of a node share one link per ordered pair of nodes.
  *
  * <p>Messages to named recipients travel over a {@link io.rankmesh.internal.link.Link} on top of
  * Artery. The package {@code core} contains the protocol. This package contains the actors that run

@@ -42,7 +42,7 @@ public final class ActorTypes {
   /**
    * Returns a registry of the given types.
    *
-   * @throws IllegalArgumentException if two types share a name; the message describes both (PA-4)
+   * @throws IllegalArgumentException if two types share a name; the message describes both
    */
   public static ActorTypes of(List<ActorType<?, ?>> types) {
     return new ActorTypes(byHand(types));
@@ -51,8 +51,8 @@ public final class ActorTypes {
   /**
    * Returns a registry of all types that the {@link ActorTypeProvider}s on the class path offer.
    *
-   * @throws IllegalArgumentException if two types share a name; the message describes both (PA-4).
-   *     Also if a provider can't be loaded; the message gives the reason
+   * @throws IllegalArgumentException if two types share a name; the message describes both. Also if
+   *     a provider can't be loaded; the message gives the reason
    */
   public static ActorTypes load(ClassLoader loader) {
     List<Registered> all = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class ActorTypes {
   /**
    * Returns a registry that also contains the given types.
    *
-   * @throws IllegalArgumentException if two types share a name; the message describes both (PA-4)
+   * @throws IllegalArgumentException if two types share a name; the message describes both
    */
   public ActorTypes with(List<ActorType<?, ?>> more) {
     List<Registered> all = new ArrayList<>(byName.values());

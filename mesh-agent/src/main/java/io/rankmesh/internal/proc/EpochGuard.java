@@ -4,7 +4,7 @@ import io.rankmesh.protocol.Epoch;
 
 /**
  * Tracks the newest epoch of the control plane. Commands of older epochs are stale and must be
- * ignored (SA-19).
+ * ignored.
  */
 public final class EpochGuard {
   private Epoch newest;

@@ -25,7 +25,7 @@ import java.util.function.IntConsumer;
  * @param controlPlane the control plane, wherever it runs
  * @param clock clock for event times and leases; must be monotonic, such as {@link SteadyClock}
  * @param onEnd called once with the exit code when the proc has ended. The callback ends the
- *     process, unless the proc runs inside another program (PA-8).
+ *     process, unless the proc runs inside another program.
  */
 public record ProcSetup(
     ProcId proc,

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A monotonic clock that starts at the current wall-clock time. Later corrections of the wall clock
- * neither shorten nor extend leases (PA-11).
+ * neither shorten nor extend leases.
  */
 public final class SteadyClock implements InstantSource {
   private final Instant start;

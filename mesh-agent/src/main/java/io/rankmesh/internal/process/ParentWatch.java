@@ -9,9 +9,7 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/**
- * Runs in a child and detects the end of the host that started it, however the host ends (HA-5).
- */
+/** Runs in a child and detects the end of the host that started it, however the host ends. */
 public final class ParentWatch {
   private ParentWatch() {}
 

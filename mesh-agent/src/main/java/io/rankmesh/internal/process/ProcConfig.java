@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The settings that a host passes on to its JVM procs (SY-4): all that differ from the defaults of
- * the libraries, wherever they were set. They are passed in a file that only the user can read,
- * because they can contain passwords. The file of a host that was killed is deleted by the next
- * host. Thread-safe.
+ * The settings that a host passes on to its JVM procs: all that differ from the defaults of the
+ * libraries, wherever they were set. They are passed in a file that only the user can read, because
+ * they can contain passwords. The file of a host that was killed is deleted by the next host.
+ * Thread-safe.
  */
 public final class ProcConfig implements AutoCloseable {
   /** Environment variable with the path of the file. */

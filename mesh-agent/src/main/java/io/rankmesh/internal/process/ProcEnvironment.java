@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The identity of a child and the address of its system, as environment variables (HA-3).
+ * The identity of a child and the address of its system, as environment variables.
  *
  * @param start start number from {@code ProcStart}, the first part of the proc's incarnation
  * @param host the node of the host that starts the child

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * The environment variables by which programs of process groups know their rank, as {@code
- * torchrun} sets them (HA-8).
+ * torchrun} sets them.
  *
  * @param localRank from 0; no other running proc of the world has this local rank on its host
  */

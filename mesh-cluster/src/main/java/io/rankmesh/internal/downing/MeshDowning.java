@@ -29,7 +29,7 @@ public final class MeshDowning extends DowningProvider {
   /**
    * Called by Akka.
    *
-   * @throws IllegalArgumentException if a value is invalid; names its path (SY-4)
+   * @throws IllegalArgumentException if a value is invalid; names its path
    */
   public MeshDowning(ActorSystem system) {
     Config config = system.settings().config();

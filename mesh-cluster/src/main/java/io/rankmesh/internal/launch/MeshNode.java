@@ -145,7 +145,7 @@ public final class MeshNode implements Extension {
 
   /**
    * Returns the receptionist of a node, whether or not it exists. It forwards messages of
-   * applications outside the cluster to the control plane, which answers them directly (AM-8).
+   * applications outside the cluster to the control plane, which answers them directly.
    *
    * @param node address of the node, {@code akka://mesh@127.0.0.1:25520}
    */
@@ -179,7 +179,7 @@ public final class MeshNode implements Extension {
         .toList();
   }
 
-  /** Notifies this node's links of nodes that have left the cluster (RT-5). */
+  /** Notifies this node's links of nodes that have left the cluster. */
   private static Behavior<MemberRemoved> linkEnds() {
     return Behaviors.setup(
         context -> {
@@ -195,9 +195,7 @@ public final class MeshNode implements Extension {
         });
   }
 
-  /**
-   * Returns the control plane, on whichever node it runs. Messages wait until it is found (SA-1).
-   */
+  /** Returns the control plane, on whichever node it runs. Messages wait until it is found. */
   public ActorRef<SystemMessage> controlPlane() {
     return controlPlane;
   }

@@ -19,7 +19,7 @@ import java.util.stream.StreamSupport;
 
 /**
  * Tracks the end of a node, requested or not. A node that its cluster has removed ends even if some
- * of its actors do not stop, and reports why (HA-6, SY-3).
+ * of its actors do not stop, and reports why.
  */
 public final class NodeEnd {
   /** Setting for the time that actors have to stop. */

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Entry point of a proc with its own JVM. Runs a ProcAgent, which reaches the control plane through
- * the host that started it (HA-2). Its node is a member of the cluster only if {@code
+ * the host that started it. Its node is a member of the cluster only if {@code
  * mesh.proc.cluster-member} is on.
  *
  * <p>Exits with the exit code of the agent. Exits at once when the host has exited. After SIGTERM

@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /**
  * Forwards the messages of procs and applications outside the cluster to the control plane, which
- * answers them directly (AM-8).
+ * answers them directly.
  *
  * <p>Only the answers to a join and to the result of a stop return through this node. A proc then
  * starts and ends with a single connection, and the control plane with none for each proc.

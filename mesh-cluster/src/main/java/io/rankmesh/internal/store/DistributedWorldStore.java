@@ -29,8 +29,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Stores the records on the control plane's nodes with Akka Distributed Data (SA-19). Hosts keep
- * copies, from which a take-over restores what these nodes have lost.
+ * Stores the records on the control plane's nodes with Akka Distributed Data. Hosts keep copies,
+ * from which a take-over restores what these nodes have lost.
  *
  * <p>A take-over first writes its epoch to a majority and then reads. A save first writes to a
  * majority and then checks for a newer epoch. The two majorities overlap, so either the save fails

@@ -28,7 +28,7 @@ public record StoreSettings(
   /**
    * Reads {@code mesh.store}.
    *
-   * @throws IllegalArgumentException if a value is invalid; names its path (SY-4)
+   * @throws IllegalArgumentException if a value is invalid; names its path
    */
   public static StoreSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.store");

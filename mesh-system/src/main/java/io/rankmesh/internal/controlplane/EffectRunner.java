@@ -41,8 +41,8 @@ final class EffectRunner {
   private final Epoch epoch;
 
   /**
-   * The subscribers to world events, each with a filter (SA-18). Each subscription is a lease.
-   * Death watch is not an option because subscribers need not be members of the cluster.
+   * The subscribers to world events, each with a filter. Each subscription is a lease. Death watch
+   * is not an option because subscribers need not be members of the cluster.
    */
   private final Map<ActorRef<WorldEvent>, SnapshotFilter> subscribers = new LinkedHashMap<>();
 

@@ -48,13 +48,13 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
- * The actor of the control plane, {@code system[0].root} (SA-1).
+ * The actor of the control plane, {@code system[0].root}.
  *
  * <p>This actor makes no decisions: it passes each input to {@link Worlds}. {@link DurableCommits}
  * stores the changes, then runs the effects with {@link EffectRunner} and sends the reply.
  *
  * <p>The actor begins by loading the state that the previous control plane has stored. Messages
- * wait until then. Requests of users wait until hosts and procs have reported, too (SA-19).
+ * wait until then. Requests of users wait until hosts and procs have reported, too.
  */
 public final class SystemActor {
   private final ActorContext<Object> context;

@@ -27,7 +27,7 @@ public record SystemSettings(
    * Reads {@code mesh.system}.
    *
    * @param root the whole configuration of the actor system
-   * @throws IllegalArgumentException naming the path of a bad value (SY-4)
+   * @throws IllegalArgumentException naming the path of a bad value
    */
   public static SystemSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.system");

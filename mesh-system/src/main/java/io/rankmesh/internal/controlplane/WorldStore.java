@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores the state that the next control plane needs (SA-19). A majority of the control plane's
- * nodes holds the state. The loss of a minority therefore loses no state, and a minority can't act
- * alone.
+ * Stores the state that the next control plane needs. A majority of the control plane's nodes holds
+ * the state. The loss of a minority therefore loses no state, and a minority can't act alone.
  *
  * <p>Calls return immediately. The returned stages do not complete while no majority is available.
  */

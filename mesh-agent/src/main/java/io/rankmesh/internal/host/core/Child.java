@@ -22,8 +22,8 @@ import java.util.Optional;
  * One child of a host and its state, from the decision to start the child until its record is
  * deleted.
  *
- * <p>The exit alone determines the final state, whether or not a stop was requested (HA-4). Exit
- * code 0 leads to STOPPED, any other code to FAILED. A signal leads to KILLED if the host sent it,
+ * <p>The exit alone determines the final state, whether or not a stop was requested. Exit code 0
+ * leads to STOPPED, any other code to FAILED. A signal leads to KILLED if the host sent it,
  * otherwise to FAILED. A child that did not join in time ends as FAILED, however its process ends.
  */
 public final class Child {
@@ -112,7 +112,7 @@ public final class Child {
     return insideHost;
   }
 
-  /** Returns the local rank, which no other running proc of the world has on this host (HA-3). */
+  /** Returns the local rank, which no other running proc of the world has on this host. */
   public int localRank() {
     return localRank;
   }

@@ -27,7 +27,7 @@ import java.util.TreeSet;
  * The procs of one host, from the decision to start them until their end, and the stops that wait
  * for that end. Procs that ended recently are kept so that their exits can be reported.
  *
- * <p>Events that concern another start of a proc than the current one have no effect (SA-21).
+ * <p>Events that concern another start of a proc than the current one have no effect.
  */
 public final class ChildTable {
   private final int endedMax;
@@ -240,8 +240,8 @@ public final class ChildTable {
 
   /**
    * The newest start of each proc of one world, including procs whose end is no longer kept.
-   * Prevents a start from beginning twice (SA-19), and gives each running proc a local rank of its
-   * own (HA-3). Holds two numbers per rank.
+   * Prevents a start from beginning twice, and gives each running proc a local rank of its own.
+   * Holds two numbers per rank.
    */
   static final class StartHistory {
     private final Map<ProcId, Start> newest = new HashMap<>();

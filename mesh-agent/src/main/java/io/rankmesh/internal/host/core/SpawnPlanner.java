@@ -18,8 +18,7 @@ import java.util.TreeMap;
 
 /**
  * Decides how to handle each proc of a SpawnProc. A proc starts immediately, or after an older
- * start of it has ended (SA-14). If the requested start has begun before, its state is reported
- * again (SA-19).
+ * start of it has ended. If the requested start has begun before, its state is reported again.
  */
 public final class SpawnPlanner {
   private final ChildTable table;

@@ -63,7 +63,6 @@ public record Frame(
    * The destination of messages.
    *
    * @param incarnation start of the intended incarnation of the proc, or {@link #ANY_INCARNATION}
-   *     (SA-21)
    */
   public record Target(PortId port, long incarnation) {
     /** Any incarnation of the proc. */

@@ -51,7 +51,7 @@ public record LinkSettings(
    *
    * @param in the section {@code mesh.link}
    * @param arteryFrame maximum size of a frame of Artery, in bytes
-   * @throws IllegalArgumentException if a value is invalid; the message names its path (SY-4)
+   * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
   public static LinkSettings from(Settings in, int arteryFrame) {
     int messageBytes = arteryFrame - ENVELOPE_BYTES;

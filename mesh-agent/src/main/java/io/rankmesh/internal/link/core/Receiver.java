@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The receiving end of a link (RT-5). Accepts each message of an epoch once and in order, and
- * acknowledges progress to the sender.
+ * The receiving end of a link. Accepts each message of an epoch once and in order, and acknowledges
+ * progress to the sender.
  *
  * <p>A receiver that is not {@link #isBusy busy} may be discarded two leases after the last frame
  * or ack.

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * The sending end of a link (RT-5). Each posted message has exactly one outcome: the receiver
- * begins to handle it, or it is returned.
+ * The sending end of a link. Each posted message has exactly one outcome: the receiver begins to
+ * handle it, or it is returned.
  *
  * <p>Times are in nanoseconds of any monotonic clock. Not thread-safe.
  */

@@ -1,5 +1,5 @@
 /**
- * The protocol of a link between two nodes, in plain Java. Callers pass in the time (RT-5).
+ * The protocol of a link between two nodes, in plain Java. Callers pass in the time.
  *
  * <p>A link is unidirectional. The {@link io.rankmesh.internal.link.core.Sender} numbers its
  * messages and keeps each one until the other node reports that handling has begun. The {@link

@@ -30,8 +30,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Handles the requests to start, keep alive and describe actors. The requests name an actor by its
- * ID (PA-3, PA-11) or as a resource (PA-6 to PA-12). Both have the same effect, except that the
- * name of a resource is never used again.
+ * ID or as a resource. Both have the same effect, except that the name of a resource is never used
+ * again.
  */
 record ActorRequests(
     ProcSetup setup,
@@ -109,7 +109,7 @@ record ActorRequests(
     }
   }
 
-  /** Creates a resource unless its name is in use, and returns the state afterwards (PA-6). */
+  /** Creates a resource unless its name is in use, and returns the state afterwards. */
   private ResourceState create(CreateOrUpdate create) {
     ResourceName name = create.name();
     if (ledger.isInUse(name.value())) {
@@ -147,7 +147,7 @@ record ActorRequests(
     return new ResourceState(name, new Status.Failed(why), Optional.empty(), 0, setup.now());
   }
 
-  /** Stops an actor without waiting for it. A failed one counts as stopped afterwards (PA-7). */
+  /** Stops an actor without waiting for it. A failed one counts as stopped afterwards. */
   private void stop(ActorId actor, String reason) {
     if (ledger.isRunning(actor, Optional.empty())) {
       actors.stop(actor, reason);
@@ -156,7 +156,7 @@ record ActorRequests(
     }
   }
 
-  /** Starts an actor of a type that this proc knows, after checking the parameters (PA-3, PA-4). */
+  /** Starts an actor of a type that this proc knows, after checking the parameters. */
   private CompletableFuture<ActorRef<Object>> start(
       String name, Origin origin, String typeName, Payload params, Shape shape) {
     if (!configuration.isComplete()) {

@@ -10,7 +10,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
 import java.util.Optional;
 
-/** The configuration of a proc's agent. A proc can be configured only once (PA-2). */
+/** The configuration of a proc's agent. A proc can be configured only once. */
 final class Configuration {
   private final ProcId proc;
   private final ProcMode mode;

@@ -55,7 +55,7 @@ import java.util.function.Consumer;
  *
  * <p>The agent never blocks. Each actor is created on its own thread, and the agent handles other
  * messages while actors start or stop. An actor that fails does not take down the agent or other
- * actors (PA-23).
+ * actors.
  */
 public final class ProcAgent {
   /**
@@ -214,7 +214,7 @@ public final class ProcAgent {
 
   /**
    * Joins the control plane when the proc starts, and again after another control plane has taken
-   * over (SA-19). The actors of the proc keep running meanwhile.
+   * over. The actors of the proc keep running meanwhile.
    */
   private void join(Epoch atLeast) {
     newestJoin = atLeast;
@@ -255,7 +255,7 @@ public final class ProcAgent {
     return Behaviors.same();
   }
 
-  /** Configures the proc, and replies with the rank or a refusal (PA-2). */
+  /** Configures the proc, and replies with the rank or a refusal. */
   private void onConfigure(Configure message) {
     Optional<Refusal> refusal = configuration.accept(message);
     if (refusal.isPresent()) {
@@ -273,7 +273,7 @@ public final class ProcAgent {
     return Behaviors.same();
   }
 
-  /** Creates a client, which has a name and exchanges messages, but is not an actor (PA-22). */
+  /** Creates a client, which has a name and exchanges messages, but is not an actor. */
   private void onNewClient(NewClient request) {
     if (ledger.isStopping()) {
       String why = setup.proc() + ": no new client, the proc is stopping";
@@ -324,7 +324,7 @@ public final class ProcAgent {
     return continues ? Behaviors.same() : stop.end(1);
   }
 
-  /** Handles a supervision event. Returns false if the proc can't continue (PA-14). */
+  /** Handles a supervision event. Returns false if the proc can't continue. */
   private boolean supervise(ActorSupervisionEvent event) {
     if (event.cause() instanceof Cause.Failed failed) {
       context.getLog().warn("{}: failed: {}", event.actor(), failed.error());

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stops a proc (PA-8, SA-16). Actors that do not stop in time are interrupted. After a grace period
- * the proc ends, even if actors are still running.
+ * Stops a proc. Actors that do not stop in time are interrupted. After a grace period the proc
+ * ends, even if actors are still running.
  */
 record ProcStop(
     ActorContext<Object> context,

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Callers that wait until a resource reaches a status (PA-15), and subscribers to its changes
- * (PA-24). Terminated actors are removed.
+ * Callers that wait until a resource reaches a status, and subscribers to its changes. Terminated
+ * actors are removed.
  */
 final class ResourceWatchers {
   private final ActorContext<Object> context;

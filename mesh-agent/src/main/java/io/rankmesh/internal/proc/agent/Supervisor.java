@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records and reports what happens to a proc's actors (PA-14). Events are recorded by the proc and
- * sent to the configured supervisor. A proc that has joined also reports failures to the control
- * plane. This report is delayed briefly, so that a burst of failures needs only one message, and is
+ * Records and reports what happens to a proc's actors. Events are recorded by the proc and sent to
+ * the configured supervisor. A proc that has joined also reports failures to the control plane.
+ * This report is delayed briefly, so that a burst of failures needs only one message, and is
  * repeated until it is acknowledged.
  */
 final class Supervisor {
@@ -58,7 +58,7 @@ final class Supervisor {
 
   /**
    * Records and reports an event. Returns false if the configuration neither records events nor
-   * names a supervisor. The proc can't continue then (PA-14).
+   * names a supervisor. The proc can't continue then.
    */
   boolean on(ActorSupervisionEvent event, Configuration configuration) {
     if (configuration.records()) {

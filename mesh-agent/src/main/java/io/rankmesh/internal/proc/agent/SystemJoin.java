@@ -18,10 +18,10 @@ import java.time.Duration;
 
 /**
  * Joins a proc to the control plane. The request is repeated at growing intervals until the control
- * plane replies, so that system, hosts and procs can start in any order (HA-6). After that, the
- * host that started the proc is notified in the same way, and this actor stops.
+ * plane replies, so that system, hosts and procs can start in any order. After that, the host that
+ * started the proc is notified in the same way, and this actor stops.
  *
- * <p>Replies of a control plane that has been replaced are ignored, including refusals (SA-19).
+ * <p>Replies of a control plane that has been replaced are ignored, including refusals.
  */
 final class SystemJoin {
   private final ActorContext<Object> context;

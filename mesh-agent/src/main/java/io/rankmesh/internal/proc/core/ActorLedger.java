@@ -28,9 +28,9 @@ import java.util.function.Consumer;
  * The actors of one proc: the state and the lease of each running actor, and the last state of each
  * actor that has ended.
  *
- * <p>A name is in use until its actor has ended (PA-3). The name of a resource remains in use
- * afterwards, because a resource is created only once and its state remains available (PA-6, PA-7).
- * Of the other actors, only the last ones that have ended are kept (PA-18).
+ * <p>A name is in use until its actor has ended. The name of a resource remains in use afterwards,
+ * because a resource is created only once and its state remains available. Of the other actors,
+ * only the last ones that have ended are kept.
  *
  * <p>An input that arrives too late, such as a stop of an actor that has ended, has no effect.
  */
@@ -123,7 +123,7 @@ public final class ActorLedger {
     return Optional.empty();
   }
 
-  /** Adds a failed resource without an actor. Has no effect if the name is in use (PA-6). */
+  /** Adds a failed resource without an actor. Has no effect if the name is in use. */
   public void refused(String name, Origin origin, String why, Instant now) {
     if (!isInUse(name)) {
       Entry entry = successor(name, origin, now);
@@ -174,7 +174,7 @@ public final class ActorLedger {
     }
   }
 
-  /** Sets the lease of a running actor, which expires unless it is renewed (PA-11). */
+  /** Sets the lease of a running actor, which expires unless it is renewed. */
   public void lease(ActorId actor, Duration expiresAfter, Instant now) {
     Entry entry = running.get(actor);
     if (entry != null) {
@@ -190,7 +190,7 @@ public final class ActorLedger {
     }
   }
 
-  /** Returns the actors whose lease has expired and that are not stopping yet (PA-12). */
+  /** Returns the actors whose lease has expired and that are not stopping yet. */
   public List<ActorId> orphans(Instant now) {
     return running.values().stream()
         .filter(entry -> entry.isOrphan(now))
@@ -198,7 +198,7 @@ public final class ActorLedger {
         .toList();
   }
 
-  /** Marks a running actor as stopping, and one that has failed as stopped (PA-7). */
+  /** Marks a running actor as stopping, and one that has failed as stopped. */
   public void stop(ActorId actor, String reason, Instant now) {
     Entry entry = find(actor.name());
     if (entry != null && running.containsKey(actor) && !entry.isStopping()) {
@@ -298,7 +298,7 @@ public final class ActorLedger {
 
   /**
    * Adds a client and returns its ID. A client is not an actor. IDs of clients begin with {@code
-   * client[1]}, because {@code client[0]} may be an actor (PA-22).
+   * client[1]}, because {@code client[0]} may be an actor.
    */
   public ActorId addClient(Rank rank, Instant now) {
     ActorId client = proc.actor(CLIENT, ++clientsMade);
@@ -317,7 +317,7 @@ public final class ActorLedger {
     return entry != null;
   }
 
-  /** Returns the state of an actor (PA-10). */
+  /** Returns the state of an actor. */
   public ResourceState state(ResourceName name, Instant now) {
     Entry entry = find(name.value());
     return entry == null
@@ -335,7 +335,7 @@ public final class ActorLedger {
     return new ResourceState(name, entry.status, actor, entry.generation, entry.changedAt);
   }
 
-  /** Returns the status on this rank, or an empty overlay if the actor is unknown (PA-9). */
+  /** Returns the status on this rank, or an empty overlay if the actor is unknown. */
   public RankStatus rankStatus(ResourceName name) {
     Entry entry = find(name.value());
     return new RankStatus(
@@ -344,7 +344,7 @@ public final class ActorLedger {
             : ValueOverlay.of(entry.origin.rank().value(), entry.status));
   }
 
-  /** Returns true if an actor has reached the status {@code wanted}; never for Unknown (PA-15). */
+  /** Returns true if an actor has reached the status {@code wanted}; never for Unknown. */
   public boolean hasReached(ResourceName name, Status wanted) {
     Entry entry = find(name.value());
     Status status = entry == null ? new Status.NotExist() : entry.status;
@@ -374,7 +374,7 @@ public final class ActorLedger {
     return types;
   }
 
-  /** Returns the last actors and clients that have ended, oldest first (PA-18). */
+  /** Returns the last actors and clients that have ended, oldest first. */
   List<ActorInfo> lastEnded() {
     return ended.values().stream()
         .skip(Math.max(0, ended.size() - retention))

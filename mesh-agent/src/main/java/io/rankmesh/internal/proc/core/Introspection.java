@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Describes a proc and its actors from the current state of their ledger (PA-16 to PA-18).
+ * Describes a proc and its actors from the current state of their ledger.
  *
  * @param retention maximum number of ended actors that can be described
  * @param activity describes what currently blocks a live actor, if anything
@@ -34,7 +34,7 @@ public record Introspection(
     Function<ActorId, Optional<String>> activity,
     Function<ActorId, Optional<ActorChildren>> children) {
 
-  /** Describes the proc or one of its actors. Returns NotFound for any other name (PA-21). */
+  /** Describes the proc or one of its actors. Returns NotFound for any other name. */
   public IntrospectReply query(MeshName name, Instant now) {
     if (name.equals(proc)) {
       return procNode(now);

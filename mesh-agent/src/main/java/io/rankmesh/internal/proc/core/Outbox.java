@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The addresses of procs that one proc knows, and the envelopes that wait for an address, in order
- * (RT-1, RT-4). All envelopes wait until the proc is configured.
+ * The addresses of procs that one proc knows, and the envelopes that wait for an address, in order.
+ * All envelopes wait until the proc is configured.
  */
 public final class Outbox {
   private final int limit;
@@ -65,7 +65,7 @@ public final class Outbox {
         (proc, reference) -> addresses.putIfAbsent(proc, new Address(Optional.empty(), reference)));
   }
 
-  /** Sets the address of a proc. Returns false if a newer incarnation is already known (SA-21). */
+  /** Sets the address of a proc. Returns false if a newer incarnation is already known. */
   public boolean update(ProcId proc, Incarnation incarnation, ProcAddress reference) {
     Address known = addresses.get(proc);
     boolean isOlder =

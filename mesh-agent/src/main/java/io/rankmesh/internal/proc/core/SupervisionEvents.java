@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The supervision events of a proc's actors, per actor and in order (PA-14). If an actor has
- * failed, the proc is poisoned (PA-16).
+ * The supervision events of a proc's actors, per actor and in order. If an actor has failed, the
+ * proc is poisoned.
  *
  * <p>The number of events is limited, because a proc may start and end many actors. The oldest
  * events of an actor, and the actors without events for the longest time, are removed first. Their
@@ -54,7 +54,7 @@ public final class SupervisionEvents {
     return failedActors;
   }
 
-  /** Returns true if an actor has failed. No more resources are created then (PA-6). */
+  /** Returns true if an actor has failed. No more resources are created then. */
   public boolean isPoisoned() {
     return failedActors > 0;
   }

@@ -8,8 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fails or stops only the actor that threw an {@link Error}. Akka treats errors such as
- * StackOverflowError or NoClassDefFoundError as fatal and ends the JVM, with all its actors
- * (PA-23).
+ * StackOverflowError or NoClassDefFoundError as fatal and ends the JVM, with all its actors.
  *
  * <p>Applies only to actors under {@code /user} and below the mesh's agents. If one of Akka's own
  * actors fails with an error, the rest of the system is not reliable.

@@ -23,9 +23,9 @@ import java.util.function.Supplier;
 /**
  * Intercepts all messages and signals of a user actor. The guard records which thread runs the
  * actor's code, and since when, so that a blocked actor can be reported and interrupted. An {@link
- * Error} that the actor throws becomes a failure of this actor only; Akka would end the JVM
- * (PA-23). A message from a link is skipped if it may no longer be handled (RT-5). After the lease
- * of its host has expired, an actor receives only PostStop, to release its resources.
+ * Error} that the actor throws becomes a failure of this actor only; Akka would end the JVM. A
+ * message from a link is skipped if it may no longer be handled. After the lease of its host has
+ * expired, an actor receives only PostStop, to release its resources.
  *
  * <p>Each message costs four writes, a compare-and-set and a clock read.
  */

@@ -186,8 +186,8 @@ public final class ActorLifecycle {
   }
 
   /**
-   * Stops an actor, and replies when the actor has stopped or did not stop in time (PA-5). If
-   * several callers wait for the same actor, the first timeout interrupts it for all of them.
+   * Stops an actor, and replies when the actor has stopped or did not stop in time. If several
+   * callers wait for the same actor, the first timeout interrupts it for all of them.
    */
   public void stop(StopActor stop) {
     ActorId actor = stop.actor();
@@ -237,7 +237,7 @@ public final class ActorLifecycle {
     stop.replyTo().tell(new StopActorResult.Timeout(stop.actor(), stop.timeout()));
   }
 
-  /** Stops the actors whose lease has expired (PA-12). The check needs no network. */
+  /** Stops the actors whose lease has expired. The check needs no network. */
   private void stopOrphans() {
     for (ActorId orphan : ledger.orphans(setup.now())) {
       context.getLog().info("{}: stopping, because its owner has not renewed its lease", orphan);

@@ -21,7 +21,7 @@ import io.rankmesh.topology.PortId;
 /**
  * A message in the mailbox of an actor that was sent by name on this node. If the actor ends before
  * it handles the message, Akka publishes the delivery as a dead letter, and the message is returned
- * to its sender (RT-5).
+ * to its sender.
  */
 public final class LocalDelivery extends Delivery implements DeadLetterSuppression {
   private final ActorId sender;

@@ -184,7 +184,7 @@ public final class ProcMessaging implements LinkedProc {
 
   /**
    * Returns the supervision event for a returned message whose sender has no listener for returned
-   * messages (PA-14).
+   * messages.
    */
   public ActorSupervisionEvent event(ReturnedMessage message) {
     int lost = events.decrementAndGet() == 0 ? dropped.getAndSet(0) : 0;

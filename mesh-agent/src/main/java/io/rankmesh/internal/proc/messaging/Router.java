@@ -139,7 +139,7 @@ public final class Router {
   }
 
   /**
-   * Resends a returned message, which uses one more hop (RT-5).
+   * Resends a returned message, which uses one more hop.
    *
    * @throws IllegalArgumentException if the message was sent by another sender
    */
@@ -180,7 +180,7 @@ public final class Router {
 
   /**
    * Returns a port of a proc on this node, or null if it does not exist. Each node represents the
-   * proc of the control plane, whose only port is that of {@code system[0].root} (SA-1).
+   * proc of the control plane, whose only port is that of {@code system[0].root}.
    */
   private LocalPort<?> local(LinkedProc here, PortId port) {
     if (here.find(port).orElse(null) instanceof LocalPort<?> local) {
@@ -293,7 +293,7 @@ public final class Router {
   /**
    * Handles the return of a message that this proc has sent. If the destination has moved or ended,
    * its route is removed. If the destination is unreachable, the control plane is notified once per
-   * route (SA-15).
+   * route.
    */
   void onReturned(ReturnedMessage message) {
     ProcId to = message.destination().owner().owner();

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * Delays effects and replies until the changes they depend on are stored, so that the next control
- * plane knows everything that others have seen (SA-19).
+ * plane knows everything that others have seen.
  *
  * <p>Effects and replies stay in order. Changes that arrive during a write are stored together in
  * the next write.
@@ -40,7 +40,7 @@ public final class DurableCommits {
 
   /**
    * Runs the effects of the last input, then sends the reply, as soon as all changes so far are
-   * stored. A reply to a stop request therefore means that everyone was notified (SA-16).
+   * stored. A reply to a stop request therefore means that everyone was notified.
    */
   public void submit(Runnable reply, Instant now) {
     waiting.add(new Batch(worlds.takeEffects(now), reply));

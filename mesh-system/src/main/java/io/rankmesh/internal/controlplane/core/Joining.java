@@ -19,8 +19,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Registers procs that join: their address, their supervision, and their rank in the world (SA-2 to
- * SA-4). Refuses procs whose time or place has passed (SA-20, SA-21).
+ * Registers procs that join: their address, their supervision, and their rank in the world. Refuses
+ * procs whose time or place has passed.
  */
 record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions evictions) {
   private static final String END = "end this proc";

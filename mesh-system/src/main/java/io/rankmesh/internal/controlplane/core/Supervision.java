@@ -123,7 +123,7 @@ record Supervision(
     return isProgram(proc) ? slot(proc, start).flatMap(ProcSlot::lateJoin) : Optional.empty();
   }
 
-  /** Marks procs that the host refuses to start as lost, with the refusal as the reason (SA-22). */
+  /** Marks procs that the host refuses to start as lost, with the refusal as the reason. */
   void spawnRefused(ProcStarts procs, Refusal refusal, Instant now) {
     ProcExit exit = new ProcExit(new ProcExit.Outcome.NotStarted(refusal.toString()), List.of());
     procs.stream()
@@ -174,7 +174,7 @@ record Supervision(
     }
   }
 
-  /** Handles a report of the cluster on a node, which applies to all procs on the node (SA-12). */
+  /** Handles a report of the cluster on a node, which applies to all procs on the node. */
   void nodeReported(ClusterNode node, ProcHealth health, Instant now) {
     List<ProcSupervisionState> changed = state.ledger().updateNode(node, health);
     if (SupervisionLedger.isFinal(health)) {
@@ -184,7 +184,7 @@ record Supervision(
   }
 
   /**
-   * Handles the report of a proc's agent (SA-11).
+   * Handles the report of a proc's agent.
    *
    * @return the reason why the report was ignored, if it was
    */
@@ -268,7 +268,7 @@ record Supervision(
 
   /**
    * Handles the loss of a rank's newest start. Stops everything if the world manages the system and
-   * does not restart ranks (SA-3).
+   * does not restart ranks.
    */
   private void newestLost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     if (world.restarts().isRequested(slot)
@@ -311,10 +311,9 @@ record Supervision(
   }
 
   /**
-   * Checks a proc that another one could not reach (SA-15). That report alone is no evidence that
-   * the proc is lost: the sender's link may be broken, or the proc slow. The request to start the
-   * proc is therefore repeated. Its host starts nothing twice, but reports again if the process has
-   * ended.
+   * Checks a proc that another one could not reach. That report alone is no evidence that the proc
+   * is lost: the sender's link may be broken, or the proc slow. The request to start the proc is
+   * therefore repeated. Its host starts nothing twice, but reports again if the process has ended.
    */
   void check(ProcId proc) {
     Optional<WorldState> world = state.world(proc.world()).filter(w -> !state.isStopping(w.id()));

@@ -39,7 +39,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Stores the state of each world for the next control plane, and restores it there (SA-19).
+ * Stores the state of each world for the next control plane, and restores it there.
  *
  * <p>Worlds, hosts and deadlines are restored from the records. Requests to hosts are repeated,
  * which starts no proc twice. Procs join again.
@@ -351,8 +351,7 @@ final class TakeOver {
 
   /**
    * Repeats the requests to a host that is reachable again, because messages in both directions may
-   * have been lost (SA-14). A host that has not announced itself yet gets the requests when it
-   * does.
+   * have been lost. A host that has not announced itself yet gets the requests when it does.
    */
   void reachable(ClusterNode node) {
     if (!unconfirmed.contains(node)) {

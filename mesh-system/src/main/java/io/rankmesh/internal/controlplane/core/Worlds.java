@@ -111,7 +111,7 @@ public final class Worlds {
 
   /**
    * Returns the records that changed since the last call. Store them before running any effect, so
-   * that the next control plane knows what was decided (SA-19).
+   * that the next control plane knows what was decided.
    */
   public List<WorldRecord> takeRecords(Instant now) {
     return takeOver.takeRecords(now);
@@ -156,14 +156,14 @@ public final class Worlds {
     takeOver.clusterIsKnown();
   }
 
-  /** Sets the version of a host. Ranks move to hosts of the newest version first (SA-27). */
+  /** Sets the version of a host. Ranks move to hosts of the newest version first. */
   public void hostHasVersion(ClusterNode node, String version) {
     state.hosts().hasVersion(node, version);
   }
 
   /**
-   * Handles the announcement of a host (SA-6). A repeated announcement changes nothing. A new
-   * incarnation of the host on the same node replaces the old one.
+   * Handles the announcement of a host. A repeated announcement changes nothing. A new incarnation
+   * of the host on the same node replaces the old one.
    *
    * @return the reason why the host is not used, or empty if it is
    */
@@ -184,7 +184,7 @@ public final class Worlds {
     return placement.hostArrived(host, now);
   }
 
-  /** Handles a node that the failure detector reports as unreachable (SA-12). */
+  /** Handles a node that the failure detector reports as unreachable. */
   public void nodeUnreachable(ClusterNode node, Instant now) {
     state.hosts().reachable(node, false);
     supervision.nodeReported(node, new ProcHealth.Expired(false), now);
@@ -205,7 +205,7 @@ public final class Worlds {
 
   /**
    * Handles a node that was removed from the cluster: its procs are lost. A host on the node is
-   * forgotten, and the processes that the host started end with it (HA-5).
+   * forgotten, and the processes that the host started end with it.
    */
   public void nodeRemoved(ClusterNode node, Instant now) {
     ProcHealth gone = new ProcHealth.Expired(true);
@@ -235,12 +235,12 @@ public final class Worlds {
 
   // Worlds and procs
 
-  /** Creates a world (SA-5). */
+  /** Creates a world. */
   public UpsertWorldReply upsert(WorldRequest request, Instant now) {
     return placement.upsert(request, now);
   }
 
-  /** Handles a proc that joins (SA-2). */
+  /** Handles a proc that joins. */
   public JoinReply join(JoinRequest request, Instant now) {
     return joining.join(request, now);
   }
@@ -275,12 +275,12 @@ public final class Worlds {
     supervision.procStarted(proc, start, hostNode, pid);
   }
 
-  /** Handles a report on whether the process of a proc answers its host (SA-12). */
+  /** Handles a report on whether the process of a proc answers its host. */
   public void procAnswers(ProcId proc, long start, boolean isAnswering, Instant now) {
     supervision.procAnswers(proc, start, isAnswering, now);
   }
 
-  /** Handles the end of a proc's process (SA-12). */
+  /** Handles the end of a proc's process. */
   public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
     supervision.lateJoin(proc, start).ifPresent(request -> joining.join(request, now));
     supervision.procExited(proc, start, exit, now);
@@ -288,7 +288,7 @@ public final class Worlds {
   }
 
   /**
-   * Handles the supervision report of a proc's agent (SA-10).
+   * Handles the supervision report of a proc's agent.
    *
    * @return the reason why the report was ignored, or empty if it was used
    */
@@ -299,7 +299,7 @@ public final class Worlds {
   // Restarts, resizes and drains on request
 
   /**
-   * Restarts ranks on request (SA-26).
+   * Restarts ranks on request.
    *
    * @param newestStart ranks with a larger start number were restarted since the request
    * @param move where the ranks go; empty if they stay on their hosts
@@ -315,7 +315,7 @@ public final class Worlds {
   }
 
   /**
-   * Changes the size of a world's outermost dimension, and returns the progress (SA-28).
+   * Changes the size of a world's outermost dimension, and returns the progress.
    *
    * @param before the shape that the user knows
    */
@@ -323,19 +323,19 @@ public final class Worlds {
     return resizes.resize(world, before, size, now);
   }
 
-  /** Begins, observes or cancels the drain of a host (SA-27). */
+  /** Begins, observes or cancels the drain of a host. */
   public DrainReply drain(String node, Step step, Instant now) {
     return drains.request(node, step, now);
   }
 
   // Messages
 
-  /** Resolves the address of a proc and sends the answer to {@code replyTo} (RT-1). */
+  /** Resolves the address of a proc and sends the answer to {@code replyTo}. */
   public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
     routing.resolve(asker, proc, replyTo);
   }
 
-  /** Checks a proc that another proc could not reach (SA-15). */
+  /** Checks a proc that another proc could not reach. */
   public void unreachableReported(ProcId proc) {
     supervision.check(proc);
   }
@@ -343,7 +343,7 @@ public final class Worlds {
   // Stops
 
   /**
-   * Stops some worlds or everything (SA-16, SA-17).
+   * Stops some worlds or everything.
    *
    * @param caller receives the outcome with {@link Effect.Answer}, if present
    * @return the worlds that are being stopped
@@ -406,7 +406,7 @@ public final class Worlds {
 
   /**
    * Handles a subscription to world events that has expired. The worlds that its subscriber owns
-   * end (SA-3). After a take-over, the subscriber has time until hosts and procs have reported.
+   * end. After a take-over, the subscriber has time until hosts and procs have reported.
    */
   public void ownerLost(ProcAddress subscriber, Instant now) {
     if (takeOver.isOver()) {
@@ -418,7 +418,7 @@ public final class Worlds {
 
   // Queries
 
-  /** Returns the matching worlds, ordered by name (SA-8). */
+  /** Returns the matching worlds, ordered by name. */
   public List<WorldSnapshot> snapshot(SnapshotFilter filter) {
     return snapshots.matching(filter);
   }
@@ -431,7 +431,7 @@ public final class Worlds {
     return filter.equals(SnapshotFilter.all()) ? state.hosts().idle() : List.of();
   }
 
-  /** Returns the unhealthy procs of a world (SA-9). */
+  /** Returns the unhealthy procs of a world. */
   public WorldSupervisionReply supervision(WorldId world) {
     return state.ledger().query(world);
   }

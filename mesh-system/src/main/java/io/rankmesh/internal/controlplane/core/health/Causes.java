@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Describes why a world is unhealthy, with the probable cause first (FA-1). */
+/** Describes why a world is unhealthy, with the probable cause first. */
 public final class Causes {
   /**
    * Maximum number of lines, so that an event about a lost host with thousands of procs stays

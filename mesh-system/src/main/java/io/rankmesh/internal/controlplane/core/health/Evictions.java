@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Decides whether a world is LIVE, and evicts worlds that have lost procs and do not recover in
- * time (SA-7, SA-13).
+ * time.
  */
 public record Evictions(MeshState state, Shutdowns shutdowns) {
   /**
@@ -28,9 +28,9 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    * deadline starts when a proc is lost, and is cancelled when no proc is lost any more.
    *
    * <p>A failed actor makes its world unhealthy but does not start the deadline. The other procs
-   * continue, and the owner of the actor decides what to do (PA-23). Detached procs may end at any
-   * time, so their world is not evicted. Nor is a world of programs, unless they restart jointly:
-   * the others continue to their end.
+   * continue, and the owner of the actor decides what to do. Detached procs may end at any time, so
+   * their world is not evicted. Nor is a world of programs, unless they restart jointly: the others
+   * continue to their end.
    */
   public void review(WorldState world, Instant now) {
     if (state.isStopping(world.id())) {

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Creates snapshots of the worlds for users and tools (SA-8). */
+/** Creates snapshots of the worlds for users and tools. */
 public record Snapshots(MeshState state) {
 
   public List<WorldSnapshot> matching(SnapshotFilter filter) {

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Drains hosts: they get no new ranks, their ranks move to other hosts, then they end (SA-27).
+ * Drains hosts: they get no new ranks, their ranks move to other hosts, then they end.
  *
  * <p>The state is only the list of drained hosts. The next step follows from where ranks run, also
  * after the control plane has moved.

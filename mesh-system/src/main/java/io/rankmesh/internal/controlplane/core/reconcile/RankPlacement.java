@@ -26,7 +26,7 @@ import java.util.OptionalInt;
 
 /**
  * Creates worlds and decides which host runs which ranks, at the creation of a world and when a
- * host arrives (SA-4 to SA-6).
+ * host arrives.
  */
 public record RankPlacement(MeshState state, Evictions evictions) {
   /** Limit for procs inside a host's JVM. Any {@link RankSet} of them fits into one message. */
@@ -62,7 +62,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
     return world.request().filter(known -> known.id().equals(request.id())).isPresent();
   }
 
-  /** Returns why the world can't be created; empty if it can (SA-20). */
+  /** Returns why the world can't be created; empty if it can. */
   private Optional<Refusal> refusal(WorldRequest request, Optional<WorldState> known) {
     Shape shape = request.shape();
     if (request.world().isReserved()) {

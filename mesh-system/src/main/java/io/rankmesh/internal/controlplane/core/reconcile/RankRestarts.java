@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Starts ranks that wait for a host: lost ones (SA-14), those that were stopped to start again
- * (SA-26), and new ones (SA-28).
+ * Starts ranks that wait for a host: lost ones, those that were stopped to start again, and new
+ * ones.
  */
 public record RankRestarts(MeshState state, RankPlacement placement) {
   /**
@@ -53,8 +53,8 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
   }
 
   /**
-   * Handles the end of a rank that is restarted on request (SA-26). Its new host is used from now
-   * on. A host without any other rank of the world is released.
+   * Handles the end of a rank that is restarted on request. Its new host is used from now on. A
+   * host without any other rank of the world is released.
    */
   public void stopped(WorldState world, ProcSlot slot) {
     int rank = slot.proc().rank().value();
@@ -73,7 +73,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
     state.changed(world);
   }
 
-  /** Handles the end of a rank that its world no longer has (SA-28), and releases its host. */
+  /** Handles the end of a rank that its world no longer has, and releases its host. */
   public void removed(WorldState world, ProcSlot slot) {
     int rank = slot.proc().rank().value();
     int before = world.hostRankOf(rank);

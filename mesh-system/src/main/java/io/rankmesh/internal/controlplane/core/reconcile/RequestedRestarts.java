@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Restarts ranks on request, on their hosts or on others (SA-26).
+ * Restarts ranks on request, on their hosts or on others.
  *
  * <p>Their host ends the old procs and reports it. Only then do the ranks start again, as lost ones
  * do ({@link RankRestarts#startWaiting}).

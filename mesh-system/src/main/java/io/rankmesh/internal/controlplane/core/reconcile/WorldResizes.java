@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Adds ranks to worlds or removes them, at the end of the outermost dimension (SA-28).
+ * Adds ranks to worlds or removes them, at the end of the outermost dimension.
  *
  * <p>Ranks are numbered in row-major order, so that all others keep their numbers and hosts. New
  * ranks start as restarted ones do ({@link RankRestarts#startWaiting}). Removed ranks end as those

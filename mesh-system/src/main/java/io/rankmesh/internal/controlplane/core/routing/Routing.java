@@ -23,9 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * Sends the addresses of procs to other procs, and notifies them of changes (RT-1 to RT-3, RT-7).
- */
+/** Sends the addresses of procs to other procs, and notifies them of changes. */
 public record Routing(MeshState state) {
   /** Answers a request for the address of a proc, and notifies the asker of later changes. */
   public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
@@ -68,7 +66,7 @@ public record Routing(MeshState state) {
     }
   }
 
-  /** Notifies the procs that know addresses in a world that ends (RT-7). */
+  /** Notifies the procs that know addresses in a world that ends. */
   public void ends(WorldState world) {
     unbind(
         state.addresses().subscribersOf(world.id()),
@@ -116,7 +114,7 @@ public record Routing(MeshState state) {
 
   /**
    * Returns whether the asker is notified of address changes. Clients keep no addresses, and procs
-   * that are unknown or gone can't be notified (RT-2).
+   * that are unknown or gone can't be notified.
    */
   private boolean isSubscriber(ProcId asker) {
     return !asker.world().equals(WorldId.USER)

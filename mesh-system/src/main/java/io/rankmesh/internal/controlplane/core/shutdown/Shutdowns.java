@@ -33,7 +33,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Stops worlds or the whole system (SA-16, SA-17).
+ * Stops worlds or the whole system.
  *
  * <p>Each proc and host is requested to stop once. While the whole system stops, the state has a
  * shutdown of the world {@code system}, which waits for all hosts and ends last.
@@ -101,12 +101,12 @@ public final class Shutdowns {
         .toList();
   }
 
-  /** Stops everything because the proc that manages the system is lost (SA-3). */
+  /** Stops everything because the proc that manages the system is lost. */
   public void stopEverything(Instant now) {
     stop(new StopScope.Everything(), state.limits().procStop(), Optional.empty(), now);
   }
 
-  /** Stops the remaining procs of a world that has not recovered in time (SA-13). */
+  /** Stops the remaining procs of a world that has not recovered in time. */
   public void evict(WorldState world, List<String> causes, Instant now) {
     stop(world, ending(Optional.of(causes), false, state.limits().procStop(), now), now);
     if (world.managesSystem()) {
@@ -221,7 +221,7 @@ public final class Shutdowns {
 
   /**
    * Continues a stop that was in progress when the control plane moved. Which hosts and procs were
-   * already notified is unknown, so all are notified again when they report (SA-19).
+   * already notified is unknown, so all are notified again when they report.
    */
   public void restore(WorldId id, Ending ending, Instant now) {
     WorldShutdown shutdown = begin(id, ending, true, now);
@@ -255,7 +255,7 @@ public final class Shutdowns {
 
   /**
    * Repeats a stop request that the host did not answer. The repetition ends when the host is gone
-   * or a new world has the same name (SA-16).
+   * or a new world has the same name.
    */
   public void hostSilent(Effect.StopWorldOnHost stop) {
     boolean isNewWorld = state.world(stop.world()).isPresent() && !state.isStopping(stop.world());

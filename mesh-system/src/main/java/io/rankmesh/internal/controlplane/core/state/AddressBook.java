@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The address of each proc, and the procs that have received it (RT-3). Addresses are grouped by
- * world, so that all addresses of a world can be removed at once (RT-7).
+ * The address of each proc, and the procs that have received it. Addresses are grouped by world, so
+ * that all addresses of a world can be removed at once.
  */
 public final class AddressBook {
   private final Map<WorldId, Map<ProcId, JoinRequest>> worlds = new HashMap<>();
@@ -84,7 +84,7 @@ public final class AddressBook {
     return List.copyOf(subscribed);
   }
 
-  /** Removes the addresses of all procs of a world (ID-3), and their subscriptions. */
+  /** Removes the addresses of all procs of a world, and their subscriptions. */
   void unbind(WorldId world) {
     List.copyOf(worlds.getOrDefault(world, Map.of()).keySet()).forEach(this::unbind);
   }

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /** An action that the core has decided on; {@code EffectRunner} runs it. */
 public sealed interface Effect {
-  /** Requests the host to start these procs and awaits its answer (SA-6). */
+  /** Requests the host to start these procs and awaits its answer. */
   record SpawnProcs(
       HostNode host,
       ProcStarts procs,
@@ -82,7 +82,7 @@ public sealed interface Effect {
   /** Sends the event to the subscribers whose filter matches the labels of its world. */
   record Publish(WorldEvent.Change event, Labels worldLabels) implements Effect {}
 
-  /** Sends a change of the address book to procs (RT-2, RT-3, RT-7). */
+  /** Sends a change of the address book to procs. */
   record NotifyProcs(List<ProcAddress> recipients, MailboxAdminMessage message) implements Effect {}
 
   /** Downs a node whose process has ended, without waiting for the failure detector. */
@@ -96,15 +96,14 @@ public sealed interface Effect {
     WorldId world();
 
     /**
-     * The end of the grace period of a stopping world or, for {@code system}, of the whole system
-     * (SA-16, SA-17).
+     * The end of the grace period of a stopping world or, for {@code system}, of the whole system.
      */
     record StopGrace(WorldId world) implements Deadline {}
 
-    /** The time at which a world is evicted because it has not recovered (SA-13). */
+    /** The time at which a world is evicted because it has not recovered. */
     record Eviction(WorldId world) implements Deadline {}
 
-    /** The time at which the programs of a lost host have certainly ended (SA-14). */
+    /** The time at which the programs of a lost host have certainly ended. */
     record ProgramsEnd(WorldId world) implements Deadline {}
   }
 }

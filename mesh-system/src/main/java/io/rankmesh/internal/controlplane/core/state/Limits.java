@@ -5,15 +5,15 @@ import java.time.Duration;
 /**
  * The timeouts and limits for the decisions of the control plane.
  *
- * @param stopGrace minimum time that the control plane waits for a stopping world (SA-16)
+ * @param stopGrace minimum time that the control plane waits for a stopping world
  * @param stopMargin the time that hosts get in addition to the procs' own timeout, to terminate and
  *     kill
- * @param worldEviction how long a world may be unhealthy because of its procs (SA-13)
+ * @param worldEviction how long a world may be unhealthy because of its procs
  * @param procStop the default stop timeout of procs. It applies to evicted worlds, and to all procs
- *     when the proc that manages the system is lost (SA-3).
+ *     when the proc that manages the system is lost.
  * @param retry interval at which an expired deadline is checked again after a take-over, until
  *     hosts and procs have reported
- * @param processesPerHost how many procs of a world a host may run as separate processes (SA-20)
+ * @param processesPerHost how many procs of a world a host may run as separate processes
  * @param worldRetention how long a world is kept after all its programs have ended
  */
 public record Limits(

@@ -130,7 +130,7 @@ public final class MeshState {
     return worlds.computeIfAbsent(id, WorldState::new);
   }
 
-  /** Removes a world with its slots, addresses and supervision (RT-7), and releases its hosts. */
+  /** Removes a world with its slots, addresses and supervision, and releases its hosts. */
   public void remove(WorldState world) {
     changed(world);
     worlds.remove(world.id());
@@ -201,7 +201,7 @@ public final class MeshState {
     }
   }
 
-  // Incarnations. Late messages from removed nodes and ended worlds are ignored (SA-21).
+  // Incarnations. Late messages from removed nodes and ended worlds are ignored.
 
   public void removed(ClusterNode node) {
     removedNodes.put(node, true);

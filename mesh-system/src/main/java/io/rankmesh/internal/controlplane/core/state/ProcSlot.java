@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * The state of one rank: where it was scheduled, whether its process runs, and who joined.
  *
- * @param start number of the newest start; joins and reports of older starts are ignored (SA-21)
+ * @param start number of the newest start; joins and reports of older starts are ignored
  * @param host the host that was requested to start the rank; empty for a proc that joined by itself
  */
 public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage stage) {
@@ -70,7 +70,7 @@ public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage s
     }
   }
 
-  /** The proc had joined the previous control plane and is expected to join this one (SA-19). */
+  /** The proc had joined the previous control plane and is expected to join this one. */
   public record Assumed() implements Stage {
     @Override
     public String doing() {

@@ -71,7 +71,7 @@ public final class SupervisionLedger {
   /**
    * Records a report on a proc's health.
    *
-   * @return the new state if it has changed; empty also if the proc is not supervised (SA-11)
+   * @return the new state if it has changed; empty also if the proc is not supervised
    */
   public Optional<ProcSupervisionState> update(ProcId proc, ProcHealth health) {
     return entry(proc).flatMap(entry -> change(entry, health, List.of()));
@@ -79,7 +79,7 @@ public final class SupervisionLedger {
 
   /**
    * Records the report of a proc's agent: the health of the proc, and the actors that failed since
-   * the last report (SA-10). Only the cluster can find an unreachable proc alive again.
+   * the last report. Only the cluster can find an unreachable proc alive again.
    *
    * @return the new state if it has changed
    */
@@ -117,7 +117,7 @@ public final class SupervisionLedger {
     return state(proc).filter(state -> isFinal(state.health())).isPresent();
   }
 
-  /** Returns whether the system must end with this proc (SA-3). */
+  /** Returns whether the system must end with this proc. */
   public boolean managesSystem(ProcId proc) {
     return entry(proc)
         .filter(e -> e.join().lifecycle() == ProcLifecycle.MANAGING_SYSTEM)
@@ -129,7 +129,7 @@ public final class SupervisionLedger {
     return worlds.containsKey(world) ? worlds.get(world).unhealthy.values() : List.of();
   }
 
-  /** Returns the answer to a supervision query (SA-9). */
+  /** Returns the answer to a supervision query. */
   public WorldSupervisionReply query(WorldId world) {
     return worlds.containsKey(world)
         ? new WorldSupervisionReply.Supervised(world, List.copyOf(unhealthy(world)))

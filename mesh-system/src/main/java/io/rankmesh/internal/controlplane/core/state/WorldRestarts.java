@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks the ranks of one world that were lost and have not joined since (SA-14), and those that
- * are restarted on request (SA-26). A requested restart is no loss: it counts against no limit.
+ * Tracks the ranks of one world that were lost and have not joined since, and those that are
+ * restarted on request. A requested restart is no loss: it counts against no limit.
  */
 public final class WorldRestarts {
   private final Map<Integer, Long> lostStarts = new HashMap<>();

@@ -82,7 +82,7 @@ public final class WorldShutdown {
     awaitedHosts.put(node.address(), node);
   }
 
-  /** Handles the answer of a proc. Answers of other incarnations are ignored (SA-21). */
+  /** Handles the answer of a proc. Answers of other incarnations are ignored. */
   public void procAnswered(ProcStopResult result) {
     if (!result.incarnation().equals(requested.get(result.proc()))) {
       return;

@@ -127,7 +127,7 @@ public final class WorldState {
     return RankSet.of(completedRanks.stream());
   }
 
-  /** Returns whether the whole system ends with this world (SA-3). */
+  /** Returns whether the whole system ends with this world. */
   public boolean managesSystem() {
     return request.filter(r -> r.lifecycle() == ProcLifecycle.MANAGING_SYSTEM).isPresent();
   }
@@ -233,7 +233,7 @@ public final class WorldState {
     return request.isEmpty() ? OptionalInt.empty() : hosts.firstFree(request.get().hostsNeeded());
   }
 
-  /** Assigns the ranks of a host that were never started. Each rank is scheduled once (SA-6). */
+  /** Assigns the ranks of a host that were never started. Each rank is scheduled once. */
   public ProcStarts schedule(int hostRank, long startNumber) {
     hosts.scheduled(hostRank);
     RankSet fresh =
@@ -242,7 +242,7 @@ public final class WorldState {
     return start(fresh, hostRank, startNumber);
   }
 
-  /** Assigns ranks to a host, even if they were started before (SA-14). */
+  /** Assigns ranks to a host, even if they were started before. */
   ProcStarts start(RankSet ranks, int hostRank, long startNumber) {
     Optional<HostNode> host = hosts.at(hostRank);
     var scheduled = new ProcSlot.Scheduled(host.orElseThrow().node());
@@ -259,7 +259,7 @@ public final class WorldState {
     return start(ranks, hostRank, startNumber);
   }
 
-  /** Returns the rank of the host that runs the given proc rank (SH-4), which may have moved. */
+  /** Returns the rank of the host that runs the given proc rank, which may have moved. */
   public int hostRankOf(int rank) {
     return moved.getOrDefault(rank, rank / request.orElseThrow().procsPerHost());
   }
@@ -450,7 +450,7 @@ public final class WorldState {
     this.evictionAt = evictionAt;
   }
 
-  /** Returns when the world will be evicted, if its eviction deadline is running (SA-13). */
+  /** Returns when the world will be evicted, if its eviction deadline is running. */
   public Optional<Instant> evictionAt() {
     return evictionAt;
   }
@@ -470,10 +470,7 @@ public final class WorldState {
     completed += slot.hasCompleted() ? by : 0;
   }
 
-  /**
-   * The hosts of one world by host rank. Each rank is scheduled once, even if its host changes
-   * (SA-6).
-   */
+  /** The hosts of one world by host rank. Each rank is scheduled once, even if its host changes. */
   public static final class Hosts {
     private final SortedMap<Integer, HostNode> byRank = new TreeMap<>();
     private final Map<String, Integer> byNode = new HashMap<>();
