@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
 
   <name>Rankmesh :: Versions</name>
-  <description>Versions of the Rankmesh libraries, and of the Akka, Jackson and SLF4J libraries that they are tested with.</description>
+  <description>Versions of the Rankmesh libraries, and of the Akka, Jackson, Micrometer and SLF4J libraries that they are tested with.</description>
   <url>https://github.com/rankmesh/rankmesh</url>
   <licenses>
     <license>
@@ -34,6 +34,7 @@
     <akka.version>2.8.5</akka.version>
     <akka-http.version>10.5.3</akka-http.version>
     <akka-management.version>1.4.0</akka-management.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <scala.version>2.13.18</scala.version>
     <jackson.version>2.22.4</jackson.version>
     <lz4.version>1.14.1</lz4.version>
@@ -118,6 +119,16 @@
         <groupId>com.lightbend.akka.discovery</groupId>
         <artifactId>akka-discovery-kubernetes-api_2.13</artifactId>
         <version>${akka-management.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-core</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-registry-prometheus</artifactId>
+        <version>${micrometer.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

@@ -11,7 +11,7 @@
 
   <artifactId>mesh-http</artifactId>
   <name>Rankmesh :: HTTP</name>
-  <description>An HTTP server for nodes, and the state of a mesh as text and JSON documents.</description>
+  <description>An Akka HTTP route, a Micrometer binder, and reports on the state of a mesh as text and JSON.</description>
 
   <dependencies>
     <dependency>
@@ -19,12 +19,28 @@
       <artifactId>mesh-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-http_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-stream_${scala.binary.version}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Checks the answers of the API against their schemas. -->
+      <!-- Validates responses against the OpenAPI file. -->
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
       <scope>test</scope>
