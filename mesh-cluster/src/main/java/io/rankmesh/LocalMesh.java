@@ -118,7 +118,7 @@ public final class LocalMesh implements AutoCloseable {
   public void close() {
     if (!mesh.whenEnded().isDone()) {
       try {
-        mesh.shutdown().join();
+        mesh.admin().shutdown().join();
       } catch (CompletionException e) {
         system().log().warn("the mesh did not stop in order: {}", e.getMessage());
       }

@@ -4,43 +4,28 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.ProcLog;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.internal.client.Attachment;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.CodeUpload;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
-import io.rankmesh.internal.client.HostDrain;
-import io.rankmesh.internal.client.RankRestart;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldCreation;
 import io.rankmesh.internal.client.WorldLookup;
-import io.rankmesh.internal.client.WorldResize;
 import io.rankmesh.internal.diagnosis.EventJournal;
-import io.rankmesh.internal.diagnosis.Inspector;
-import io.rankmesh.internal.diagnosis.LogStream;
-import io.rankmesh.internal.diagnosis.OutputLookup;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
-import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.protocol.system.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
-import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -51,15 +36,21 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Entry point to a mesh, for a node of its cluster and for an application outside the cluster.
- * Thread-safe. Only {@link #connect} blocks.
+ * The entry point to a mesh: creates, looks up, observes and stops worlds. Operational tasks, such
+ * as draining a host or reading logs, are in {@link #admin}.
  *
- * <p>A cluster node calls {@link #get}. Its cluster roles determine which parts of the mesh it runs
- * ({@link io.rankmesh.MeshRoles}); a node without these roles only uses the mesh. An application
- * outside the cluster calls {@link #attach}. Both offer the same operations.
+ * <p>There are three ways to obtain a mesh, all with the same operations:
  *
- * <p>Operations that need the control plane fail with {@link MeshException} if it does not answer
- * within {@code mesh.client.control-plane-timeout}.
+ * <ul>
+ *   <li>{@link #connect}, in the {@code main} method of a program.
+ *   <li>{@link #get}, on a cluster node. The node's roles ({@link MeshRoles}) determine which parts
+ *       of the mesh it runs; without these roles it is only a client.
+ *   <li>{@link #attach}, from an ActorSystem outside the cluster.
+ * </ul>
+ *
+ * <p>Thread-safe. Only {@link #connect} and {@link #close} block. Operations that need the control
+ * plane fail with {@link MeshException} if it does not reply within {@code
+ * mesh.client.control-plane-timeout}.
  */
 public final class Mesh implements Extension, AutoCloseable {
   private static final Id ID = new Id();
@@ -75,13 +66,12 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Returns the mesh that runs this program, for its {@code main} method. Blocks until the mesh
-   * answers.
+   * Connects a program to the mesh that runs it. Blocks until the mesh replies.
    *
-   * <p>The mesh is that of {@code akka.cluster.seed-nodes}, which {@code mesh run} sets. Without
-   * seed nodes, for example when the program is started by an IDE, this method starts a mesh with
-   * two hosts in this JVM. Connections use mutual TLS with {@linkplain TlsKeys#ofUser the user's
-   * keys}, unless {@code mesh.tls} selects others.
+   * <p>The mesh is found through {@code akka.cluster.seed-nodes}, which {@code mesh run} sets.
+   * Without seed nodes, for example when the program is started by an IDE, this method starts a
+   * mesh with two hosts in this JVM. Connections use mutual TLS with {@linkplain TlsKeys#ofUser the
+   * user's keys}, unless {@code mesh.tls} selects others.
    *
    * <pre>{@code
    * try (Mesh mesh = Mesh.connect()) {
@@ -90,8 +80,8 @@ public final class Mesh implements Extension, AutoCloseable {
    * }
    * }</pre>
    *
-   * @return the mesh; close it at the end of the program
-   * @throws MeshException if no seed node answers within {@code mesh.client.attach-timeout}
+   * @return the mesh; close it before the program exits
+   * @throws MeshException if no seed node replies within {@code mesh.client.attach-timeout}
    */
   public static Mesh connect() {
     return ProgramMesh.connect(ConfigFactory.defaultApplication());
@@ -103,8 +93,9 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Ends what {@link #connect} has started: the connection, or the mesh in this JVM. Worlds on
-   * other nodes continue. Has no effect on a mesh from {@link #get} or {@link #attach}.
+   * Closes the connection that {@link #connect} opened, or stops the mesh that it started in this
+   * JVM. Worlds on other nodes keep running. Has no effect on a mesh from {@link #get} or {@link
+   * #attach}.
    */
   @Override
   public void close() {
@@ -124,22 +115,22 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Attaches an application outside the cluster of the mesh. The application does not become a
+   * Attaches an application from outside the mesh's cluster. The application does not become a
    * member: the cluster neither gossips with it nor waits for it.
    *
-   * <p>The {@code akka.actor.provider} of the application must be {@code remote}, or {@code
-   * cluster} without having joined. Nodes and procs send replies to its {@code
-   * akka.remote.artery.canonical} address, so they must be able to reach that address. Its name,
-   * roles and other settings are free. An attached mesh holds no resources that must be closed.
+   * <p>The application's {@code akka.actor.provider} must be {@code remote}, or {@code cluster}
+   * without having joined. Nodes and procs send replies to its {@code akka.remote.artery.canonical}
+   * address, so they must be able to reach it. Any system name, roles and other settings will do.
+   * An attached mesh does not need to be closed.
    *
-   * <p>Akka detects the termination of an actor only within one cluster. Questions do not depend on
-   * that: the nodes of the members report actors that have ended, and the control plane reports
-   * lost procs.
+   * <p>Akka's death watch works only within a cluster, but requests do not depend on it: the nodes
+   * of the members report terminated actors, and the control plane reports lost procs.
    *
    * @param contacts addresses of any nodes of the mesh, such as {@code
-   *     akka://mesh@127.0.0.1:25520}. All are contacted at once, and the first that answers is
-   *     used. If it is lost, the others are used, and the same one when it runs again.
-   * @return the mesh; fails with {@link MeshException} if no contact answers within {@code
+   *     akka://mesh@127.0.0.1:25520}. All are contacted at once, and the first to reply is used. If
+   *     that node is lost, the client fails over to another contact, or reconnects when the node
+   *     has restarted.
+   * @return the mesh; fails with {@link MeshException} if no contact replies within {@code
    *     mesh.client.attach-timeout}, and with IllegalArgumentException if the provider is {@code
    *     local} or a contact is not an address
    */
@@ -155,32 +146,11 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Declares that unreachable nodes have stopped, so that the cluster removes them. Needs no
-   * control plane. The caller must be sure that the nodes and their ranks have stopped; otherwise a
-   * control plane or a rank may run twice.
-   *
-   * @param contacts surviving members, as for {@link #attach}; the first to respond downs the nodes
-   * @param nodes addresses such as {@code 10.0.0.1:25520} or {@code akka://mesh@10.0.0.1:25520}
-   * @return the other unreachable members; fails with {@link MeshException} if no contact responds,
-   *     or, without downing any, if a node is unknown or reachable
-   */
-  public static CompletableFuture<List<String>> down(
-      ActorSystem<?> system, List<String> contacts, List<String> nodes) {
-    try {
-      Attachment.check(system, contacts);
-    } catch (IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
-    return ManualDowning.request(system, List.copyOf(contacts), List.copyOf(nodes), timeout);
-  }
-
-  /**
    * Looks up the control plane nodes of a mesh, as contacts for {@link #attach}.
    *
    * @param source where they are listed, as for {@link NodeConfig#discover}
    * @return at least one address; fails with {@link MeshException} if there are none or the source
-   *     does not answer, and with IllegalArgumentException if the source has another form
+   *     does not reply, and with IllegalArgumentException if the source is malformed
    */
   public static CompletableFuture<List<String>> discover(ActorSystem<?> system, String source) {
     try {
@@ -191,16 +161,17 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Creates a world and completes when the world is LIVE. A world that does not become LIVE is
-   * stopped. A LIVE world runs until it is stopped, even if this application ends earlier ({@link
-   * WorldSpec#endWithCreator} changes that).
+   * Creates a world and completes when it is LIVE. A world that does not become LIVE is stopped. A
+   * LIVE world runs until it is stopped, even if this application exits first (unless it has {@link
+   * WorldSpec#endWithCreator}).
    *
-   * <p>Programs that are ready at their start may end, and fail, before the others start. The
-   * creation then completes when each program has started, and {@link World#exits} has the results.
+   * <p>Programs that count as ready once started may exit or fail before the other ranks have
+   * started. The result then completes when every program has started, and {@link World#exits}
+   * reports how each one exited.
    *
    * @return the world; fails with {@link MeshException} if the world is refused, loses a rank that
    *     is not restarted, or is not LIVE in time ({@link WorldSpec#within}). The message lists the
-   *     ranks concerned and the reasons.
+   *     affected ranks and the causes.
    */
   public CompletableFuture<World> createWorld(WorldSpec spec) {
     return this.<WorldSnapshot>create(
@@ -208,7 +179,7 @@ public final class Mesh implements Extension, AutoCloseable {
         .thenApply(this::world);
   }
 
-  /** Sends the code of a world, then starts the actor that completes the result. */
+  /** Ships the code of a world, then starts the actor that completes the result. */
   private <T> CompletableFuture<T> create(
       WorldSpec spec,
       BiFunction<WorldSpec, CompletableFuture<T>, Behavior<WorldCreation.Command>> creation) {
@@ -237,8 +208,8 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Returns an existing world, whichever application created it. All its procs must be alive. The
-   * world is then LIVE, or UNHEALTHY only because actors have failed.
+   * Looks up an existing world, whichever application created it. All of its procs must be alive:
+   * the world is LIVE, or UNHEALTHY only because actors have failed.
    *
    * @return the world; fails with {@link MeshException} if the world does not exist or a proc is
    *     not alive. The message lists the existing worlds, or the state of each missing rank.
@@ -257,42 +228,6 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Returns the state of the matching worlds, together with reports from their hosts and procs.
-   * Hosts and procs that do not answer within {@code mesh.client.inspect-timeout} are omitted.
-   */
-  public CompletableFuture<Inspection> inspect(SnapshotFilter filter) {
-    return new Inspector(client).inspect(filter);
-  }
-
-  /**
-   * Inspects ranks of one world, as {@link #inspect(SnapshotFilter)} does. The result is empty if
-   * the world does not exist.
-   */
-  public CompletableFuture<Inspection> inspect(SliceName where) {
-    return new Inspector(client).inspect(where);
-  }
-
-  /**
-   * Returns what ranks of a world are doing, so that one that holds up the others can be found: the
-   * stacks of busy actors, the last messages of idle ones, and who has not answered a question.
-   * Works while actors block.
-   *
-   * @return what the ranks are doing, the most suspicious first; fails with {@link MeshException}
-   *     if the world or the ranks do not exist
-   */
-  public CompletableFuture<WorldStacks> stacks(SliceName where) {
-    return new Inspector(client).stacks(where);
-  }
-
-  /**
-   * Returns the state of the network links of all hosts and procs. Nodes that do not answer within
-   * {@code mesh.client.inspect-timeout} are listed as silent.
-   */
-  public CompletableFuture<MeshLinks> links() {
-    return new Inspector(client).links();
-  }
-
-  /**
    * Returns a handle to start, stop or inspect an actor by name. The actor need not be running.
    *
    * @param name name of the actor on each rank, {@code [A-Za-z_][A-Za-z0-9_-]*}
@@ -306,7 +241,10 @@ public final class Mesh implements Extension, AutoCloseable {
         .thenApply(found -> new NamedActor(client, found, chosen.requireAllIn(found), name));
   }
 
-  /** Returns such a handle for all ranks of a world, for one rank, or for the ranks of a slice. */
+  /**
+   * Returns a handle to an actor on a whole world, one rank or a slice. See {@link #actor(WorldId,
+   * String, List)}.
+   */
   public CompletableFuture<NamedActor> actor(SliceName where, String name) {
     return new WorldLookup(client)
         .find(where.world())
@@ -314,64 +252,9 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Returns access to the output of the newest process of a proc, which may have ended recently.
-   *
-   * @return the output; fails with {@link MeshException} if no known host has it. The message gives
-   *     the reason.
-   */
-  public CompletableFuture<ProcOutput> output(ProcId proc) {
-    return new OutputLookup(client, proc)
-        .find()
-        .thenApply(found -> new ProcOutput(client, found.proc(), found.node()));
-  }
-
-  /**
-   * Passes the output of all processes of some ranks to the consumer: lines of stdout and stderr in
-   * the order in which their host has read them, and {@link ProcLog.None} once for each proc
-   * without an output of its own. The hosts are asked, not the ranks, and a slow host does not
-   * delay the lines of the others.
-   *
-   * <p>The subscription ends when the available output has been delivered. With {@code follow}, it
-   * includes ranks that start later or again, and ends after the end of the world.
-   *
-   * @param lastLines number of lines of each rank to begin with; 0 for all that the hosts have kept
-   * @param consumer called with one part at a time, on a thread that it may block. An exception
-   *     from the consumer ends the subscription.
-   * @return the subscription, once it includes all lines that are printed from now on. The consumer
-   *     may be called earlier. For a host that has not replied in time, {@code lastLines} counts
-   *     from its first reply. The result, or later {@link EventSubscription#whenEnded}, fails with
-   *     {@link MeshException} if the world or a rank does not exist, or if a host does not answer
-   *     and its output is missing.
-   */
-  public CompletableFuture<EventSubscription> output(
-      SliceName where, int lastLines, boolean follow, Consumer<ProcLog> consumer) {
-    CompletableFuture<Done> established = client.pending();
-    CompletableFuture<Done> end = client.pending();
-    ActorRef<LogStream.Command> stream =
-        client.start(
-            LogStream.create(client, where, lastLines, follow, consumer, established, end),
-            "output",
-            DispatcherSelector.blocking());
-    return EventSubscription.whenEstablished(
-        established, end, () -> stream.tell(new LogStream.Close()));
-  }
-
-  /**
-   * Returns access to the standard input of a program, such as that of rank 0 of a world whose
-   * {@link io.rankmesh.admin.Environment.Exec} has an input.
-   *
-   * @return the input; fails with {@link MeshException} if the program has not been started
-   */
-  public CompletableFuture<ProcInput> input(ProcId proc) {
-    return new OutputLookup(client, proc)
-        .find()
-        .thenApply(found -> new ProcInput(client, found.proc(), found.node()));
-  }
-
-  /**
-   * Calls the consumer for each event of the matching worlds, starting with their current state.
-   * Wait for the result before an action whose events you need: earlier changes are only part of
-   * the state.
+   * Subscribes to the events of the matching worlds, starting with their current state. Wait for
+   * the result before starting an action whose events you need: earlier changes appear only as part
+   * of the state.
    *
    * <pre>{@code
    * try (EventSubscription events = mesh.events(SnapshotFilter.all(), System.out::println).join()) {
@@ -381,15 +264,15 @@ public final class Mesh implements Extension, AutoCloseable {
    * }</pre>
    *
    * <p>The subscription is a lease that is renewed every {@code mesh.client.subscription-renewal}.
-   * Each event is delivered at most once, and events arrive in order. After the control plane has
-   * moved to another node, the changes since the last event are delivered as events. They include
-   * only the latest incarnation of each proc, and {@code Stopped} for each world that no longer
-   * exists. The full state is delivered again only if the whole mesh was restarted.
+   * Each event is delivered at most once, and events arrive in order. After a control plane
+   * failover, the changes since the last event are delivered as events. These cover only the latest
+   * incarnation of each proc, and {@code Stopped} for each world that no longer exists. The full
+   * state is delivered again only if the whole mesh was restarted.
    *
-   * @param consumer called with one event at a time, on an actor's thread; must not block. An
-   *     exception from the consumer ends the subscription.
-   * @return the subscription, once the consumer has received the state; fails for the reasons of
-   *     {@link EventSubscription#whenEnded}
+   * @param consumer called sequentially, on an actor's thread; must not block. If it throws, the
+   *     subscription is cancelled.
+   * @return the subscription, once the consumer has received the state; fails for the same reasons
+   *     as {@link EventSubscription#whenEnded}
    */
   public CompletableFuture<EventSubscription> events(
       SnapshotFilter filter, Consumer<WorldEvent> consumer) {
@@ -409,76 +292,11 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Restarts ranks of a world, also those that have ended. Actors stop first, as when the host
-   * ends. A restart on request counts against no restart limit and never evicts the world. A world
-   * that restarts jointly ({@link WorldSpec#restartAll}) restarts all ranks.
-   *
-   * @return the new procs, once all have joined; fails with {@link MeshException} if the world or a
-   *     rank does not exist, a rank has not started yet, the world ends, or nothing has changed for
-   *     {@code mesh.client.create-world-timeout}
-   */
-  public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
-    return RankRestart.start(client, ranks, Optional.empty());
-  }
-
-  /**
-   * Moves ranks to other hosts. They are {@linkplain #restart restarted} there. Later restarts also
-   * use the new hosts.
-   *
-   * @param node address of the new host; empty if any other host will do
-   * @return the new procs, once all have joined; fails with {@link MeshException} for the reasons
-   *     of {@link #restart}, and if no other host has room. A host has room for as many ranks of a
-   *     world as {@link WorldSpec#procsPerHost}.
-   */
-  public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
-    return RankRestart.start(client, ranks, Optional.of(new Move(node)));
-  }
-
-  /**
-   * Changes the size of a world, as {@link World#resize} does.
-   *
-   * @return the world with its new shape
-   */
-  public CompletableFuture<World> resize(WorldId world, String dimension, int size) {
-    return WorldResize.start(client, world, dimension, size).thenApply(this::world);
-  }
-
-  /**
-   * Drains a host: it gets no new ranks, its ranks move to other hosts, then it ends.
-   *
-   * <p>The control plane continues the drain even if this application ends or the result fails with
-   * a timeout. {@link #cancelDrain} ends it.
-   *
-   * @param node address of the host, such as {@code akka://mesh@10.0.0.1:25520} or {@code
-   *     10.0.0.1:25520}
-   * @return completes when the host has ended; fails with {@link MeshException} if a rank can't
-   *     move because no other host has room or its world restarts no ranks. The message lists these
-   *     ranks. Also fails if nothing has changed for {@code mesh.client.create-world-timeout}.
-   */
-  public CompletableFuture<Done> drain(String node) {
-    return HostDrain.start(client, node, false);
-  }
-
-  /** Drains a host as {@link #drain} does, but stops the ranks that can't move. */
-  public CompletableFuture<Done> forceDrain(String node) {
-    return HostDrain.start(client, node, true);
-  }
-
-  /**
-   * Cancels the drain of a host, which gets ranks again. Ranks that have moved stay where they are.
-   *
-   * @return fails with {@link MeshException} if the host does not exist or already ends
-   */
-  public CompletableFuture<Done> cancelDrain(String node) {
-    return HostDrain.cancel(client, node);
-  }
-
-  /**
    * Stops worlds: their actors, their procs, and the hosts that were started for them.
    *
    * @param procTimeout time for the actors of each proc to stop, at most 10 days; actors that take
    *     longer are aborted
-   * @return the outcome, once the worlds have ended; omits worlds that are unknown or already
+   * @return the outcome, once the worlds have stopped; omits worlds that are unknown or already
    *     stopping
    */
   public CompletableFuture<ShutdownReport> stop(List<WorldId> worlds, Duration procTimeout) {
@@ -490,17 +308,13 @@ public final class Mesh implements Extension, AutoCloseable {
     return client.stop(new StopScope.Worlds(List.of(worlds)));
   }
 
-  /**
-   * Stops every world, every host and the control plane.
-   *
-   * @return the outcome, once all have ended
-   */
-  public CompletableFuture<ShutdownReport> shutdown() {
-    return client.stop(new StopScope.Everything());
+  /** Returns the operational API: inspection, output, restarts, drains and shutdown. */
+  public MeshAdmin admin() {
+    return new MeshAdmin(client);
   }
 
   /**
-   * Completes when the control plane or host on this node has ended after a request to stop.
+   * Completes when the control plane or host on this node has stopped on request.
    *
    * @return fails with {@link MeshException} if the ActorSystem terminates without such a request
    */

@@ -129,7 +129,7 @@ public sealed class WorldSlice permits World {
   }
 
   /**
-   * Restarts the ranks of this slice, as {@link Mesh#restart} does. For owners of actors, a
+   * Restarts the ranks of this slice, as {@link MeshAdmin#restart} does. For owners of actors, a
    * restarted rank is a lost one ({@link Ownership#restartOnFailure}).
    *
    * @return the new procs, once all have joined
@@ -138,12 +138,12 @@ public sealed class WorldSlice permits World {
     return restart(Optional.empty());
   }
 
-  /** Moves the ranks of this slice to other hosts, as {@link Mesh#move} does. */
+  /** Moves the ranks of this slice to other hosts, as {@link MeshAdmin#move} does. */
   public CompletableFuture<List<ProcInfo>> move() {
     return restart(Optional.of(new Move(Optional.empty())));
   }
 
-  /** Moves the ranks of this slice to the host at this address, as {@link Mesh#move} does. */
+  /** Moves the ranks of this slice to the host at this address, as {@link MeshAdmin#move} does. */
   public CompletableFuture<List<ProcInfo>> moveTo(String node) {
     return restart(Optional.of(new Move(Optional.of(node))));
   }

@@ -14,6 +14,7 @@
  *       io.rankmesh.ActorMesh#ask} asks a {@link io.rankmesh.Question} whose answers can be
  *       gathered, reduced or streamed.
  *   <li>{@link io.rankmesh.Ownership} determines what happens when a member fails.
+ *   <li>{@link io.rankmesh.MeshAdmin} operates the mesh: inspection, output, restarts and drains.
  * </ul>
  */
 package io.rankmesh;

@@ -68,7 +68,7 @@ class MeshProgramTest {
     Waiting.until("another start", () -> starts.size() == 2);
     CompletableFuture<Integer> other = runHost(new ArrayList<>());
     Waiting.until("both hosts", () -> idleHosts(mesh) == 2);
-    Waiting.get(mesh.shutdown());
+    Waiting.get(mesh.admin().shutdown());
     assertThat(Waiting.get(removed)).isZero();
     assertThat(Waiting.get(other)).isZero();
   }

@@ -78,7 +78,7 @@ class NamedActorTest {
         .containsExactly("sliced[0].echo[0]", "sliced[2].echo[0]");
     assertThat(get(ends.status())).containsOnlyKeys(world.proc(0), world.proc(2));
     assertThat(get(get(local.mesh().actor(SliceName.all(world), "echo")).status())).hasSize(3);
-    assertThat(get(local.mesh().inspect(SliceName.parse("sliced[2]"))).procs())
+    assertThat(get(local.mesh().admin().inspect(SliceName.parse("sliced[2]"))).procs())
         .containsOnlyKeys(world.proc(2));
     assertThatThrownBy(() -> get(local.mesh().actor(SliceName.parse("sliced[slot=3]"), "echo")))
         .isInstanceOf(MeshException.class)
@@ -126,7 +126,7 @@ class NamedActorTest {
     get(actor(world, "echo", 1).spawn("echo", HEALTHY));
 
     Map<ProcId, ProcSnapshot> procs =
-        get(local.mesh().inspect(SnapshotFilter.world(world))).procs();
+        get(local.mesh().admin().inspect(SnapshotFilter.world(world))).procs();
 
     assertThat(procs).hasSize(3);
     assertThat(procs.get(world.proc(0)).actors()).isEmpty();

@@ -132,12 +132,12 @@ class ProgramExitsTest {
     Environment.Exec program =
         new Environment.Exec("sh", List.of("-c", "cat > $0/$RANK", directory.toString()));
     World world = create(programs("readers", "").environment(program.hasInput(true)));
-    ProcInput input = get(LOCAL.mesh().input(world.id().proc(0)));
+    ProcInput input = get(LOCAL.mesh().admin().input(world.id().proc(0)));
     byte[] bytes = new byte[200_000];
     new Random(1).nextBytes(bytes);
 
     get(input.write(bytes));
-    get(get(LOCAL.mesh().input(world.id().proc(0))).write(new byte[] {7}));
+    get(get(LOCAL.mesh().admin().input(world.id().proc(0))).write(new byte[] {7}));
     get(input.end());
 
     assertThat(get(world.exits()).map(ProcExit::code).values()).containsOnly(0);

@@ -38,7 +38,7 @@ class RankOutputsTest {
   }
 
   private EventSubscription read(String where, int lastLines, boolean follow) {
-    return get(LOCAL.mesh().output(SliceName.parse(where), lastLines, follow, this::add));
+    return get(LOCAL.mesh().admin().output(SliceName.parse(where), lastLines, follow, this::add));
   }
 
   private World create(String world, String script) {

@@ -111,7 +111,7 @@ class RequestedRestartsTest {
   void refusesTheUnknown() {
     World world = get(local.mesh().createWorld(WorldSpec.named("known").shape("slot=1")));
 
-    assertThatThrownBy(() -> get(local.mesh().restart(SliceName.parse("known[1]"))))
+    assertThatThrownBy(() -> get(local.mesh().admin().restart(SliceName.parse("known[1]"))))
         .hasMessageContaining("world known: ");
     assertThatThrownBy(() -> get(world.moveTo("10.0.0.1:1")))
         .hasMessageStartingWith("host on 10.0.0.1:1: there is no such host; the hosts are on akka");
@@ -126,14 +126,14 @@ class RequestedRestartsTest {
     World world = get(local.mesh().createWorld(spec));
     String left = nodes(world).get(3);
 
-    get(local.mesh().drain(left));
+    get(local.mesh().admin().drain(left));
 
     assertThat(nodes(world)).hasSize(4).doesNotContain(left);
     assertThat(get(local.mesh().world(world.id())).procs()).hasSize(4);
-    assertThatThrownBy(() -> get(local.mesh().drain(nodes(world).get(3))))
+    assertThatThrownBy(() -> get(local.mesh().admin().drain(nodes(world).get(3))))
         .hasMessageContaining("no other host has room for drained[2-3]");
     assertThatThrownBy(
-            () -> get(local.mesh().move(SliceName.parse("drained[0]"), Optional.empty())))
+            () -> get(local.mesh().admin().move(SliceName.parse("drained[0]"), Optional.empty())))
         .hasMessageContaining("no other host has room for drained[0]");
     get(world.stop());
   }

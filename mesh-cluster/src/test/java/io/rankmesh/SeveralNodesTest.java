@@ -71,7 +71,7 @@ class SeveralNodesTest {
     assertThat(arrived(ring, 10 * RANKS)).startsWith(0, 1, 2).endsWith(13, 14, 15);
 
     assertThat(postedBetweenHosts() - before).isEqualTo(2 * 10 * RANKS);
-    MeshLinks links = get(mesh.links());
+    MeshLinks links = get(mesh.admin().links());
     assertThat(links.silent()).isEmpty();
     assertThat(links.nodes()).extracting(NodeLinks::lost).containsOnly(0L);
     assertThat(links.nodes().stream().flatMap(node -> node.links().stream()))
@@ -131,7 +131,7 @@ class SeveralNodesTest {
 
   private static long postedBetweenHosts() {
     List<String> hosts = List.of(Nodes.address(first), Nodes.address(second));
-    return get(mesh.links()).nodes().stream()
+    return get(mesh.admin().links()).nodes().stream()
         .filter(node -> hosts.contains(node.node()))
         .flatMap(node -> node.links().stream())
         .filter(link -> hosts.contains(link.peer()))

@@ -62,7 +62,7 @@ public final class Client implements AutoCloseable {
   }
 
   public void shutDownTheMesh() {
-    Waiting.get("a stop of the mesh", mesh().shutdown());
+    Waiting.get("a stop of the mesh", mesh().admin().shutdown());
   }
 
   private Mesh mesh() {

@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
+import io.rankmesh.MeshAdmin;
 import io.rankmesh.MeshException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -99,7 +100,7 @@ final class Connection implements AutoCloseable {
 
   /** Downs nodes through a seed, and returns the other unreachable members. */
   List<String> down(List<String> nodes) {
-    return Await.value(Mesh.down(system, seeds, nodes));
+    return Await.value(MeshAdmin.down(system, seeds, nodes));
   }
 
   /** Returns the settings of the client, {@code mesh.client}. */

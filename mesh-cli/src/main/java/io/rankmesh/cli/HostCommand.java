@@ -108,7 +108,7 @@ final class HostCommand extends NodeCommand {
     int run(Connection connection) {
       Mesh mesh = connection.attach();
       if (mode.cancel) {
-        Await.value(mesh.cancelDrain(node));
+        Await.value(mesh.admin().cancelDrain(node));
         log("host on " + node + " is not drained any more");
         return ExitCode.OK;
       }
@@ -117,7 +117,7 @@ final class HostCommand extends NodeCommand {
           mesh,
           SnapshotFilter.all(),
           this::log,
-          () -> mode.force ? mesh.forceDrain(node) : mesh.drain(node));
+          () -> mode.force ? mesh.admin().forceDrain(node) : mesh.admin().drain(node));
       return print(WorldReport.drained(node));
     }
   }

@@ -22,7 +22,7 @@ final class LinksCommand extends MeshCommand {
 
   @Override
   int run(Connection connection) {
-    MeshLinks links = Await.value(connection.attach().links());
+    MeshLinks links = Await.value(connection.attach().admin().links());
     for (String node : nodes) {
       if (!links.addresses().contains(node)) {
         String existing = String.join(", ", links.addresses());

@@ -29,7 +29,10 @@ abstract class ProcsCommand extends MeshCommand {
   final int run(Connection connection) {
     Mesh mesh = connection.attach();
     Inspection inspection =
-        Await.value(where.map(mesh::inspect).orElseGet(() -> mesh.inspect(SnapshotFilter.all())));
+        Await.value(
+            where
+                .map(mesh.admin()::inspect)
+                .orElseGet(() -> mesh.admin().inspect(SnapshotFilter.all())));
     if (inspection.system().worlds().isEmpty()) {
       where.ifPresent(missing -> find(mesh, List.of(missing.world())));
     }

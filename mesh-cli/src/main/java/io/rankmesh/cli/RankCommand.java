@@ -57,7 +57,7 @@ final class RankCommand {
     @Override
     CompletableFuture<List<ProcInfo>> restart(Mesh mesh, SliceName ranks) {
       log("restarting " + ranks);
-      return mesh.restart(ranks);
+      return mesh.admin().restart(ranks);
     }
   }
 
@@ -81,7 +81,7 @@ final class RankCommand {
     @Override
     CompletableFuture<List<ProcInfo>> restart(Mesh mesh, SliceName ranks) {
       log("moving " + ranks + " to " + node.orElse("another host"));
-      return mesh.move(ranks, node);
+      return mesh.admin().move(ranks, node);
     }
   }
 }

@@ -31,7 +31,7 @@ record RankInput(Mesh mesh, ProcId proc, Future<?> run) {
   private void copy() {
     while (!run.isDone()) {
       try {
-        copyTo(Await.value(mesh.input(proc)));
+        copyTo(Await.value(mesh.admin().input(proc)));
         return;
       } catch (MeshException e) { // the program has not been started yet
         CompletableFuture.runAsync(() -> {}, LATER).join();

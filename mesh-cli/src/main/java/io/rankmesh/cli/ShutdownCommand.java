@@ -11,6 +11,6 @@ final class ShutdownCommand extends MeshCommand {
   int run(Connection connection) {
     Mesh mesh = connection.attach();
     log("stopping every world, every host and the control plane");
-    return print(WorldStopReport.ofMesh(Await.value(mesh.shutdown())));
+    return print(WorldStopReport.ofMesh(Await.value(mesh.admin().shutdown())));
   }
 }

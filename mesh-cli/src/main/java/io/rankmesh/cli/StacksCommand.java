@@ -24,6 +24,6 @@ final class StacksCommand extends MeshCommand {
 
   @Override
   int run(Connection connection) {
-    return print(StacksReport.of(Await.value(connection.attach().stacks(where)), full));
+    return print(StacksReport.of(Await.value(connection.attach().admin().stacks(where)), full));
   }
 }

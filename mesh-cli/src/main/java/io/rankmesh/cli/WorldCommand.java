@@ -86,7 +86,8 @@ final class WorldCommand {
           this::log,
           () -> {
             log("changing world " + world + " to " + wanted);
-            CompletableFuture<World> resized = mesh.resize(world, wanted.name(), wanted.size());
+            CompletableFuture<World> resized =
+                mesh.admin().resize(world, wanted.name(), wanted.size());
             LateRanks.report(mesh, events, resized, this::log);
             return resized;
           });

@@ -89,7 +89,7 @@ final class WorldOutput implements AutoCloseable {
    * @param follow whether to continue until the end of the world
    */
   CompletableFuture<EventSubscription> print(SliceName ranks, int lastLines, boolean follow) {
-    return mesh.output(ranks, lastLines, follow, log -> print(log, lastLines > 0));
+    return mesh.admin().output(ranks, lastLines, follow, log -> print(log, lastLines > 0));
   }
 
   private void print(ProcLog log, boolean mayBeginLater) {

@@ -59,7 +59,7 @@ class ChainedRanksTest {
   }
 
   private static WorldStacks stacks(WorldId world) {
-    return Waiting.get(local.mesh().stacks(SliceName.all(world)));
+    return Waiting.get(local.mesh().admin().stacks(SliceName.all(world)));
   }
 
   @ParameterizedTest

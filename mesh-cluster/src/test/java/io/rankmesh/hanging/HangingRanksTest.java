@@ -99,7 +99,7 @@ class HangingRanksTest {
   }
 
   private static WorldStacks stacks(WorldSpec spec) {
-    return Waiting.get(local.mesh().stacks(SliceName.all(spec.id())));
+    return Waiting.get(local.mesh().admin().stacks(SliceName.all(spec.id())));
   }
 
   private static List<String> frames(RankActivity one) {

@@ -61,7 +61,7 @@ final class Api {
     this.events = events;
     this.streams = streams;
     this.metrics = metrics;
-    this.links = new SharedRequest<>(mesh::links, System::nanoTime);
+    this.links = new SharedRequest<>(mesh.admin()::links, System::nanoTime);
     OverviewReader reader = new OverviewReader(mesh, SnapshotFilter.all());
     this.overview =
         new SharedRequest<>(
@@ -215,7 +215,7 @@ final class Api {
     ProcId proc = request.world().proc(request.rank());
     return refusedWith(
         HttpProblem.NOT_FOUND,
-        mesh.output(proc).thenCompose(output -> read(output, -lines, new ArrayList<>())));
+        mesh.admin().output(proc).thenCompose(output -> read(output, -lines, new ArrayList<>())));
   }
 
   /** Returns the same result with this status if the mesh refuses the request. */
@@ -257,18 +257,20 @@ final class Api {
 
   private CompletableFuture<Response> stacks(Request request) {
     return find(request.world())
-        .thenCompose(world -> mesh.stacks(slice(request)))
+        .thenCompose(world -> mesh.admin().stacks(slice(request)))
         .thenApply(stacks -> StacksReport.of(stacks, true))
         .thenApply(Response::json);
   }
 
   private CompletableFuture<Response> restart(Request request) {
-    return find(request.world()).thenCompose(world -> restarted(mesh.restart(rankOf(request))));
+    return find(request.world())
+        .thenCompose(world -> restarted(mesh.admin().restart(rankOf(request))));
   }
 
   private CompletableFuture<Response> move(Request request) {
     Optional<String> node = Optional.ofNullable(request.body().path("node").textValue());
-    return find(request.world()).thenCompose(world -> restarted(mesh.move(rankOf(request), node)));
+    return find(request.world())
+        .thenCompose(world -> restarted(mesh.admin().move(rankOf(request), node)));
   }
 
   private static CompletableFuture<Response> restarted(CompletableFuture<List<ProcInfo>> procs) {
@@ -292,13 +294,14 @@ final class Api {
     return find(request.world())
         .thenCompose(
             world ->
-                refusedWith(HttpProblem.CONFLICT, mesh.resize(request.world(), dimension, size)))
+                refusedWith(
+                    HttpProblem.CONFLICT, mesh.admin().resize(request.world(), dimension, size)))
         .thenCompose(resized -> world(request));
   }
 
   private CompletableFuture<Response> drain(Request request) {
     String node = request.path().getOrDefault("node", "");
-    return refusedWith(HttpProblem.CONFLICT, mesh.drain(node))
+    return refusedWith(HttpProblem.CONFLICT, mesh.admin().drain(node))
         .thenApply(done -> WorldReport.drained(node))
         .thenApply(Response::json);
   }

@@ -68,7 +68,8 @@ public final class OverviewReader {
       if (!world.status().isOver() && !world.procs().isEmpty()) {
         requests.put(
             world.world(),
-            mesh.stacks(SliceName.all(world.world()))
+            mesh.admin()
+                .stacks(SliceName.all(world.world()))
                 .thenApply(Optional::of)
                 .exceptionally(ended -> Optional.empty()));
       }

@@ -38,7 +38,7 @@ class TestMeshTest {
     mesh.pause(world, 1);
     CompletableFuture<Long> answer = ask(tallies, 1);
     assertThat(Waiting.get(ask(tallies, 0))).isZero();
-    Waiting.get(mesh.mesh().inspect(SnapshotFilter.world(world.id())));
+    Waiting.get(mesh.mesh().admin().inspect(SnapshotFilter.world(world.id())));
     assertThat(answer).isNotDone();
 
     mesh.resume(world, 1);

@@ -81,6 +81,7 @@ public final class FaultBenchmark {
     String node = world.hosts().get(1).node();
     long pid =
         jvms.mesh()
+            .admin()
             .inspect(SnapshotFilter.all())
             .toCompletableFuture()
             .get(PATIENCE_S, TimeUnit.SECONDS)

@@ -197,7 +197,8 @@ final class MeshJvms implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    mesh.shutdown()
+    mesh.admin()
+        .shutdown()
         .toCompletableFuture()
         .orTimeout(30, TimeUnit.SECONDS)
         .exceptionally(e -> null)

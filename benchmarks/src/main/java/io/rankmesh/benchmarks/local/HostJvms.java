@@ -92,7 +92,7 @@ public final class HostJvms implements AutoCloseable {
 
   @Override
   public void close() {
-    mesh.shutdown().toCompletableFuture().join();
+    mesh.admin().shutdown().toCompletableFuture().join();
     hosts.forEach(host -> host.onExit().join());
     system.terminate();
   }

@@ -103,7 +103,7 @@ public final class ClientMain {
   }
 
   private void shutDown() throws InterruptedException {
-    var outcome = Population.await("shutdown", mesh.shutdown(), SHUT_DOWN_S);
+    var outcome = Population.await("shutdown", mesh.admin().shutdown(), SHUT_DOWN_S);
     System.out.println("shut down: " + outcome);
     if (outcome.isEmpty()) {
       log.add(new Fact.Reached(Milestone.NOT_SHUT_DOWN, "the control plane did not answer"));

@@ -1,0 +1,246 @@
+package io.rankmesh;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.MeshLinks;
+import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.internal.client.Attachment;
+import io.rankmesh.internal.client.ClientSettings;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.HostDrain;
+import io.rankmesh.internal.client.RankRestart;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.client.WorldResize;
+import io.rankmesh.internal.diagnosis.Inspector;
+import io.rankmesh.internal.diagnosis.LogStream;
+import io.rankmesh.internal.diagnosis.OutputLookup;
+import io.rankmesh.internal.membership.ManualDowning;
+import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Operates a mesh: inspects ranks, reads their output, restarts and moves them, drains hosts, and
+ * shuts the mesh down. The command line and the HTTP API are built on it. Obtained from {@link
+ * Mesh#admin}.
+ *
+ * <pre>{@code
+ * mesh.admin().drain("10.0.0.7:25520").join();
+ * }</pre>
+ *
+ * <p>Thread-safe; no method blocks. Operations that need the control plane fail with {@link
+ * MeshException} if it does not reply within {@code mesh.client.control-plane-timeout}.
+ */
+public final class MeshAdmin {
+  private final ControlPlaneClient client;
+
+  MeshAdmin(ControlPlaneClient client) {
+    this.client = client;
+  }
+
+  /**
+   * Returns the state of the matching worlds, together with reports from their hosts and procs.
+   * Hosts and procs that do not reply within {@code mesh.client.inspect-timeout} are omitted.
+   */
+  public CompletableFuture<Inspection> inspect(SnapshotFilter filter) {
+    return new Inspector(client).inspect(filter);
+  }
+
+  /**
+   * Inspects ranks of one world, like {@link #inspect(SnapshotFilter)}. The result is empty if the
+   * world does not exist.
+   */
+  public CompletableFuture<Inspection> inspect(SliceName where) {
+    return new Inspector(client).inspect(where);
+  }
+
+  /**
+   * Reports what ranks are doing, to find the one that holds up the others: the stack traces of
+   * busy actors, the last message of idle ones, and unanswered requests. Works while actors are
+   * blocked.
+   *
+   * @return the activity of the ranks, most suspicious first; fails with {@link MeshException} if
+   *     the world or the ranks do not exist
+   */
+  public CompletableFuture<WorldStacks> stacks(SliceName where) {
+    return new Inspector(client).stacks(where);
+  }
+
+  /**
+   * Returns the state of the network links of all hosts and procs. Nodes that do not reply within
+   * {@code mesh.client.inspect-timeout} are listed as silent.
+   */
+  public CompletableFuture<MeshLinks> links() {
+    return new Inspector(client).links();
+  }
+
+  /**
+   * Opens the output of a proc's latest process, which may have exited recently.
+   *
+   * @return the output; fails with {@link MeshException} if no known host has it
+   */
+  public CompletableFuture<ProcOutput> output(ProcId proc) {
+    return new OutputLookup(client, proc)
+        .find()
+        .thenApply(found -> new ProcOutput(client, found.proc(), found.node()));
+  }
+
+  /**
+   * Streams the output of ranks to a consumer: lines of stdout and stderr in the order in which
+   * their host read them, and one {@link ProcLog.None} for each proc that has no output of its own.
+   * The output is read from the hosts, not from the ranks, and a slow host does not delay the
+   * others.
+   *
+   * @param lastLines number of earlier lines to deliver for each rank; 0 for all that the hosts
+   *     have kept
+   * @param follow if false, the subscription completes when the available output has been
+   *     delivered. If true, it includes ranks that start or restart later, and completes after the
+   *     world has stopped.
+   * @param consumer called sequentially, on a thread that it may block. If it throws, the
+   *     subscription is cancelled.
+   * @return the subscription, as soon as it is sure to include all lines printed from now on. The
+   *     consumer may be called earlier. For a host that did not reply in time, {@code lastLines}
+   *     counts from its first reply. The result, or later {@link EventSubscription#whenEnded},
+   *     fails with {@link MeshException} if the world or a rank does not exist, or if output is
+   *     missing because a host does not reply.
+   */
+  public CompletableFuture<EventSubscription> output(
+      SliceName where, int lastLines, boolean follow, Consumer<ProcLog> consumer) {
+    CompletableFuture<Done> established = client.pending();
+    CompletableFuture<Done> end = client.pending();
+    ActorRef<LogStream.Command> stream =
+        client.start(
+            LogStream.create(client, where, lastLines, follow, consumer, established, end),
+            "output",
+            DispatcherSelector.blocking());
+    return EventSubscription.whenEstablished(
+        established, end, () -> stream.tell(new LogStream.Close()));
+  }
+
+  /**
+   * Opens the standard input of a program whose {@link io.rankmesh.admin.Environment.Exec} accepts
+   * input.
+   *
+   * @return the input; fails with {@link MeshException} if the program has not been started
+   */
+  public CompletableFuture<ProcInput> input(ProcId proc) {
+    return new OutputLookup(client, proc)
+        .find()
+        .thenApply(found -> new ProcInput(client, found.proc(), found.node()));
+  }
+
+  /**
+   * Restarts ranks, including those that have exited. Their actors are stopped gracefully first.
+   * Manual restarts do not count toward the restart limit and never evict the world. A world that
+   * restarts jointly ({@link WorldSpec#restartAll}) restarts all of its ranks.
+   *
+   * @return the new procs, once all have joined; fails with {@link MeshException} if the world or a
+   *     rank does not exist, a rank has not started yet, the world stops, or there is no progress
+   *     for {@code mesh.client.create-world-timeout}
+   */
+  public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
+    return RankRestart.start(client, ranks, Optional.empty());
+  }
+
+  /**
+   * Moves ranks by {@linkplain #restart restarting} them on other hosts. Later restarts also use
+   * the new hosts.
+   *
+   * @param node address of the target host; empty to let the control plane choose
+   * @return the new procs, once all have joined; fails with {@link MeshException} for the same
+   *     reasons as {@link #restart}, or if no other host has capacity. A host runs at most {@link
+   *     WorldSpec#procsPerHost} ranks of a world.
+   */
+  public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
+    return RankRestart.start(client, ranks, Optional.of(new Move(node)));
+  }
+
+  /**
+   * Resizes a world like {@link World#resize}, given only its name.
+   *
+   * @return the world with its new shape
+   */
+  public CompletableFuture<World> resize(WorldId world, String dimension, int size) {
+    return WorldResize.start(client, world, dimension, size)
+        .thenApply(resized -> new World(new WorldClient(client, resized)));
+  }
+
+  /**
+   * Drains a host: it receives no new ranks, its ranks move to other hosts, and then it shuts down.
+   *
+   * <p>The control plane continues the drain even if this application exits or the result times
+   * out. Use {@link #cancelDrain} to stop it.
+   *
+   * @param node address of the host, such as {@code akka://mesh@10.0.0.1:25520} or {@code
+   *     10.0.0.1:25520}
+   * @return completes when the host has shut down; fails with a {@link MeshException} that lists
+   *     the ranks that cannot move, because no other host has capacity or their world does not
+   *     restart ranks. Also fails if there is no progress for {@code
+   *     mesh.client.create-world-timeout}.
+   */
+  public CompletableFuture<Done> drain(String node) {
+    return HostDrain.start(client, node, false);
+  }
+
+  /** Drains a host like {@link #drain}, but stops the ranks that cannot move. */
+  public CompletableFuture<Done> forceDrain(String node) {
+    return HostDrain.start(client, node, true);
+  }
+
+  /**
+   * Cancels a drain, so that the host receives ranks again. Ranks that have already moved stay
+   * where they are.
+   *
+   * @return fails with {@link MeshException} if the host does not exist or is already shutting down
+   */
+  public CompletableFuture<Done> cancelDrain(String node) {
+    return HostDrain.cancel(client, node);
+  }
+
+  /**
+   * Stops every world, every host and the control plane.
+   *
+   * @return the outcome, once everything has stopped
+   */
+  public CompletableFuture<ShutdownReport> shutdown() {
+    return client.stop(new StopScope.Everything());
+  }
+
+  /**
+   * Marks unreachable nodes as down, so that the cluster removes them. This method is static
+   * because it works without a control plane, when {@link Mesh#attach} would fail.
+   *
+   * <p>The caller must be sure that the nodes and their ranks have stopped. Otherwise a control
+   * plane or a rank may run twice.
+   *
+   * @param contacts surviving members, as for {@link Mesh#attach}; the first to reply downs the
+   *     nodes
+   * @param nodes addresses such as {@code 10.0.0.1:25520} or {@code akka://mesh@10.0.0.1:25520}
+   * @return the members that remain unreachable; fails with {@link MeshException} if no contact
+   *     replies. Also fails, without downing any node, if one of them is unknown or reachable.
+   */
+  public static CompletableFuture<List<String>> down(
+      ActorSystem<?> system, List<String> contacts, List<String> nodes) {
+    try {
+      Attachment.check(system, contacts);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
+    return ManualDowning.request(system, List.copyOf(contacts), List.copyOf(nodes), timeout);
+  }
+}
