@@ -5,8 +5,8 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.StatusMesh;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.ask.ActorCalls;
+import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.GatherActor;
-import io.rankmesh.internal.ask.Inquiry;
 import io.rankmesh.internal.ask.OutstandingRequests;
 import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
@@ -196,7 +196,7 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Creates a question to every member. The {@link Question} determines how answers are collected.
+   * Creates a question to every member. The {@link Ask} determines how answers are collected.
    *
    * <p>If the message is a record with {@code replyTo} as a component, one copy is sent to each
    * node. Otherwise a separate message is created and sent for each member.
@@ -204,8 +204,8 @@ public final class ActorMesh<M> {
    * @param replies type of the answers
    * @param message creates the message; its argument is the {@code replyTo} reference for answers
    */
-  public <R> Question<R> ask(Class<R> replies, Function<ActorRef<R>, M> message) {
-    return question(new Inquiry.OfAll<>(replies, message));
+  public <R> Ask<R> ask(Class<R> replies, Function<ActorRef<R>, M> message) {
+    return question(new AskMessages.OfAll<>(replies, message));
   }
 
   /**
@@ -214,13 +214,13 @@ public final class ActorMesh<M> {
    * @param replies type of the answers
    * @param message creates the message for a rank and a {@code replyTo} reference
    */
-  public <R> Question<R> askEach(Class<R> replies, BiFunction<Integer, ActorRef<R>, M> message) {
-    return question(new Inquiry.OfEach<>(replies, message));
+  public <R> Ask<R> askEach(Class<R> replies, BiFunction<Integer, ActorRef<R>, M> message) {
+    return question(new AskMessages.OfEach<>(replies, message));
   }
 
-  private <R> Question<R> question(Inquiry<M, R> inquiry) {
+  private <R> Ask<R> question(AskMessages<M, R> inquiry) {
     Duration timeout = world.settings().askTimeout();
-    return new Question<>(this, inquiry, timeout, timeout);
+    return new Ask<>(this, inquiry, timeout, timeout);
   }
 
   <R, T> CompletableFuture<T> ask(GatherActor.Request<R, T> request) {

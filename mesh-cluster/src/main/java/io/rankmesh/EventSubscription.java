@@ -37,7 +37,7 @@ public final class EventSubscription implements AutoCloseable {
    * @return fails with {@link MeshException} if the control plane does not respond for six times
    *     {@code mesh.client.subscription-renewal}, and with any exception that the consumer throws
    */
-  public CompletableFuture<Done> whenEnded() {
+  public CompletableFuture<Done> whenTerminated() {
     return ended.copy();
   }
 

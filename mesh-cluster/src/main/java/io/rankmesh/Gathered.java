@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 /**
  * The answers of all members to a question. Contains a failure for each member that did not answer.
  *
- * @param answers a value or a failure for each rank of the mesh or slice
+ * @param replies a value or a failure for each rank of the mesh or slice
  */
-public record Gathered<R>(ValueMesh<Answer<R>> answers) {
+public record Gathered<R>(ValueMesh<Reply<R>> replies) {
   /** Returns the reasons of all failures, in rank order. */
   public List<String> failures() {
     List<String> failures = new ArrayList<>();
-    for (Answer<R> answer : answers.values()) {
+    for (Reply<R> answer : replies.values()) {
       answer.fold(value -> true, failures::add);
     }
     return failures;
@@ -35,7 +35,7 @@ public record Gathered<R>(ValueMesh<Answer<R>> answers) {
     if (!failures.isEmpty()) {
       throw new MeshException(String.join("\n", byCause(failures)));
     }
-    return answers.map(answer -> answer.fold(value -> value, failure -> unreachable()));
+    return replies.map(answer -> answer.fold(value -> value, failure -> unreachable()));
   }
 
   /** Returns equal failures once, the probable cause first. */

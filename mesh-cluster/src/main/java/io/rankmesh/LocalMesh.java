@@ -116,7 +116,7 @@ public final class LocalMesh implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (!mesh.whenEnded().isDone()) {
+    if (!mesh.whenTerminated().isDone()) {
       try {
         mesh.admin().shutdown().join();
       } catch (CompletionException e) {

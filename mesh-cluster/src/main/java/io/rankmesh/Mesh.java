@@ -163,7 +163,7 @@ public final class Mesh implements Extension, AutoCloseable {
   /**
    * Creates a world and completes when it is LIVE. A world that does not become LIVE is stopped. A
    * LIVE world runs until it is stopped, even if this application exits first (unless it has {@link
-   * WorldSpec#endWithCreator}).
+   * WorldSpec#stopWithCreator}).
    *
    * <p>Programs that count as ready once started may exit or fail before the other ranks have
    * started. The result then completes when every program has started, and {@link World#exits}
@@ -272,7 +272,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * @param consumer called sequentially, on an actor's thread; must not block. If it throws, the
    *     subscription is cancelled.
    * @return the subscription, once the consumer has received the state; fails for the same reasons
-   *     as {@link EventSubscription#whenEnded}
+   *     as {@link EventSubscription#whenTerminated}
    */
   public CompletableFuture<EventSubscription> events(
       SnapshotFilter filter, Consumer<WorldEvent> consumer) {
@@ -318,7 +318,7 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * @return fails with {@link MeshException} if the ActorSystem terminates without such a request
    */
-  public CompletableFuture<Done> whenEnded() {
+  public CompletableFuture<Done> whenTerminated() {
     return ended.copy();
   }
 
@@ -343,7 +343,7 @@ public final class Mesh implements Extension, AutoCloseable {
       MeshNode node = MeshNode.get(system);
       ControlPlaneClient client = new ControlPlaneClient(system, node.controlPlane());
       CompletableFuture<Done> ended = client.pending();
-      node.whenEnded().thenAccept(ended::complete);
+      node.whenTerminated().thenAccept(ended::complete);
       if (node.isControlPlaneNode()) {
         EventJournal.start(client);
       }

@@ -114,7 +114,7 @@ public final class MeshAdmin {
    *     subscription is cancelled.
    * @return the subscription, as soon as it is sure to include all lines printed from now on. The
    *     consumer may be called earlier. For a host that did not reply in time, {@code lastLines}
-   *     counts from its first reply. The result, or later {@link EventSubscription#whenEnded},
+   *     counts from its first reply. The result, or later {@link EventSubscription#whenTerminated},
    *     fails with {@link MeshException} if the world or a rank does not exist, or if output is
    *     missing because a host does not reply.
    */

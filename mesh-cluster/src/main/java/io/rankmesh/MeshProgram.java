@@ -142,14 +142,14 @@ public final class MeshProgram {
     entry.start(system, name);
     CompletableFuture<Done> restart = entry.whenRestart();
     restart.thenRun(system::terminate);
-    mesh.whenEnded().thenRun(system::terminate);
+    mesh.whenTerminated().thenRun(system::terminate);
 
     end.whenOver().toCompletableFuture().join();
     if (restart.isDone() && !interrupted.get()) {
       entry.forget();
       return OptionalInt.empty();
     }
-    CompletableFuture<Done> ended = mesh.whenEnded();
+    CompletableFuture<Done> ended = mesh.whenTerminated();
     boolean requested = ended.isDone() && !ended.isCompletedExceptionally();
     if (!requested && !interrupted.get() && !wasUp.get() && end.isRemoved()) {
       System.err.println(name + ": starts again, because " + end.why());

@@ -73,7 +73,7 @@ public final class NamedActor {
    * @return the result for each proc, in rank order; fails with {@link MeshException} if a proc is
    *     not running
    */
-  public CompletableFuture<SortedMap<ProcId, Answer<StopReport.Outcome>>> stop(Duration timeout) {
+  public CompletableFuture<SortedMap<ProcId, Reply<StopReport.Outcome>>> stop(Duration timeout) {
     return runningProcs()
         .thenCompose(
             procs ->
@@ -87,7 +87,7 @@ public final class NamedActor {
    * failure contains the reason. Consecutive ranks that have not joined are reported as one
    * failure, at the first of them.
    */
-  public CompletableFuture<SortedMap<ProcId, Answer<ActorInfo>>> status() {
+  public CompletableFuture<SortedMap<ProcId, Reply<ActorInfo>>> status() {
     return new Inspector(client)
         .actors(ranks.joined(snapshot), name)
         .thenApply(
@@ -95,17 +95,17 @@ public final class NamedActor {
               for (PendingRanks pending : ranks.pending(snapshot)) {
                 status.put(
                     pending.first(),
-                    new Answer.Failure<>(FailureKind.PROC_LOST, pending.toString()));
+                    new Reply.Failure<>(FailureKind.PROC_LOST, pending.toString()));
               }
               return status;
             });
   }
 
-  private static SortedMap<ProcId, Answer<StopReport.Outcome>> byProc(
+  private static SortedMap<ProcId, Reply<StopReport.Outcome>> byProc(
       List<ProcId> procs, Gathered<StopReport.Outcome> stopped) {
-    SortedMap<ProcId, Answer<StopReport.Outcome>> results = new TreeMap<>();
+    SortedMap<ProcId, Reply<StopReport.Outcome>> results = new TreeMap<>();
     for (int i = 0; i < procs.size(); i++) {
-      results.put(procs.get(i), stopped.answers().get(i));
+      results.put(procs.get(i), stopped.replies().get(i));
     }
     return results;
   }

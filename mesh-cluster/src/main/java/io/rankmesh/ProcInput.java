@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The standard input of a program, if its {@link io.rankmesh.admin.Environment.Exec} has an input.
- * The program reads until {@link #end} is called.
+ * The program reads until {@link #close} is called.
  *
  * <p>Wait for the completion of each call before the next one. A call completes when the program
  * has room for the bytes, so it takes as long as the program does not read, or its host does not
@@ -51,7 +51,7 @@ public final class ProcInput {
   }
 
   /** Ends the input. Fails as {@link #write} does. */
-  public CompletableFuture<Done> end() {
+  public CompletableFuture<Done> close() {
     return send(new byte[0]);
   }
 

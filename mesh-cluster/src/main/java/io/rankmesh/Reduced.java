@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  * @param value combined value, without the ranks in {@code failed}
  * @param failed failures by rank in the mesh or slice
  */
-public record Reduced<R>(R value, SortedMap<Integer, Answer.Failure<R>> failed) {
+public record Reduced<R>(R value, SortedMap<Integer, Reply.Failure<R>> failed) {
   /** Returns true if the value includes the answer of every rank. */
   public boolean isComplete() {
     return failed.isEmpty();
@@ -18,7 +18,7 @@ public record Reduced<R>(R value, SortedMap<Integer, Answer.Failure<R>> failed) 
 
   /** Returns the reasons of all failures, in rank order. */
   public List<String> failures() {
-    return failed.values().stream().map(Answer.Failure::cause).toList();
+    return failed.values().stream().map(Reply.Failure::cause).toList();
   }
 
   /**

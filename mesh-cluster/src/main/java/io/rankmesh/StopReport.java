@@ -30,7 +30,7 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
     /** The member ended because its proc or world ended. */
     KILLED("killed"),
     /** The proc of the member did not answer. */
-    NO_ANSWER("did not answer"),
+    NO_REPLY("did not answer"),
     /** The member continues to run although it was interrupted. */
     RUNS_ON("runs on"),
     /** The member had ended before the stop. */
@@ -60,20 +60,20 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
    * @param timeout time that the members had to stop
    */
   public static StopReport of(
-      ValueMesh<Answer<Outcome>> answers, IntFunction<ActorId> member, Duration timeout) {
+      ValueMesh<Reply<Outcome>> answers, IntFunction<ActorId> member, Duration timeout) {
     List<String> causes = new ArrayList<>();
     ValueMesh<Outcome> ranks =
         ValueMesh.of(
             answers.size(),
             rank -> {
-              if (answers.get(rank) instanceof Answer.Failure<Outcome> failure) {
+              if (answers.get(rank) instanceof Reply.Failure<Outcome> failure) {
                 causes.add(failure.cause());
                 return failure.kind() == FailureKind.PROC_LOST
-                        || failure.kind() == FailureKind.WORLD_ENDED
+                        || failure.kind() == FailureKind.WORLD_TERMINATED
                     ? Outcome.KILLED
-                    : Outcome.NO_ANSWER;
+                    : Outcome.NO_REPLY;
               }
-              Outcome outcome = ((Answer.Value<Outcome>) answers.get(rank)).value();
+              Outcome outcome = ((Reply.Value<Outcome>) answers.get(rank)).value();
               if (outcome == Outcome.RUNS_ON) {
                 causes.add(
                     "%s: was interrupted after %s ms and runs on"
@@ -88,7 +88,7 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
   public boolean isComplete() {
     return ranks.runs().stream()
         .map(Run::value)
-        .noneMatch(outcome -> outcome == Outcome.NO_ANSWER || outcome == Outcome.RUNS_ON);
+        .noneMatch(outcome -> outcome == Outcome.NO_REPLY || outcome == Outcome.RUNS_ON);
   }
 
   /**

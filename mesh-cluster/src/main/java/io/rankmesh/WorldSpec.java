@@ -34,7 +34,7 @@ public final class WorldSpec {
   private Labels procLabels = Labels.none();
   private Optional<Duration> timeout = Optional.empty();
   private Importance importance = Importance.NORMAL;
-  private boolean endsWithCreator;
+  private boolean stopsWithCreator;
   private boolean isRespawned;
   private boolean restartsAll;
   private Optional<Restarts> restarts = Optional.empty();
@@ -68,7 +68,7 @@ public final class WorldSpec {
     copy.procLabels = procLabels;
     copy.timeout = timeout;
     copy.importance = importance;
-    copy.endsWithCreator = endsWithCreator;
+    copy.stopsWithCreator = stopsWithCreator;
     copy.isRespawned = isRespawned;
     copy.restartsAll = restartsAll;
     copy.restarts = restarts;
@@ -162,8 +162,8 @@ public final class WorldSpec {
    *
    * <p>If the world is also {@link Importance#ESSENTIAL}, the whole mesh ends with the application.
    */
-  public WorldSpec endWithCreator() {
-    return with(copy -> copy.endsWithCreator = true);
+  public WorldSpec stopWithCreator() {
+    return with(copy -> copy.stopsWithCreator = true);
   }
 
   /**
@@ -263,8 +263,8 @@ public final class WorldSpec {
     return importance;
   }
 
-  public boolean endsWithCreator() {
-    return endsWithCreator;
+  public boolean stopsWithCreator() {
+    return stopsWithCreator;
   }
 
   /**

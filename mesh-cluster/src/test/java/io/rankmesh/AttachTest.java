@@ -118,7 +118,7 @@ class AttachTest {
     var failure = echo.whenFailed();
     client.terminate();
 
-    for (var request : List.of(gathered, created, failure, mesh.whenEnded())) {
+    for (var request : List.of(gathered, created, failure, mesh.whenTerminated())) {
       assertThatThrownBy(() -> get(request))
           .isInstanceOf(MeshException.class)
           .hasMessageContaining("was terminated");
@@ -201,7 +201,7 @@ class AttachTest {
 
     assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds()).isEmpty();
     assertThat(mesh.address()).startsWith("akka://outside@127.0.0.1:");
-    assertThat(mesh.whenEnded().toCompletableFuture()).isNotDone();
+    assertThat(mesh.whenTerminated().toCompletableFuture()).isNotDone();
   }
 
   @Test

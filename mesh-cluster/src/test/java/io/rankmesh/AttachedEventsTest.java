@@ -53,7 +53,7 @@ class AttachedEventsTest {
         .containsExactly("Created", "ProcJoined", "ProcJoined", "Live", "Stopped");
 
     subscription.close();
-    get(subscription.whenEnded());
+    get(subscription.whenTerminated());
     get(local.mesh().stop(new WorldId("unseen")));
   }
 
@@ -108,7 +108,7 @@ class AttachedEventsTest {
     shortLived.system().terminate();
     get(shortLived.system().getWhenTerminated());
 
-    assertThatThrownBy(() -> get(subscription.thenCompose(EventSubscription::whenEnded)))
+    assertThatThrownBy(() -> get(subscription.thenCompose(EventSubscription::whenTerminated)))
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith("system: the control plane did not answer");
   }

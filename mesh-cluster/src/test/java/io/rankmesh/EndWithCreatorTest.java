@@ -24,12 +24,12 @@ class EndWithCreatorTest {
       ActorSystem<Void> driver = outside.client("remote");
       Mesh mesh = get(Mesh.attach(driver, List.of(local.mesh().address())));
       WorldSpec essential =
-          WorldSpec.named("driven").importance(WorldSpec.Importance.ESSENTIAL).endWithCreator();
+          WorldSpec.named("driven").importance(WorldSpec.Importance.ESSENTIAL).stopWithCreator();
       get(mesh.requestWorld(essential));
 
       CoordinatedShutdown.get(driver).runAll(CoordinatedShutdown.unknownReason());
 
-      get(local.mesh().whenEnded());
+      get(local.mesh().whenTerminated());
     }
   }
 
@@ -59,7 +59,7 @@ class EndWithCreatorTest {
   private ActorSystem<Void> driver(ActorSystem<Void> contact, String world) {
     ActorSystem<Void> driver = outside.client("remote", "mesh.client.subscription-renewal = 200ms");
     Mesh mesh = get(Mesh.attach(driver, List.of(Nodes.address(contact))));
-    get(mesh.createWorld(WorldSpec.named(world).endWithCreator()));
+    get(mesh.createWorld(WorldSpec.named(world).stopWithCreator()));
     return driver;
   }
 }

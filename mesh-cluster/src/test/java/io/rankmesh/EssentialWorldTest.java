@@ -17,7 +17,7 @@ class EssentialWorldTest {
 
       LostProcs.end(local.system(), world.procs().get(1));
 
-      get(local.mesh().whenEnded());
+      get(local.mesh().whenTerminated());
     }
   }
 }

@@ -12,10 +12,10 @@ class GatheredTest {
   @Test
   @DisplayName("FA-1, FA-2: the error of a gather starts with the cause, and has equal ones once")
   void theErrorStartsWithTheCause() {
-    List<Answer<String>> answers =
+    List<Reply<String>> answers =
         List.of(
             failure("train[0].a[0]: did not answer within 5000 ms"),
-            new Answer.Value<>("fine"),
+            new Reply.Value<>("fine"),
             failure("train[2].a[0]: did not answer within 5001 ms"),
             failure("proc train[3] was ended by signal 9\n  so train[3].a[0]: did not answer"),
             failure("something else"));
@@ -29,7 +29,7 @@ class GatheredTest {
             something else""");
   }
 
-  private static Answer<String> failure(String cause) {
-    return new Answer.Failure<>(FailureKind.NO_ANSWER, cause);
+  private static Reply<String> failure(String cause) {
+    return new Reply.Failure<>(FailureKind.NO_REPLY, cause);
   }
 }

@@ -77,7 +77,7 @@ class MovedControlPlaneTest {
             "Live other",
             "Stopped other",
             "Stopped moved");
-    assertThat(subscription.whenEnded().toCompletableFuture()).isNotDone();
+    assertThat(subscription.whenTerminated().toCompletableFuture()).isNotDone();
     assertThat(echo.whenFailed().toCompletableFuture()).isNotDone();
   }
 

@@ -45,7 +45,7 @@ class NamedActorTest {
     assertThat(statuses(echo)).allMatch(new Status.Running()::equals);
     assertThat(get(echo.stop(TIMEOUT)).values())
         .hasSize(3)
-        .allMatch(result -> result.equals(new Answer.Value<>(StopReport.Outcome.STOPPED)));
+        .allMatch(result -> result.equals(new Reply.Value<>(StopReport.Outcome.STOPPED)));
     assertThat(statuses(echo)).allMatch(new Status.Stopped()::equals);
   }
 
@@ -59,8 +59,8 @@ class NamedActorTest {
 
     assertThat(get(actor(world, "echo").status()).get(world.proc(1)))
         .isEqualTo(
-            new Answer.Failure<>(
-                FailureKind.ACTOR_ENDED, "some[1].echo[0] is not known on proc some[1]"));
+            new Reply.Failure<>(
+                FailureKind.ACTOR_TERMINATED, "some[1].echo[0] is not known on proc some[1]"));
     assertThat(get(actor(world, "echo", 2).stop(TIMEOUT))).containsOnlyKeys(world.proc(2));
     assertThatThrownBy(() -> actor(world, "echo", 3))
         .isInstanceOf(MeshException.class)

@@ -138,7 +138,7 @@ class ProgramExitsTest {
 
     get(input.write(bytes));
     get(get(LOCAL.mesh().admin().input(world.id().proc(0))).write(new byte[] {7}));
-    get(input.end());
+    get(input.close());
 
     assertThat(get(world.exits()).map(ProcExit::code).values()).containsOnly(0);
     byte[] all = Arrays.copyOf(bytes, bytes.length + 1);

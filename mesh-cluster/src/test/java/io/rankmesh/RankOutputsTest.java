@@ -62,10 +62,10 @@ class RankOutputsTest {
                 + " echo up; while [ ! -e $0/go ]; do sleep 0.05; done; echo down");
     EventSubscription all = read("follow", 0, true);
     Waiting.until("all ranks", () -> lines.stream().filter(l -> l.endsWith("up")).count() == 4);
-    assertThat(all.whenEnded()).isNotDone();
+    assertThat(all.whenTerminated()).isNotDone();
 
     Files.createFile(directory.resolve("go"));
-    get(all.whenEnded());
+    get(all.whenTerminated());
 
     assertThat(lines)
         .containsExactlyInAnyOrder(
@@ -90,7 +90,7 @@ class RankOutputsTest {
 
     Files.createFile(directory.resolve("go"));
 
-    get(last.whenEnded());
+    get(last.whenTerminated());
     assertThat(lines).containsExactly("later[0] 1", "later[0] 2", "later[0] 3");
     get(world.stop());
   }
@@ -103,24 +103,24 @@ class RankOutputsTest {
         "all lines",
         () -> {
           lines.clear();
-          get(read("slice", 0, false).whenEnded());
+          get(read("slice", 0, false).whenTerminated());
           return lines.size() == 12;
         });
 
     lines.clear();
-    get(read("slice[host=1]", 2, false).whenEnded());
+    get(read("slice[host=1]", 2, false).whenTerminated());
     assertThat(lines)
         .containsExactlyInAnyOrder(
             "slice[2] two", "slice[2] three", "slice[3] two", "slice[3] three");
 
     get(world.stop());
     lines.clear();
-    get(read("slice", 1, true).whenEnded());
+    get(read("slice", 1, true).whenTerminated());
     assertThat(lines).hasSize(4).allMatch(line -> line.endsWith("three"));
     lines.clear();
-    get(read("slice[3]", 1, false).whenEnded());
+    get(read("slice[3]", 1, false).whenTerminated());
     assertThat(lines).containsExactly("slice[3] three");
-    assertThatThrownBy(() -> get(read("slice[host=1]", 1, false).whenEnded()))
+    assertThatThrownBy(() -> get(read("slice[host=1]", 1, false).whenTerminated()))
         .isInstanceOf(MeshException.class)
         .hasMessageEndingWith(
             "so the ranks of slice[host=1] are unknown; select all or one, such as slice[0]");
@@ -130,12 +130,12 @@ class RankOutputsTest {
   @DisplayName("HA-14: a LOCAL proc has no output of its own, and an unknown world is an error")
   void reportsMissingOutput() {
     World world = get(LOCAL.mesh().createWorld(WorldSpec.named("inside").shape("slot=2")));
-    get(read("inside", 0, false).whenEnded());
+    get(read("inside", 0, false).whenTerminated());
     assertThat(List.copyOf(lines))
         .containsExactlyInAnyOrder("inside[0] has none", "inside[1] has none");
     get(world.stop());
 
-    assertThatThrownBy(() -> get(read("nowhere", 0, true).whenEnded()))
+    assertThatThrownBy(() -> get(read("nowhere", 0, true).whenTerminated()))
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith("world nowhere: there is no such world");
   }

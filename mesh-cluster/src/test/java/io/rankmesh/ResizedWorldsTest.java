@@ -102,9 +102,9 @@ class ResizedWorldsTest {
         .containsExactly(4, 8, 2);
     assertThat(onOne.size()).isEqualTo(2);
     for (Traffic.Question question : traffic.questions) {
-      List<Answer<Heard>> answers = get(question.answers()).answers().values();
+      List<Reply<Heard>> answers = get(question.answers()).replies().values();
       assertThat(answers).hasSize(question.size());
-      assertThat(answers.subList(0, 2)).allMatch(Answer.Value.class::isInstance);
+      assertThat(answers.subList(0, 2)).allMatch(Reply.Value.class::isInstance);
     }
     assertThat(get(onOne.ask(Heard.class, Echo.Recall::new).gather()).valuesOrThrow().values())
         .allSatisfy(
@@ -130,7 +130,7 @@ class ResizedWorldsTest {
     mesh.cast(new Echo.Remember("late"));
     Gathered<Heard> answers = get(mesh.ask(Heard.class, Echo.Recall::new).gather());
 
-    assertThat(answers.answers().size()).isEqualTo(4);
+    assertThat(answers.replies().size()).isEqualTo(4);
     assertThat(answers.failures())
         .hasSize(2)
         .allMatch(why -> why.contains("was removed: its world has become smaller"));

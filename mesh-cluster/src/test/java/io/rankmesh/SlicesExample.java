@@ -34,7 +34,7 @@ final class SlicesExample {
     Gathered<String> where = get(two.ask(String.class, Where::new).gather());
     // "10 is rack=0,host=0,gpu=0", "14 is rack=0,host=1,gpu=0": where they are in two
 
-    Question<Long> totals =
+    Ask<Long> totals =
         all.ask(Long.class, Total::new)
             .within(Duration.ofMinutes(5)) // in all
             .idle(Duration.ofMinutes(1)); // since the latest answer

@@ -28,10 +28,10 @@ class StopReportTest {
                     value(Outcome.STOPPED),
                     value(Outcome.STOPPED),
                     value(Outcome.ABORTED),
-                    new Answer.Failure<>(FailureKind.PROC_LOST, loss),
+                    new Reply.Failure<>(FailureKind.PROC_LOST, loss),
                     value(Outcome.NOT_RUNNING),
-                    new Answer.Failure<>(
-                        FailureKind.NO_ANSWER, "train[5]: did not answer within 10000 ms"),
+                    new Reply.Failure<>(
+                        FailureKind.NO_REPLY, "train[5]: did not answer within 10000 ms"),
                     value(Outcome.RUNS_ON))),
             StopReportTest::actor,
             Duration.ofSeconds(5));
@@ -43,7 +43,7 @@ class StopReportTest {
             Outcome.ABORTED,
             Outcome.KILLED,
             Outcome.NOT_RUNNING,
-            Outcome.NO_ANSWER,
+            Outcome.NO_REPLY,
             Outcome.RUNS_ON);
     assertThat(report)
         .hasToString(
@@ -73,12 +73,12 @@ class StopReportTest {
         .endsWith("\n  and 30 more");
   }
 
-  private static ValueMesh<Answer<Outcome>> mesh(List<Answer<Outcome>> answers) {
+  private static ValueMesh<Reply<Outcome>> mesh(List<Reply<Outcome>> answers) {
     return ValueMesh.of(answers.size(), answers::get);
   }
 
-  private static Answer<Outcome> value(Outcome result) {
-    return new Answer.Value<>(result);
+  private static Reply<Outcome> value(Outcome result) {
+    return new Reply.Value<>(result);
   }
 
   private static ActorId actor(int rank) {

@@ -1,7 +1,7 @@
 package io.rankmesh.examples;
 
 import io.rankmesh.ActorMesh;
-import io.rankmesh.Question;
+import io.rankmesh.Ask;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.examples.Trainer.Command;
@@ -78,7 +78,7 @@ public final class Training extends Example {
         String.format(Locale.ROOT, numbers, steps, trainers.size(), loss, sequential));
   }
 
-  private static Question<Gradient> gradient(ActorMesh<Command> trainers) {
+  private static Ask<Gradient> gradient(ActorMesh<Command> trainers) {
     return trainers.ask(Gradient.class, GetGradient::new);
   }
 

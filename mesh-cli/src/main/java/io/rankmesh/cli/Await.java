@@ -20,7 +20,7 @@ final class Await {
   /** Closes a subscription, and waits until its consumer has handled the events that arrived. */
   static void closed(EventSubscription events) {
     events.close();
-    value(events.whenEnded().handle((done, lost) -> done));
+    value(events.whenTerminated().handle((done, lost) -> done));
   }
 
   /** Removes a shutdown hook that handled an interruption of the wait. */

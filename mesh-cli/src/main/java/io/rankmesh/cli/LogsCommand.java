@@ -67,7 +67,10 @@ final class LogsCommand extends MeshCommand {
       try (EventSubscription logs = Await.value(world.print(where, lines.orElse(0), follow))) {
         Await.value(
             CompletableFuture.anyOf(
-                logs.whenEnded(), stdout.whenUnread().copy(), output.whenUnread().copy(), unread));
+                logs.whenTerminated(),
+                stdout.whenUnread().copy(),
+                output.whenUnread().copy(),
+                unread));
       }
       if (!hasPrinted && !follow && !world.isMissing()) {
         log(where + " has not printed anything");

@@ -88,7 +88,7 @@ final class RankFailures {
     if (event instanceof WorldEvent.ProcJoined started) {
       joined.put(started.proc(), started);
       onJoined(started.proc());
-    } else if (event instanceof WorldEvent.ProcLost lost && !lost.health().isEndedOnRequest()) {
+    } else if (event instanceof WorldEvent.ProcLost lost && !lost.health().isStoppedOnRequest()) {
       onLost(lost);
     } else if (event instanceof WorldEvent.ProcCompleted ended) {
       completed.add(ended.proc());

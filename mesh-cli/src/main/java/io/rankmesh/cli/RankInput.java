@@ -50,6 +50,6 @@ record RankInput(Mesh mesh, ProcId proc, Future<?> run) {
     } catch (IOException e) {
       System.err.println("mesh run: the standard input can't be read: " + e.getMessage());
     }
-    input.end();
+    input.close();
   }
 }

@@ -46,7 +46,7 @@ final class RankRun {
    */
   RankRun(WorldSpec spec, boolean failFast) {
     this.failFast = failFast;
-    this.spec = spec.endWithCreator();
+    this.spec = spec.stopWithCreator();
   }
 
   /**
@@ -136,7 +136,7 @@ final class RankRun {
         EventSubscription events =
             Await.value(mesh.events(SnapshotFilter.world(spec.id()), onEvent))) {
       Runtime.getRuntime().addShutdownHook(interrupted);
-      events.whenEnded().whenComplete((done, lost) -> failures.onMeshLost(lost));
+      events.whenTerminated().whenComplete((done, lost) -> failures.onMeshLost(lost));
       Await.value(mesh.requestWorld(spec));
       LateRanks.report(
           mesh,

@@ -49,7 +49,7 @@ final class RestartProgress implements Consumer<WorldEvent> {
     } else if (event instanceof WorldEvent.Resized resized) {
       onResized(resized);
     } else if (event instanceof WorldEvent.ProcLost lost) {
-      if (lost.health().isEndedOnRequest() && starting.add(lost.proc())
+      if (lost.health().isStoppedOnRequest() && starting.add(lost.proc())
           || starting.contains(lost.proc())) {
         log.accept(lost.proc() + " " + lost.health());
       }

@@ -101,7 +101,7 @@ final class TopSession {
   private void watch(Mesh mesh, TopView view) {
     OverviewReader reader = new OverviewReader(mesh, worlds);
     try (EventSubscription events = Await.value(mesh.events(worlds, event -> changes.release()))) {
-      CompletableFuture<?> end = events.whenEnded().toCompletableFuture();
+      CompletableFuture<?> end = events.whenTerminated().toCompletableFuture();
       while (!isClosedWithin(PAUSE_MS)) {
         changes.drainPermits();
         Object next = Await.value(CompletableFuture.anyOf(reader.read(), end));

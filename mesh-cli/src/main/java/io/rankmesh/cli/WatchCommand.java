@@ -67,7 +67,8 @@ final class WatchCommand extends MeshCommand {
    */
   private boolean watch(Mesh mesh) {
     try (EventSubscription events = Await.value(mesh.events(filter(), this::onEvent))) {
-      Await.value(CompletableFuture.anyOf(done.copy(), events.whenEnded().toCompletableFuture()));
+      Await.value(
+          CompletableFuture.anyOf(done.copy(), events.whenTerminated().toCompletableFuture()));
       return true;
     } catch (MeshException silence) {
       return done.isDone();

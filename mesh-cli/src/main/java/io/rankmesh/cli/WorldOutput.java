@@ -77,7 +77,7 @@ final class WorldOutput implements AutoCloseable {
 
   private void begin(WorldId world) {
     CompletableFuture<Done> end =
-        print(SliceName.all(world), 0, true).thenCompose(EventSubscription::whenEnded);
+        print(SliceName.all(world), 0, true).thenCompose(EventSubscription::whenTerminated);
     unread.add(end);
     end.exceptionally(this::explain).thenRun(() -> unread.remove(end));
   }

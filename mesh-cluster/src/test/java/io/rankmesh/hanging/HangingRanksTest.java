@@ -10,7 +10,7 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.QuestionProgress;
+import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.hanging.Hanging.Command;
@@ -225,15 +225,15 @@ class HangingRanksTest {
     Waiting.until(
         "the answers of the others",
         () ->
-            stacks(spec(Way.ANSWER)).questions().stream()
+            stacks(spec(Way.ANSWER)).asks().stream()
                 .anyMatch(question -> question.missing().equals(CULPRIT_ONLY)));
 
     RankActivity first = first(Way.ANSWER, actor -> actor.unanswered().isPresent());
-    List<QuestionProgress> open =
-        stacks(spec(Way.ANSWER)).questions().stream().filter(QuestionProgress::isOpen).toList();
+    List<AskProgress> open =
+        stacks(spec(Way.ANSWER)).asks().stream().filter(AskProgress::isOpen).toList();
 
     assertThat(frames(first)).singleElement().asString().startsWith("Hanging.java:");
-    assertThat(open).singleElement().extracting(QuestionProgress::missing).isEqualTo(CULPRIT_ONLY);
+    assertThat(open).singleElement().extracting(AskProgress::missing).isEqualTo(CULPRIT_ONLY);
     assertThat(open.get(0).asked()).isEqualTo(8);
   }
 

@@ -115,7 +115,7 @@ final class MeshMetrics {
       ProcExit.Outcome outcome = exited.exit().outcome();
       return Optional.of(Words.constant(outcome));
     }
-    return health instanceof ProcHealth.Expired expired && expired.forGood()
+    return health instanceof ProcHealth.Expired expired && expired.isPermanent()
         ? Optional.of(NODE_REMOVED)
         : Optional.empty();
   }

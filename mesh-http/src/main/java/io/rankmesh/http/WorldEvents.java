@@ -45,7 +45,7 @@ final class WorldEvents implements AutoCloseable {
         .thenCompose(
             events -> {
               closed.thenRun(events::close);
-              return events.whenEnded();
+              return events.whenTerminated();
             })
         .exceptionallyAsync(silence -> resubscribe(), LATER);
   }

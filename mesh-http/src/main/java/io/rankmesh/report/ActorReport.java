@@ -1,6 +1,6 @@
 package io.rankmesh.report;
 
-import io.rankmesh.Answer;
+import io.rankmesh.Reply;
 import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ActorInfo;
@@ -83,20 +83,20 @@ public final class ActorReport {
   }
 
   /** Returns the report of a stop. */
-  public Report stopped(Map<ProcId, Answer<Outcome>> outcomes) {
+  public Report stopped(Map<ProcId, Reply<Outcome>> outcomes) {
     return report(outcomes, this::addStopped, "can't stop " + name);
   }
 
   /** Returns the report of a status query. */
-  public Report status(Map<ProcId, Answer<ActorInfo>> actors) {
+  public Report status(Map<ProcId, Reply<ActorInfo>> actors) {
     return report(actors, this::addActor, name + " has failed or is unknown on some ranks");
   }
 
   private <T> Report report(
-      Map<ProcId, Answer<T>> answers, BiConsumer<ProcId, T> addValue, String failure) {
+      Map<ProcId, Reply<T>> answers, BiConsumer<ProcId, T> addValue, String failure) {
     answers.forEach(
         (proc, answer) -> {
-          if (answer instanceof Answer.Value<T> value) {
+          if (answer instanceof Reply.Value<T> value) {
             addValue.accept(proc, value.value());
           } else {
             String cause = answer.fold(Object::toString, why -> why);

@@ -35,7 +35,7 @@ enum RankState {
       return COMPLETED;
     }
     return health instanceof ProcHealth.Exited
-            || health instanceof ProcHealth.Expired expired && expired.forGood()
+            || health instanceof ProcHealth.Expired expired && expired.isPermanent()
         ? LOST
         : UNREACHABLE;
   }

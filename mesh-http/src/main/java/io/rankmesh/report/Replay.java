@@ -109,7 +109,7 @@ public final class Replay {
   }
 
   private static boolean isFailure(WorldEvent event) {
-    return event instanceof WorldEvent.ProcLost lost && !lost.health().isEndedOnRequest()
+    return event instanceof WorldEvent.ProcLost lost && !lost.health().isStoppedOnRequest()
         || event instanceof WorldEvent.ActorFailed
         || event instanceof WorldEvent.Failed
         || event instanceof WorldEvent.Evicted;

@@ -3,7 +3,7 @@ package io.rankmesh.report;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.Activity.State;
 import io.rankmesh.admin.ActorWaits;
-import io.rankmesh.admin.QuestionProgress;
+import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldStacks;
@@ -48,7 +48,7 @@ public final class StacksReport {
         new Json()
             .with("world", stacks.world())
             .with("activities", stacks.activities().stream().map(report::json).toList())
-            .with("questions", stacks.questions().stream().map(StacksReport::json).toList())
+            .with("questions", stacks.asks().stream().map(StacksReport::json).toList())
             .with("deadlock", report.waits.deadlock().stream().map(StacksReport::name).toList())
             .with("slowest", stacks.slowest().map(StacksReport::json));
     return new Report(Words.printable(report.text()), json);
@@ -264,15 +264,15 @@ public final class StacksReport {
   }
 
   private List<String> questions() {
-    List<QuestionProgress> missing =
-        stacks.questions().stream().filter(question -> !question.missing().isEmpty()).toList();
+    List<AskProgress> missing =
+        stacks.asks().stream().filter(question -> !question.missing().isEmpty()).toList();
     return missing.stream()
         .skip(full ? 0 : Math.max(0, missing.size() - QUESTIONS))
         .map(this::text)
         .toList();
   }
 
-  private String text(QuestionProgress question) {
+  private String text(AskProgress question) {
     RankSet missing = question.missing();
     return "%s to %s, asked %s ago%s%s: %s of %s have answered, missing %s[%s]"
         .formatted(
@@ -334,12 +334,12 @@ public final class StacksReport {
           .with("doing", program.doing())
           .with("lastLine", program.lastLine());
     } else if (one.activity() instanceof Activity.Other other) {
-      json.with("doing", other.what()).with("isOdd", other.isOdd());
+      json.with("doing", other.what()).with("isOdd", other.needsAttention());
     }
     return json;
   }
 
-  private static Json json(QuestionProgress question) {
+  private static Json json(AskProgress question) {
     return new Json()
         .with("actor", question.actor())
         .with("message", question.message())

@@ -1,7 +1,7 @@
 package io.rankmesh.report;
 
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.WorldId;
@@ -37,7 +37,7 @@ public final class WorldStopReport {
             .with(
                 "ended",
                 outcome.ended().stream()
-                    .sorted(Comparator.comparing(ProcEnd::proc, MeshName.ORDER))
+                    .sorted(Comparator.comparing(ProcTermination::proc, MeshName.ORDER))
                     .map(
                         end ->
                             new Json()

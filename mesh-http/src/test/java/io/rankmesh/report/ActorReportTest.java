@@ -2,7 +2,7 @@ package io.rankmesh.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.Answer;
+import io.rankmesh.Reply;
 import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Status;
@@ -46,9 +46,9 @@ class ActorReportTest {
         actor.stopped(
             new TreeMap<>(
                 Map.of(
-                    FIRST, new Answer.Value<>(Outcome.STOPPED),
-                    SECOND, new Answer.Value<>(Outcome.RUNS_ON),
-                    THIRD, new Answer.Value<>(Outcome.NOT_RUNNING))));
+                    FIRST, new Reply.Value<>(Outcome.STOPPED),
+                    SECOND, new Reply.Value<>(Outcome.RUNS_ON),
+                    THIRD, new Reply.Value<>(Outcome.NOT_RUNNING))));
 
     assertThat(report.text())
         .isEqualTo(
@@ -68,7 +68,7 @@ class ActorReportTest {
   @Test
   @DisplayName("PA-5: an actor that was interrupted has stopped, which is no problem")
   void showsInterruptedActors() {
-    Report report = actor.stopped(Map.of(FIRST, new Answer.Value<>(Outcome.ABORTED)));
+    Report report = actor.stopped(Map.of(FIRST, new Reply.Value<>(Outcome.ABORTED)));
 
     assertThat(report.text()).endsWith("train[0]  c      STOPPED, interrupted after the timeout");
     assertThat(report.problems()).isEmpty();
@@ -82,13 +82,12 @@ class ActorReportTest {
             new TreeMap<>(
                 Map.of(
                     FIRST,
-                    new Answer.Value<>(Inspections.actor("c", new Status.Failed("boom"), "")),
+                    new Reply.Value<>(Inspections.actor("c", new Status.Failed("boom"), "")),
                     SECOND,
-                    new Answer.Value<>(
+                    new Reply.Value<>(
                         Inspections.actor("c", new Status.Running(), "handling Learn for 12 s")),
                     THIRD,
-                    new Answer.Failure<>(
-                        FailureKind.PROC_LOST, "train[2]: no answer within 2 s"))));
+                    new Reply.Failure<>(FailureKind.PROC_LOST, "train[2]: no answer within 2 s"))));
 
     assertThat(report.text())
         .isEqualTo(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.QuestionProgress;
+import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.topology.RankSet;
@@ -54,7 +54,7 @@ class StacksReportTest {
                   0,
                   0)),
           List.of(
-              new QuestionProgress(
+              new AskProgress(
                   "1",
                   "trainer",
                   "Step",
@@ -85,8 +85,8 @@ class StacksReportTest {
         0);
   }
 
-  private static QuestionProgress request(int from, int to) {
-    return new QuestionProgress(
+  private static AskProgress request(int from, int to) {
+    return new AskProgress(
         from + " " + to,
         "trainer",
         "Fetch",
@@ -100,7 +100,7 @@ class StacksReportTest {
         Optional.of(new WorldId("train").proc(from).actor("trainer", 0)));
   }
 
-  private static String text(List<RankActivity> activities, QuestionProgress... questions) {
+  private static String text(List<RankActivity> activities, AskProgress... questions) {
     WorldId world = new WorldId("train");
     return StacksReport.of(
             WorldStacks.merge(

@@ -2,9 +2,9 @@ package io.rankmesh.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.WorldId;
@@ -56,7 +56,9 @@ class StopReportTest {
         List.of(Scenes.TRAIN.proc(0)),
         List.of(ActorId.parse("train[0].a[0]")),
         List.of(ActorId.parse("train[0].b[0]")),
-        List.of(new ProcEnd(Scenes.TRAIN.proc(0), new ProcExit.Outcome.Signaled(9), Step.KILLED)),
+        List.of(
+            new ProcTermination(
+                Scenes.TRAIN.proc(0), new ProcExit.Outcome.Signaled(9), Step.KILLED)),
         List.of(unanswered));
   }
 }

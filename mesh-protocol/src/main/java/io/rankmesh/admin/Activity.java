@@ -74,9 +74,9 @@ public sealed interface Activity {
   /**
    * Any other state of a rank, such as {@code has no actors}.
    *
-   * @param isOdd whether the state needs attention
+   * @param needsAttention whether the state needs attention
    */
-  record Other(String what, boolean isOdd) implements Activity {}
+  record Other(String what, boolean needsAttention) implements Activity {}
 
   /** Returns whether another thread waits for a lock that is held here. */
   default boolean isBlockingOthers() {

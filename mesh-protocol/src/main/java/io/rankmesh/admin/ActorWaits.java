@@ -32,9 +32,9 @@ public final class ActorWaits {
   private final SortedMap<ActorId, Set<ActorId>> awaited = new TreeMap<>();
 
   ActorWaits(
-      WorldId world, Collection<RankActivity> activities, Collection<QuestionProgress> questions) {
+      WorldId world, Collection<RankActivity> activities, Collection<AskProgress> questions) {
     this.world = world;
-    for (QuestionProgress question : questions) {
+    for (AskProgress question : questions) {
       if (question.isOpen() && question.age().compareTo(LONG) >= 0) {
         question
             .caller()

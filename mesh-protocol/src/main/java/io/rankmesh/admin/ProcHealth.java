@@ -6,7 +6,7 @@ package io.rankmesh.admin;
  */
 public sealed interface ProcHealth {
   /** Returns whether the proc was ended because of a request for its rank, which is no failure. */
-  default boolean isEndedOnRequest() {
+  default boolean isStoppedOnRequest() {
     return this instanceof Restarting || this instanceof Removed;
   }
 
@@ -21,12 +21,12 @@ public sealed interface ProcHealth {
   /**
    * The node of the proc is unreachable or was removed.
    *
-   * @param forGood true when the node was downed or removed and can't return
+   * @param isPermanent true when the node was downed or removed and can't return
    */
-  record Expired(boolean forGood) implements ProcHealth {
+  record Expired(boolean isPermanent) implements ProcHealth {
     @Override
     public String toString() {
-      return forGood
+      return isPermanent
           ? "is lost: its node was removed from the cluster"
           : "is unreachable: its node does not respond";
     }

@@ -75,7 +75,7 @@ public record RankActivity(
       return 9;
     }
     if (activity instanceof Activity.Other other) {
-      return other.isOdd() ? 2 : 11;
+      return other.needsAttention() ? 2 : 11;
     }
     if (activity instanceof Activity.Program program) {
       return program.isSuspended() ? 2 : 3;
@@ -104,7 +104,7 @@ public record RankActivity(
   /** Returns whether these ranks may hold up others: for at least the given time, or at once. */
   boolean needsAttention(Duration time) {
     if (activity instanceof Activity.Other other) {
-      return other.isOdd();
+      return other.needsAttention();
     }
     if (activity instanceof Activity.Program program) {
       return program.isSuspended();

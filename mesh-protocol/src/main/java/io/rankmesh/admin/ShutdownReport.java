@@ -21,7 +21,7 @@ public record ShutdownReport(
     List<MeshName> stopped,
     List<ActorId> actorsStopped,
     List<ActorId> actorsAborted,
-    List<ProcEnd> ended,
+    List<ProcTermination> ended,
     List<String> unanswered) {
   /** Combines the reports of several worlds, or the parts of one report. */
   public static ShutdownReport join(List<ShutdownReport> parts) {

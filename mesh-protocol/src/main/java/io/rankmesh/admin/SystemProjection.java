@@ -189,7 +189,7 @@ public final class SystemProjection {
               proc.map(ProcInfo::pid).orElse(0L));
       boolean mayReturn =
           health instanceof ProcHealth.ConnectionFailure
-              || health instanceof ProcHealth.Expired expired && !expired.forGood();
+              || health instanceof ProcHealth.Expired expired && !expired.isPermanent();
       if (mayReturn) {
         failures.unreachable(failure);
       } else if (!isRequested) {

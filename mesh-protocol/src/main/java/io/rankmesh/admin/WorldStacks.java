@@ -20,15 +20,14 @@ import java.util.stream.Stream;
  *
  * @param activities one entry for all ranks that are doing the same. The ranks that most likely
  *     hold up the others come first.
- * @param questions the open questions and the latest others, the oldest first
+ * @param asks the open questions and the latest others, the oldest first
  */
-public record WorldStacks(
-    WorldId world, List<RankActivity> activities, List<QuestionProgress> questions)
+public record WorldStacks(WorldId world, List<RankActivity> activities, List<AskProgress> asks)
     implements MeshSerializable {
   /** Maximum size of a report that is sent, in characters, far below Artery's frame of 256 KiB. */
   private static final int MAX_CHARS = 96 * 1024;
 
-  private static final int MAX_QUESTIONS = 100;
+  private static final int MAX_ASKS = 100;
 
   private static final Duration LONG = Duration.ofSeconds(10);
 
@@ -37,7 +36,7 @@ public record WorldStacks(
 
   public WorldStacks {
     activities = List.copyOf(activities);
-    questions = List.copyOf(questions);
+    asks = List.copyOf(asks);
   }
 
   /**
@@ -58,16 +57,16 @@ public record WorldStacks(
             parts.stream().flatMap(part -> part.activities.stream()),
             RankActivity::key,
             RankActivity::merge);
-    List<QuestionProgress> questions =
+    List<AskProgress> asks =
         mergedBy(
-            parts.stream().flatMap(part -> part.questions.stream()),
-            QuestionProgress::id,
-            QuestionProgress::merge);
-    ActorWaits waits = new ActorWaits(world, activities, questions);
+            parts.stream().flatMap(part -> part.asks.stream()),
+            AskProgress::id,
+            AskProgress::merge);
+    ActorWaits waits = new ActorWaits(world, activities, asks);
     return new WorldStacks(
         world,
         sorted(activities.stream().flatMap(waits::separate).toList(), waits),
-        questions.stream().sorted(Comparator.comparing(QuestionProgress::age).reversed()).toList());
+        asks.stream().sorted(Comparator.comparing(AskProgress::age).reversed()).toList());
   }
 
   private static <T> List<T> mergedBy(
@@ -106,7 +105,7 @@ public record WorldStacks(
 
   /** Returns which actors wait for which others. */
   public ActorWaits actorWaits() {
-    return new ActorWaits(world, activities, questions);
+    return new ActorWaits(world, activities, asks);
   }
 
   private static int ranks(List<RankActivity> activities) {
@@ -136,8 +135,7 @@ public record WorldStacks(
    * activities that are least likely to hold up others and lists their ranks.
    */
   public WorldStacks limited() {
-    List<QuestionProgress> latest =
-        questions.subList(Math.max(0, questions.size() - MAX_QUESTIONS), questions.size());
+    List<AskProgress> latest = asks.subList(Math.max(0, asks.size() - MAX_ASKS), asks.size());
     WorldStacks smaller = new WorldStacks(world, activities, latest);
     for (int depth = 32; smaller.size() > MAX_CHARS && depth > 0; depth /= 2) {
       int frames = depth;
@@ -173,13 +171,13 @@ public record WorldStacks(
     RankSet omitted = RankSet.of(others.stream().flatMapToInt(one -> one.ranks().stream()));
     String what = "omitted, because too many ranks do different things; inspect fewer ranks";
     kept.add(new RankActivity(omitted, new Activity.Other(what, false)));
-    return new WorldStacks(world, kept, questions);
+    return new WorldStacks(world, kept, asks);
   }
 
   /** Returns the rank that is the last to answer at least half of the questions, if any. */
   public Optional<SlowestRank> slowest() {
-    Map<List<Object>, List<QuestionProgress>> byRank =
-        questions.stream()
+    Map<List<Object>, List<AskProgress>> byRank =
+        asks.stream()
             .filter(question -> question.asked() > 1 && question.missing().isEmpty())
             .collect(
                 Collectors.groupingBy(
@@ -197,18 +195,12 @@ public record WorldStacks(
                     last.get(0).actor(),
                     last.size(),
                     all,
-                    median(last, QuestionProgress::slowestTime),
-                    median(last, QuestionProgress::medianTime)))
+                    median(last, AskProgress::slowestTime),
+                    median(last, AskProgress::medianTime)))
         .filter(slow -> slow.time().compareTo(slow.othersTime().multipliedBy(2)) > 0);
   }
 
-  private static Duration median(
-      List<QuestionProgress> questions, Function<QuestionProgress, Duration> time) {
-    return questions.stream()
-        .map(time)
-        .sorted()
-        .skip(questions.size() / 2)
-        .findFirst()
-        .orElseThrow();
+  private static Duration median(List<AskProgress> asks, Function<AskProgress, Duration> time) {
+    return asks.stream().map(time).sorted().skip(asks.size() / 2).findFirst().orElseThrow();
   }
 }

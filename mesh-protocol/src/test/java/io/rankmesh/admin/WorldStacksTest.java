@@ -45,8 +45,8 @@ class WorldStacksTest {
     return new WorldStacks(TRAIN, List.of(activities), List.of());
   }
 
-  private static QuestionProgress answered(int number, int slowest, int slowestMs, int medianMs) {
-    return new QuestionProgress(
+  private static AskProgress answered(int number, int slowest, int slowestMs, int medianMs) {
+    return new AskProgress(
         "q" + number,
         "trainer",
         "Step",
@@ -61,8 +61,8 @@ class WorldStacksTest {
   }
 
   /** A request from one rank to another that has no answer. */
-  private static QuestionProgress request(int from, int to) {
-    return new QuestionProgress(
+  private static AskProgress request(int from, int to) {
+    return new AskProgress(
         from + " " + to,
         "trainer",
         "Fetch",
@@ -146,7 +146,7 @@ class WorldStacksTest {
   @Test
   @DisplayName("ST-4: the rank that is last to answer most questions is named, with its time")
   void findsTheSlowestRank() {
-    List<QuestionProgress> questions =
+    List<AskProgress> questions =
         IntStream.range(0, 10).mapToObj(i -> answered(i, i < 8 ? 3 : i - 8, 900, 100)).toList();
 
     assertThat(new WorldStacks(TRAIN, List.of(), questions).slowest())
@@ -157,7 +157,7 @@ class WorldStacksTest {
   @Test
   @DisplayName("ST-4: no rank is called slow if another one is last each time")
   void findsNoSlowestRankAmongEquals() {
-    List<QuestionProgress> questions =
+    List<AskProgress> questions =
         IntStream.range(0, 12).mapToObj(i -> answered(i, i % 4, 900, 100)).toList();
 
     assertThat(new WorldStacks(TRAIN, List.of(), questions).slowest()).isEmpty();
@@ -166,9 +166,9 @@ class WorldStacksTest {
   @Test
   @DisplayName("ST-2: the answers that several nodes have collected are one question")
   void mergesQuestions() {
-    QuestionProgress here = answered(1, 3, 900, 100);
-    QuestionProgress there =
-        new QuestionProgress(
+    AskProgress here = answered(1, 3, 900, 100);
+    AskProgress there =
+        new AskProgress(
             "q1",
             "trainer",
             "Step",
@@ -188,9 +188,9 @@ class WorldStacksTest {
                 new WorldStacks(TRAIN, List.of(), List.of(here)),
                 new WorldStacks(TRAIN, List.of(), List.of(there))));
 
-    assertThat(merged.questions())
+    assertThat(merged.asks())
         .containsExactly(
-            new QuestionProgress(
+            new AskProgress(
                 "q1",
                 "trainer",
                 "Step",

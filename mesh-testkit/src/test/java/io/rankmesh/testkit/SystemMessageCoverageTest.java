@@ -71,7 +71,7 @@ class SystemMessageCoverageTest {
             List.of(7),
             anyone()),
         new HostReport.ProcLoading(PROC, 1, "h", "loads"),
-        new HostReport.ProcAnswers(PROC, 1, true),
+        new HostReport.ProcResponsiveness(PROC, 1, true),
         new HostReport.ProcStarted(PROC, 1, "h", 4711),
         new HostReport.ProcsStarted(ONE, "h", 4711),
         new HostReport.ProcsExited(ONE, EXIT),

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.ActorMesh;
-import io.rankmesh.Answer;
 import io.rankmesh.Gathered;
 import io.rankmesh.Ownership;
+import io.rankmesh.Reply;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
@@ -108,7 +108,7 @@ class MisbehavingActorsIT {
     }
 
     Gathered<Pong> answers = ping(bad);
-    assertThat(answers.answers().get(0)).isInstanceOf(Answer.Value.class);
+    assertThat(answers.replies().get(0)).isInstanceOf(Reply.Value.class);
     assertThat(answers.failures())
         .singleElement()
         .asString()
@@ -142,13 +142,13 @@ class MisbehavingActorsIT {
     bad.at(1).cast(new Go());
 
     Gathered<Pong> answers = ping(bad);
-    assertThat(answers.answers().get(0)).isInstanceOf(Answer.Value.class);
+    assertThat(answers.replies().get(0)).isInstanceOf(Reply.Value.class);
     assertThat(answers.failures()).singleElement().asString().contains("w[1]", how);
     if (type.equals("exits")) {
       assertThat(answers.failures().get(0))
           .contains("w[1].bad[0] called System.exit, at io.rankmesh.it.misbehaving.Misbehaving");
     }
-    assertThat(ping(good).answers().get(0)).isInstanceOf(Answer.Value.class);
+    assertThat(ping(good).replies().get(0)).isInstanceOf(Reply.Value.class);
     assertShows(List.of(how), "world", "show", "w");
   }
 

@@ -91,7 +91,7 @@ public final class CountedTraffic implements AutoCloseable {
     }
     for (int rank = 0; rank < mesh.size(); rank++) {
       boolean mayFail = isMoving(rank, asked, sent);
-      String why = gathered.answers().get(rank).fold(answer -> "", cause -> cause);
+      String why = gathered.replies().get(rank).fold(answer -> "", cause -> cause);
       answers += why.isEmpty() ? 1 : 0;
       if (!why.isEmpty() && !mayFail) {
         refused.add("question " + asked + " to rank " + rank + ": " + why);

@@ -4,7 +4,7 @@ import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastReturned;
-import io.rankmesh.protocol.cast.MemberAnswer.Failure;
+import io.rankmesh.protocol.cast.MemberReply.Failure;
 import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastQuestion;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.topology.ActorId;
@@ -42,7 +42,7 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
    *
    * @throws IllegalArgumentException as {@link #cast}, or if the message has no such slot
    */
-  public void ask(Group group, Object message, CastQuestion question) {
+  public void ask(Group group, Object message, CastAsk question) {
     cast(group, message, Optional.of(question));
   }
 
@@ -52,11 +52,11 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
   }
 
   /** Asks every member its own question. Throws as {@link #ask}. */
-  public void askEach(Group group, IntFunction<?> messageOf, CastQuestion question) {
+  public void askEach(Group group, IntFunction<?> messageOf, CastAsk question) {
     scatter(group, messageOf, Optional.of(question));
   }
 
-  private void cast(Group group, Object message, Optional<CastQuestion> question) {
+  private void cast(Group group, Object message, Optional<CastAsk> question) {
     List<Payload> payload = List.of(casts.codec.encode(message));
     check(message, question);
     boolean isTree = !group.tree().isEmpty();
@@ -71,7 +71,7 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
     group.tree().forEach(branch -> send(group, branch, List.of(message), payload, question));
   }
 
-  private void scatter(Group group, IntFunction<?> messageOf, Optional<CastQuestion> question) {
+  private void scatter(Group group, IntFunction<?> messageOf, Optional<CastAsk> question) {
     List<Runnable> sends = new ArrayList<>(); // nothing is sent unless every message can be
     for (Branch node : group.nodes()) {
       List<Addressed> all = new ArrayList<>();
@@ -101,8 +101,8 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
     }
   }
 
-  private static void check(Object message, Optional<CastQuestion> question) {
-    if (question.isPresent() && question.get().slot() != CastQuestion.ANSWERED_ELSEWHERE) {
+  private static void check(Object message, Optional<CastAsk> question) {
+    if (question.isPresent() && question.get().slot() != CastAsk.OWN_REPLY_REFS) {
       Template.check(message, question.get().slot());
     }
   }
@@ -112,7 +112,7 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
       Branch to,
       List<?> messages,
       List<Payload> payloads,
-      Optional<CastQuestion> question) {
+      Optional<CastAsk> question) {
     CastEnvelope envelope =
         new CastEnvelope(
             casts.nextId(),

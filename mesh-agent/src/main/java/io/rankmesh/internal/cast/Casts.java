@@ -8,10 +8,10 @@ import akka.actor.typed.ExtensionId;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.admin.QuestionProgress;
-import io.rankmesh.internal.cast.AnswerParts.AnswerCodec;
-import io.rankmesh.internal.cast.AnswerParts.SingleAnswers;
+import io.rankmesh.admin.AskProgress;
 import io.rankmesh.internal.cast.LocalFanout.DeliveryRoute;
+import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
+import io.rankmesh.internal.cast.ReplyParts.SingleReplies;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Frame.Target;
@@ -20,9 +20,9 @@ import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.BranchMessage;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
-import io.rankmesh.protocol.cast.CastQuestion;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.CurrentHeaders;
@@ -127,7 +127,7 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /** Returns who has answered the open and the latest questions to members on this node. */
-  public List<QuestionProgress> questions(WorldId world) {
+  public List<AskProgress> questions(WorldId world) {
     return open.questions(world);
   }
 
@@ -161,7 +161,7 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /** Sends the answers after all members have answered. */
-  void collected(AnswerCollector answers) {
+  void collected(ReplyCollector answers) {
     actor.tell(new OpenCasts.Flush(answers));
   }
 
@@ -187,14 +187,13 @@ public final class Casts implements Extension, LinkedProc {
    * the cast must take another route.
    */
   void relay(CastEnvelope envelope, Branch branch, LocalFanout fanout) {
-    Optional<CastQuestion> question =
-        envelope.question().map(asked -> asked.forwardedBy(actor.narrow()));
+    Optional<CastAsk> question = envelope.ask().map(asked -> asked.forwardedBy(actor.narrow()));
     post(branch.node(), RELAY, envelope.to(branch, question), fanout::branchDone);
   }
 
   /** Sends combined answers to the node that forwarded the question to this one. */
   void answer(ActorRef<BranchMessage> parent, CastId id, long number, CastReply.Combined answers) {
-    parent.tell(new BranchMessage.Answered(id, number, answers, actor.narrow()));
+    parent.tell(new BranchMessage.Replied(id, number, answers, actor.narrow()));
   }
 
   /**
@@ -306,10 +305,10 @@ public final class Casts implements Extension, LinkedProc {
   private void returned(CastEnvelope cast, UndeliverableReason why, boolean wasRelayed) {
     CastFailures failures = CastFailures.ofAll(cast, why);
     LocalFanout fanout = wasRelayed ? open.find(cast.id()) : null;
-    if (!cast.members().isEmpty() && cast.question().isPresent()) {
-      new SingleAnswers(new AnswerCodec(codec, links.settings().messageBytes()))
+    if (!cast.members().isEmpty() && cast.ask().isPresent()) {
+      new SingleReplies(new ReplyCodec(codec, links.settings().messageBytes()))
           .of(failures.answers(), cast)
-          .forEach(cast.question().get().replyTo()::tell);
+          .forEach(cast.ask().get().replyTo()::tell);
       open.answers(cast.id()).ifPresent(collector -> collector.stopWaitingFor(cast));
     } else if (fanout != null) {
       fanout.reportToCaster(failures);
@@ -322,8 +321,7 @@ public final class Casts implements Extension, LinkedProc {
     } else {
       cast.branches()
           .forEach(
-              branch ->
-                  post(branch.node(), cast.sender(), cast.to(branch, cast.question()), () -> {}));
+              branch -> post(branch.node(), cast.sender(), cast.to(branch, cast.ask()), () -> {}));
     }
   }
 

@@ -35,7 +35,7 @@ final class LocalFanout {
   final CastEnvelope envelope;
   private final List<?> messages;
   private final Members members;
-  private final Optional<AnswerCollector> answers;
+  private final Optional<ReplyCollector> answers;
   private final int load;
   private final AtomicIntegerArray settled; // one bit per member
   private final AtomicInteger left;
@@ -63,9 +63,9 @@ final class LocalFanout {
             .castLoad(envelope.messages().stream().mapToLong(m -> m.bytes().length).sum());
     this.answers =
         envelope
-            .question()
+            .ask()
             .filter(question -> members.ranks().length > 0 || question.reducer().isPresent())
-            .map(question -> new AnswerCollector(casts, envelope, question, members, messages));
+            .map(question -> new ReplyCollector(casts, envelope, question, members, messages));
     this.settled = new AtomicIntegerArray((members.ranks().length + 31) / 32);
     this.left = new AtomicInteger(members.ranks().length + envelope.branches().size());
     answers.ifPresent(casts.open::add);

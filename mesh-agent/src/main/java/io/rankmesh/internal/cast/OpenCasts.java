@@ -4,7 +4,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.rankmesh.admin.QuestionProgress;
+import io.rankmesh.admin.AskProgress;
 import io.rankmesh.protocol.cast.BranchMessage;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.topology.WorldId;
@@ -42,16 +42,16 @@ final class OpenCasts {
 
   private final long forgetAfter;
   private final Map<CastId, LocalFanout> fanouts = new ConcurrentHashMap<>();
-  private final Map<CastId, AnswerCollector> answers = new ConcurrentHashMap<>();
+  private final Map<CastId, ReplyCollector> answers = new ConcurrentHashMap<>();
   private final AtomicBoolean isChecking = new AtomicBoolean();
   private final Set<CastId> done = new LinkedHashSet<>(); // guarded by itself
-  private final Deque<AnswerTimes> latest = new ArrayDeque<>(); // guarded by itself
+  private final Deque<ReplyTimes> latest = new ArrayDeque<>(); // guarded by itself
 
   /** A cast is open, so that periodic checks are necessary. */
   record Wake() {}
 
   /** All answers to a question have arrived. */
-  record Flush(AnswerCollector answers) {}
+  record Flush(ReplyCollector answers) {}
 
   private record Tick() {}
 
@@ -107,7 +107,7 @@ final class OpenCasts {
     fanouts.put(fanout.envelope.id(), fanout);
   }
 
-  void add(AnswerCollector added) {
+  void add(ReplyCollector added) {
     answers.put(added.envelope.id(), added);
   }
 
@@ -140,7 +140,7 @@ final class OpenCasts {
     }
   }
 
-  void remove(AnswerCollector removed) {
+  void remove(ReplyCollector removed) {
     answers.remove(removed.envelope.id(), removed);
   }
 
@@ -169,7 +169,7 @@ final class OpenCasts {
         fanout.sweep();
       }
     }
-    answers.values().forEach(AnswerCollector::tick);
+    answers.values().forEach(ReplyCollector::tick);
   }
 
   /**
@@ -177,7 +177,7 @@ final class OpenCasts {
    * ignored.
    */
   private Behavior<Object> onBranchMessage(BranchMessage message) {
-    if (message instanceof BranchMessage.Answered answered) {
+    if (message instanceof BranchMessage.Replied answered) {
       answers(answered.cast()).ifPresent(collector -> collector.onAnswered(answered));
     } else if (message instanceof BranchMessage.Confirmed confirmed) {
       answers(confirmed.cast()).ifPresent(collector -> collector.onConfirmed(confirmed.number()));
@@ -186,7 +186,7 @@ final class OpenCasts {
   }
 
   /** Keeps the answer times of a question that is complete or was given up. */
-  void keep(AnswerTimes times) {
+  void keep(ReplyTimes times) {
     synchronized (latest) {
       latest.addLast(times);
       if (latest.size() > TIMES_KEPT) {
@@ -196,8 +196,8 @@ final class OpenCasts {
   }
 
   /** Returns the questions to a world that are open on this node, and its latest others. */
-  List<QuestionProgress> questions(WorldId world) {
-    List<AnswerTimes> closed;
+  List<AskProgress> questions(WorldId world) {
+    List<ReplyTimes> closed;
     synchronized (latest) {
       closed = List.copyOf(latest);
     }
@@ -214,7 +214,7 @@ final class OpenCasts {
   }
 
   /** Returns the answers to a question that is open on this node. */
-  Optional<AnswerCollector> answers(CastId id) {
+  Optional<ReplyCollector> answers(CastId id) {
     return Optional.ofNullable(answers.get(id));
   }
 }

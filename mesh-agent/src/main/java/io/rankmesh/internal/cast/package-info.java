@@ -6,7 +6,7 @@
  * <p>The path of a cast: {@link io.rankmesh.internal.cast.Caster} sends it, {@link
  * io.rankmesh.internal.cast.LocalFanout.CastPort} takes it from the link, and {@link
  * io.rankmesh.internal.cast.LocalFanout} hands it to the members and forwards it to further nodes.
- * For a question, {@link io.rankmesh.internal.cast.AnswerCollector} collects the answers.
+ * For a question, {@link io.rankmesh.internal.cast.ReplyCollector} collects the answers.
  *
  * <p>A cast has begun on a node when all its members there have begun to handle it. Until then, the
  * link keeps the cast. If the link sends the cast again in a new epoch, only members that have not

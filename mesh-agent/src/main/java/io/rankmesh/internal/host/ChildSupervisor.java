@@ -8,9 +8,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.Environment.Exec;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.HostAgent.ChildEnded;
 import io.rankmesh.internal.host.HostAgent.ChildLaunched;
 import io.rankmesh.internal.host.HostAgent.Command;
@@ -36,12 +36,12 @@ import io.rankmesh.internal.process.HeartbeatSocket;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.host.HostMessage.EndProcs;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.host.HostMessage.StopProcs;
+import io.rankmesh.protocol.host.HostMessage.TerminateProcs;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
@@ -391,7 +391,7 @@ final class ChildSupervisor {
   }
 
   /** Ends procs on request. Reports those that have ended before, or have not begun. */
-  void endInOrder(EndProcs end) {
+  void endInOrder(TerminateProcs end) {
     for (ProcStart proc : end.procs().stream().toList()) {
       Optional<Child> child = table.find(proc);
       if (child.filter(running -> running.exit().isEmpty()).isPresent()) {

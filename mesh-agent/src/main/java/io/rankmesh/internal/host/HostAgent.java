@@ -10,8 +10,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.HostProcs;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.RecordCopies;
 import io.rankmesh.internal.link.Links;
@@ -247,7 +247,7 @@ public final class HostAgent {
     }
     if (message instanceof HostMessage.SpawnProc spawn) {
       children.spawn(spawn);
-    } else if (message instanceof HostMessage.EndProcs end) {
+    } else if (message instanceof HostMessage.TerminateProcs end) {
       children.endInOrder(end);
     } else if (message instanceof HostMessage.StopProcs stop) {
       children.stopLocal(stop);

@@ -8,7 +8,7 @@ import io.rankmesh.internal.host.HostAgent.NextHeartbeat;
 import io.rankmesh.internal.host.core.Heartbeats;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.HeartbeatSocket;
-import io.rankmesh.protocol.system.HostReport.ProcAnswers;
+import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcStart;
 import java.util.HashMap;
@@ -96,7 +96,7 @@ final class ProcMonitor {
   }
 
   private void report(ProcStart proc, boolean isAnswering) {
-    controlPlane.tell(new ProcAnswers(proc.proc(), proc.start(), isAnswering));
+    controlPlane.tell(new ProcResponsiveness(proc.proc(), proc.start(), isAnswering));
   }
 
   /** Stops to monitor a proc. Returns its exit, with the reason if the proc was silent. */

@@ -7,10 +7,10 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostProcs.HostProc;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome.Abandoned;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
@@ -65,7 +65,8 @@ class BlockedProcsTest {
   void aBlockedProcDoesNotDelayTheStopOfItsHost() {
     TestProbe<HostStopResult> stop = host.stop(SHORT);
 
-    stop.expectMessage(TestHost.ended(new ProcEnd(TRAIN.proc(0), new Abandoned(), Step.KILLED)));
+    stop.expectMessage(
+        TestHost.ended(new ProcTermination(TRAIN.proc(0), new Abandoned(), Step.KILLED)));
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Abandoned(), WHY));
     host.exits.awaitAssert(
         () -> {
@@ -114,7 +115,8 @@ class BlockedProcsTest {
     proc.agent()
         .tell(new ProcMessage.Stop(TestHost.EPOCH, incarnation, SHORT, "a test", caller.getRef()));
 
-    stop.expectMessage(TestHost.ended(new ProcEnd(TRAIN.proc(0), new Exited(1), Step.STOPPED)));
+    stop.expectMessage(
+        TestHost.ended(new ProcTermination(TRAIN.proc(0), new Exited(1), Step.STOPPED)));
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Exited(1)));
   }
 }

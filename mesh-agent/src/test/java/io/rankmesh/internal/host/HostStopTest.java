@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome.Forgotten;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
@@ -61,8 +61,8 @@ class HostStopTest extends HostTest {
 
     HostStopResult both =
         TestHost.ended(
-            new ProcEnd(TRAIN.proc(0), new Signaled(15), Step.STOPPED),
-            new ProcEnd(SERVE.proc(0), new Signaled(15), Step.STOPPED));
+            new ProcTermination(TRAIN.proc(0), new Signaled(15), Step.STOPPED),
+            new ProcTermination(SERVE.proc(0), new Signaled(15), Step.STOPPED));
     first.expectMessage(both);
     second.expectMessage(both);
     host.awaitEnd();
@@ -93,13 +93,13 @@ class HostStopTest extends HostTest {
     ProcExited ended = TestHost.exited(TRAIN.proc(0), new Signaled(15));
     ProcExited unknown = TestHost.exited(TRAIN.proc(1), new Forgotten());
 
-    host.agent.tell(new HostMessage.EndProcs(TestHost.EPOCH, ranks, caller.getRef()));
+    host.agent.tell(new HostMessage.TerminateProcs(TestHost.EPOCH, ranks, caller.getRef()));
     caller.receiveMessage();
     host.exits.expectMessage(unknown);
     host.exits.expectMessage(ended);
     assertThat(process.isAlive()).isFalse();
 
-    host.agent.tell(new HostMessage.EndProcs(TestHost.EPOCH, ranks, caller.getRef()));
+    host.agent.tell(new HostMessage.TerminateProcs(TestHost.EPOCH, ranks, caller.getRef()));
     caller.receiveMessage();
     host.exits.expectMessage(ended);
     host.exits.expectMessage(unknown);
@@ -194,7 +194,7 @@ class HostStopTest extends HostTest {
             HostMessage.ListLinks.class,
             HostMessage.StopProc.class,
             HostMessage.StopProcs.class,
-            HostMessage.EndProcs.class,
+            HostMessage.TerminateProcs.class,
             HostMessage.ListProcs.class,
             HostMessage.ReadLog.class,
             HostMessage.ReadLogs.class,
@@ -206,6 +206,6 @@ class HostStopTest extends HostTest {
 
   /** Returns the result of a stop whose only proc, rank 0, was ended by this signal. */
   private static HostStopResult ended(WorldId world, int signal, Step step) {
-    return TestHost.ended(new ProcEnd(world.proc(0), new Signaled(signal), step));
+    return TestHost.ended(new ProcTermination(world.proc(0), new Signaled(signal), step));
   }
 }

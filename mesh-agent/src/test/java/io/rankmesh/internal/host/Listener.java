@@ -6,9 +6,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.system.HostReport.AckRequested;
-import io.rankmesh.protocol.system.HostReport.ProcAnswers;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
+import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -24,12 +24,12 @@ final class Listener {
       TestProbe<Join> joins,
       TestProbe<ProcLoading> loading,
       TestProbe<ProcStarted> starts,
-      TestProbe<ProcAnswers> answers,
+      TestProbe<ProcResponsiveness> answers,
       TestProbe<ProcExited> exits) {
     return Behaviors.receive(SystemMessage.class)
         .onMessage(ProcLoading.class, report -> passOn(report, loading))
         .onMessage(ProcStarted.class, report -> passOn(report, starts))
-        .onMessage(ProcAnswers.class, report -> passOn(report, answers))
+        .onMessage(ProcResponsiveness.class, report -> passOn(report, answers))
         .onMessage(AckRequested.class, report -> acknowledge(report, exits))
         .onMessage(Join.class, join -> passOn(join, joins))
         .onMessage(

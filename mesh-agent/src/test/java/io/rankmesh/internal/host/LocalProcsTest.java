@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostNode;
@@ -169,7 +169,8 @@ class LocalProcsTest extends HostTest {
 
     stopProc(join);
 
-    caller.expectMessage(TestHost.ended(new ProcEnd(join.proc(), new Exited(0), Step.STOPPED)));
+    caller.expectMessage(
+        TestHost.ended(new ProcTermination(join.proc(), new Exited(0), Step.STOPPED)));
   }
 
   @Test
@@ -179,7 +180,8 @@ class LocalProcsTest extends HostTest {
     Join join = host.joins.receiveMessage();
 
     host.stopWorld(TRAIN, Duration.ofMillis(20))
-        .expectMessage(TestHost.ended(new ProcEnd(join.proc(), new Exited(0), Step.TERMINATED)));
+        .expectMessage(
+            TestHost.ended(new ProcTermination(join.proc(), new Exited(0), Step.TERMINATED)));
     host.exits.expectMessage(TestHost.exited(join.proc(), new Exited(0)));
     host.exits.expectTerminated(join.agent());
   }

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Abandoned;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.process.ProcessState;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
@@ -106,7 +106,8 @@ class NewerStartsTest extends HostTest {
         notStarted("its world was stopped before an older start of it had ended"));
     release.countDown();
     Outcome outcome = endOfTheOlder();
-    stop.expectMessage(TestHost.ended(new ProcEnd(TRAIN.proc(0), outcome, Step.TERMINATED)));
+    stop.expectMessage(
+        TestHost.ended(new ProcTermination(TRAIN.proc(0), outcome, Step.TERMINATED)));
     assertThat(host.procs()).isEmpty();
     assertThat(host.starts.receiveMessage().start()).isEqualTo(TestHost.START);
     host.starts.expectNoMessage(Duration.ZERO);
@@ -125,7 +126,8 @@ class NewerStartsTest extends HostTest {
         notStarted("its host was stopped before an older start of it had ended"));
     release.countDown();
     Outcome outcome = endOfTheOlder();
-    stop.expectMessage(TestHost.ended(new ProcEnd(TRAIN.proc(0), outcome, Step.TERMINATED)));
+    stop.expectMessage(
+        TestHost.ended(new ProcTermination(TRAIN.proc(0), outcome, Step.TERMINATED)));
     host.awaitEnd();
     assertThat(host.starts.receiveMessage().start()).isEqualTo(TestHost.START);
     host.starts.expectNoMessage(Duration.ZERO);

@@ -7,12 +7,12 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs.HostProc;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.TestKits;
@@ -99,7 +99,8 @@ class ProgramEndsTest {
     long grandchild = Long.parseLong(host.lines.receiveMessage().text());
 
     host.stopWorld(TRAIN, SHORT)
-        .expectMessage(TestHost.ended(new ProcEnd(TRAIN.proc(0), new Signaled(9), Step.KILLED)));
+        .expectMessage(
+            TestHost.ended(new ProcTermination(TRAIN.proc(0), new Signaled(9), Step.KILLED)));
 
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Signaled(9)));
     expectState(ChildState.KILLED, new Signaled(9));

@@ -3,10 +3,10 @@ package io.rankmesh.internal.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import io.rankmesh.topology.ProcId;
@@ -100,7 +100,8 @@ class ProgramInputTest extends HostTest {
     send("a", PIPE, 2 * PIPE);
 
     host.stopWorld(TestHost.TRAIN, Duration.ZERO)
-        .expectMessage(TestHost.ended(new ProcEnd(PROC, new Signaled(15), Step.TERMINATED)));
+        .expectMessage(
+            TestHost.ended(new ProcTermination(PROC, new Signaled(15), Step.TERMINATED)));
 
     client.expectMessage(new InputWritten(false));
     send("a", PIPE, 2 * PIPE);

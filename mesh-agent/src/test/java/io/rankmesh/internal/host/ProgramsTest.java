@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.FreePort;
 import io.rankmesh.protocol.host.HostStopResult;
@@ -130,6 +130,6 @@ class ProgramsTest extends HostTest {
     host.agent.tell(new HostMessage.StopProcs(TestHost.EPOCH, procs, TestHost.LONG, "a test"));
 
     stop.expectMessage(
-        TestHost.ended(new ProcEnd(TRAIN.proc(0), new Signaled(15), Step.TERMINATED)));
+        TestHost.ended(new ProcTermination(TRAIN.proc(0), new Signaled(15), Step.TERMINATED)));
   }
 }

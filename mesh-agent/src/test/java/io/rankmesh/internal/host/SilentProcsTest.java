@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome;
-import io.rankmesh.protocol.system.HostReport.ProcAnswers;
+import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
@@ -51,7 +51,7 @@ class SilentProcsTest extends HostTest {
     Duration lostAfter = Duration.ofMillis(100);
     start(lostAfter);
 
-    host.answers.expectMessage(new ProcAnswers(PROC.proc(), PROC.start(), false));
+    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
     var exit = host.exits.receiveMessage();
     assertThat(exit.proc()).isEqualTo(PROC.proc());
     assertThat(exit.exit().outcome()).isEqualTo(new Outcome.Silent(lostAfter));
@@ -61,14 +61,14 @@ class SilentProcsTest extends HostTest {
   @DisplayName("HA-12: a proc that answers again is reachable again")
   void aProcRecovers() throws IOException {
     start(TestHost.LONG);
-    host.answers.expectMessage(new ProcAnswers(PROC.proc(), PROC.start(), false));
+    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
 
     Files.createFile(answers());
 
-    ProcAnswers last = host.answers.receiveMessage();
-    while (!last.isAnswering()) { // repeated while the proc is silent
+    ProcResponsiveness last = host.answers.receiveMessage();
+    while (!last.isResponsive()) { // repeated while the proc is silent
       last = host.answers.receiveMessage();
     }
-    assertThat(last).isEqualTo(new ProcAnswers(PROC.proc(), PROC.start(), true));
+    assertThat(last).isEqualTo(new ProcResponsiveness(PROC.proc(), PROC.start(), true));
   }
 }

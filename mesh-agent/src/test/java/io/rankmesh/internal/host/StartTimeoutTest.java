@@ -10,10 +10,10 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostProcs.HostProc;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.ManualScheduler;
@@ -83,7 +83,7 @@ class StartTimeoutTest {
 
     timePasses(KILL_AFTER);
 
-    stop.expectMessage(TestHost.ended(new ProcEnd(PROC, new Signaled(9), Step.KILLED)));
+    stop.expectMessage(TestHost.ended(new ProcTermination(PROC, new Signaled(9), Step.KILLED)));
     assertThat(host.procs()).isEmpty();
     host.exits.expectNoMessage(Duration.ZERO);
   }

@@ -6,10 +6,10 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs.HostProc;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.WorldId;
@@ -78,7 +78,8 @@ class StopWorldTest {
     assertThat(host.lines.receiveMessage().text()).isEqualTo("ready");
 
     host.stopWorld(TRAIN, SHORT)
-        .expectMessage(TestHost.ended(new ProcEnd(TRAIN.proc(0), new Exited(4), Step.TERMINATED)));
+        .expectMessage(
+            TestHost.ended(new ProcTermination(TRAIN.proc(0), new Exited(4), Step.TERMINATED)));
 
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Exited(4), "bye"));
     assertThat(host.list()).extracting(HostProc::state).containsExactly(ChildState.FAILED);
@@ -125,6 +126,6 @@ class StopWorldTest {
 
   /** Returns the result of a stop whose only proc, rank 0, was ended by this signal. */
   private static HostStopResult ended(WorldId world, int signal, Step step) {
-    return TestHost.ended(new ProcEnd(world.proc(0), new Signaled(signal), step));
+    return TestHost.ended(new ProcTermination(world.proc(0), new Signaled(signal), step));
   }
 }

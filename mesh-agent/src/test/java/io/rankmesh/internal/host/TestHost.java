@@ -10,8 +10,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostProcs;
-import io.rankmesh.admin.ProcEnd;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
@@ -26,9 +26,9 @@ import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.system.HostReport.ProcAnswers;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
+import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.Processes;
@@ -73,7 +73,7 @@ final class TestHost implements AutoCloseable {
   final TestProbe<Join> joins;
   final TestProbe<ProcLoading> loading;
   final TestProbe<ProcStarted> starts;
-  final TestProbe<ProcAnswers> answers;
+  final TestProbe<ProcResponsiveness> answers;
   final TestProbe<ProcExited> exits;
   final TestProbe<Line> lines;
   final AtomicInteger ends = new AtomicInteger();
@@ -119,7 +119,7 @@ final class TestHost implements AutoCloseable {
     this.joins = kit.createTestProbe(Join.class);
     this.loading = kit.createTestProbe(ProcLoading.class);
     this.starts = kit.createTestProbe(ProcStarted.class);
-    this.answers = kit.createTestProbe(ProcAnswers.class);
+    this.answers = kit.createTestProbe(ProcResponsiveness.class);
     this.exits = kit.createTestProbe(ProcExited.class);
     this.lines = kit.createTestProbe(Line.class);
     HostSetup setup =
@@ -230,7 +230,7 @@ final class TestHost implements AutoCloseable {
     return caller;
   }
 
-  static HostStopResult ended(ProcEnd... ends) {
+  static HostStopResult ended(ProcTermination... ends) {
     return HostStopResult.of(NODE, List.of(ends));
   }
 

@@ -12,7 +12,7 @@ import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.CastsAtRest;
 import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.protocol.cast.CastQuestion;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
@@ -246,7 +246,7 @@ class CastTreeTest {
     caster.ask(
         all(),
         new Ask(unused.getRef()),
-        new CastQuestion(
+        new CastAsk(
             0,
             Waiting.LIMIT,
             Optional.of(concat),
@@ -268,7 +268,7 @@ class CastTreeTest {
     while (!missing.isEmpty()) {
       CastReply reply = replies.receiveMessage();
       CastReply.Combined answers =
-          reply instanceof CastReply.Resent resent ? resent.answers() : (CastReply.Combined) reply;
+          reply instanceof CastReply.Resent resent ? resent.replies() : (CastReply.Combined) reply;
       for (CastReply.Piece piece : answers.pieces()) {
         missing.clear(piece.start(), piece.end());
         pieces.put(piece.start(), codec.decode(piece.value().orElseThrow(), String.class));

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.ask;
 
-import io.rankmesh.Answer;
 import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
+import io.rankmesh.Reply;
 import io.rankmesh.StopReport;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Status;
@@ -61,8 +61,8 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
    */
   public CompletableFuture<List<GspawnResult.Success>> spawn(
       Recipients agents, String type, Payload params, Optional<Duration> expiresAfter) {
-    Inquiry<ProcMessage, GspawnResult> spawn =
-        new Inquiry.OfAll<>(
+    AskMessages<ProcMessage, GspawnResult> spawn =
+        new AskMessages.OfAll<>(
             GspawnResult.class,
             replyTo ->
                 new MeshAgentMessage.Gspawn(
@@ -74,8 +74,8 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
   public CompletableFuture<Gathered<StopReport.Outcome>> stop(IntStream ranks, Duration timeout) {
     Timeouts.check(timeout);
     Recipients agents = agents(world, ranks);
-    Inquiry<ProcMessage, StopActorResult> stop =
-        new Inquiry.OfEach<>(
+    AskMessages<ProcMessage, StopActorResult> stop =
+        new AskMessages.OfEach<>(
             StopActorResult.class,
             (i, replyTo) ->
                 new MeshAgentMessage.StopActor(
@@ -85,21 +85,21 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
                     "requested by a client",
                     replyTo));
     return ask(agents, stop, timeout.plus(world.settings().stopMargin()))
-        .thenApply(stopped -> new Gathered<>(stopped.answers().map(ActorCalls::outcome)));
+        .thenApply(stopped -> new Gathered<>(stopped.replies().map(ActorCalls::outcome)));
   }
 
-  private static Answer<StopReport.Outcome> outcome(Answer<StopActorResult> answer) {
-    if (answer instanceof Answer.Failure<StopActorResult> failure) {
-      return new Answer.Failure<>(failure.kind(), failure.cause());
+  private static Reply<StopReport.Outcome> outcome(Reply<StopActorResult> answer) {
+    if (answer instanceof Reply.Failure<StopActorResult> failure) {
+      return new Reply.Failure<>(failure.kind(), failure.cause());
     }
-    StopActorResult result = ((Answer.Value<StopActorResult>) answer).value();
+    StopActorResult result = ((Reply.Value<StopActorResult>) answer).value();
     if (result instanceof StopActorResult.Timeout) {
-      return new Answer.Value<>(StopReport.Outcome.RUNS_ON);
+      return new Reply.Value<>(StopReport.Outcome.RUNS_ON);
     }
     if (result instanceof StopActorResult.NotFound) {
-      return new Answer.Value<>(StopReport.Outcome.NOT_RUNNING);
+      return new Reply.Value<>(StopReport.Outcome.NOT_RUNNING);
     }
-    return new Answer.Value<>(
+    return new Reply.Value<>(
         result instanceof StopActorResult.Aborted
             ? StopReport.Outcome.ABORTED
             : StopReport.Outcome.STOPPED);
@@ -112,7 +112,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
         .thenApply(
             stopped ->
                 StopReport.of(
-                    stopped.answers(), i -> world.id().proc(chosen[i]).actor(name, 0), timeout));
+                    stopped.replies(), i -> world.id().proc(chosen[i]).actor(name, 0), timeout));
   }
 
   /** Returns the status of the actor according to the agents of these ranks, in rank order. */
@@ -128,30 +128,30 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
   }
 
   /** Returns what the agents of these ranks know about the actor, in rank order. */
-  CompletableFuture<Map<ActorId, Answer<IntrospectReply>>> known(IntStream ranks) {
+  CompletableFuture<Map<ActorId, Reply<IntrospectReply>>> known(IntStream ranks) {
     Recipients agents = agents(world, ranks);
-    Inquiry<ProcMessage, IntrospectReply> query =
-        new Inquiry.OfEach<>(
+    AskMessages<ProcMessage, IntrospectReply> query =
+        new AskMessages.OfEach<>(
             IntrospectReply.class,
             (i, replyTo) -> new IntrospectMessage.Query(agents.proc(i).actor(name, 0), replyTo));
     return ask(agents, query, world.settings().inspectTimeout())
         .thenApply(
             gathered -> {
-              Map<ActorId, Answer<IntrospectReply>> known = new LinkedHashMap<>();
+              Map<ActorId, Reply<IntrospectReply>> known = new LinkedHashMap<>();
               for (int i = 0; i < agents.size(); i++) {
-                known.put(agents.proc(i).actor(name, 0), gathered.answers().get(i));
+                known.put(agents.proc(i).actor(name, 0), gathered.replies().get(i));
               }
               return known;
             });
   }
 
-  private static Status status(ActorId actor, Answer<IntrospectReply> known, Duration timeout) {
-    if (known instanceof Answer.Failure<IntrospectReply> failure) {
-      return failure.kind() == FailureKind.NO_ANSWER
+  private static Status status(ActorId actor, Reply<IntrospectReply> known, Duration timeout) {
+    if (known instanceof Reply.Failure<IntrospectReply> failure) {
+      return failure.kind() == FailureKind.NO_REPLY
           ? new Status.Timeout(timeout)
           : new Status.Failed(failure.cause());
     }
-    if (((Answer.Value<IntrospectReply>) known).value() instanceof IntrospectReply.ActorNode node) {
+    if (((Reply.Value<IntrospectReply>) known).value() instanceof IntrospectReply.ActorNode node) {
       Status status = node.info().status();
       return status instanceof Status.Failed failed
           ? new Status.Failed(failed.reason() + " in " + actor)
@@ -161,7 +161,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
   }
 
   private <R> CompletableFuture<Gathered<R>> ask(
-      Recipients agents, Inquiry<ProcMessage, R> inquiry, Duration idleTimeout) {
+      Recipients agents, AskMessages<ProcMessage, R> inquiry, Duration idleTimeout) {
     return GatherActor.askOnly(
         world,
         new GatherActor.Request<>(
@@ -171,13 +171,13 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
             Timeouts.limited(idleTimeout),
             Optional.empty(),
             Optional.empty(),
-            AnswerSink.gather(agents.size())));
+            ReplySink.gather(agents.size())));
   }
 
   private CompletableFuture<List<GspawnResult.Success>> allOrNone(Gathered<GspawnResult> results) {
     List<String> errors = new ArrayList<>(results.failures());
     List<GspawnResult.Success> started = new ArrayList<>();
-    for (Answer<GspawnResult> answer : results.answers().values()) {
+    for (Reply<GspawnResult> answer : results.replies().values()) {
       answer.fold(
           result ->
               result instanceof GspawnResult.Success success

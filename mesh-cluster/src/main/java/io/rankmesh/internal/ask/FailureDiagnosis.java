@@ -1,6 +1,6 @@
 package io.rankmesh.internal.ask;
 
-import io.rankmesh.Answer;
+import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ProcHealth;
@@ -32,8 +32,8 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
    * Returns more precise failures by position among the recipients. Positions without one are left
    * out.
    */
-  <R> CompletionStage<Map<Integer, Answer.Failure<R>>> of(
-      SortedMap<Integer, Answer.Failure<R>> unexplained) {
+  <R> CompletionStage<Map<Integer, Reply.Failure<R>>> of(
+      SortedMap<Integer, Reply.Failure<R>> unexplained) {
     if (unexplained.isEmpty()) {
       return CompletableFuture.completedStage(Map.of());
     }
@@ -69,7 +69,7 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
    * client, but the first query may already be in its mailbox before the notification. After the
    * first answer the agent has processed the notification.
    */
-  private CompletionStage<Map<ActorId, Answer<IntrospectReply>>> endedActorsForSure(int[] failed) {
+  private CompletionStage<Map<ActorId, Reply<IntrospectReply>>> endedActorsForSure(int[] failed) {
     ActorCalls agents = new ActorCalls(world, recipients.group().actor());
     int[] ranks = IntStream.of(failed).map(i -> recipients.ranks()[i]).toArray();
     return agents
@@ -77,30 +77,30 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
         .thenCompose(first -> agents.known(IntStream.of(ranks)));
   }
 
-  private <R> Map<Integer, Answer.Failure<R>> explained(
-      SortedMap<Integer, Answer.Failure<R>> unexplained,
+  private <R> Map<Integer, Reply.Failure<R>> explained(
+      SortedMap<Integer, Reply.Failure<R>> unexplained,
       int[] failed,
       Map<ProcId, ProcHealth> dead,
-      Map<ActorId, Answer<IntrospectReply>> agents) {
-    Map<Integer, Answer.Failure<R>> explained = new HashMap<>();
+      Map<ActorId, Reply<IntrospectReply>> agents) {
+    Map<Integer, Reply.Failure<R>> explained = new HashMap<>();
     for (int position : failed) {
       ActorId member = recipients.group().member(recipients.ranks()[position]);
       ProcHealth health = dead.get(member.owner());
       if (health != null) {
         String effect = "\n  so " + unexplained.get(position).cause();
         String cause = "proc " + member.owner() + " " + health + effect;
-        explained.put(position, new Answer.Failure<>(FailureKind.PROC_LOST, cause));
+        explained.put(position, new Reply.Failure<>(FailureKind.PROC_LOST, cause));
       } else {
         endOfActor(member, agents.get(member))
-            .map(cause -> new Answer.Failure<R>(FailureKind.ACTOR_ENDED, cause))
+            .map(cause -> new Reply.Failure<R>(FailureKind.ACTOR_TERMINATED, cause))
             .ifPresent(failure -> explained.put(position, failure));
       }
     }
     return explained;
   }
 
-  private static Optional<String> endOfActor(ActorId member, Answer<IntrospectReply> fromAgent) {
-    return fromAgent instanceof Answer.Value<IntrospectReply> value
+  private static Optional<String> endOfActor(ActorId member, Reply<IntrospectReply> fromAgent) {
+    return fromAgent instanceof Reply.Value<IntrospectReply> value
             && value.value() instanceof IntrospectReply.ActorNode node
             && node.info().status() instanceof Status.Failed failed
         ? Optional.of(member + ": failed: " + failed.reason())

@@ -6,7 +6,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.rankmesh.Answer;
+import io.rankmesh.Reply;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldClient;
@@ -33,7 +33,7 @@ public final class GatherActor<R, T> {
   private final TimerScheduler<Object> timers;
   private final Request<R, T> request;
   private final GatherState<R> state;
-  private final CompletableFuture<SortedMap<Integer, Answer.Failure<R>>> settled;
+  private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
   private final WorldWatch.Handle world;
   private final Duration lateReports;
 
@@ -47,12 +47,12 @@ public final class GatherActor<R, T> {
    */
   public record Request<R, T>(
       Recipients recipients,
-      Inquiry<?, R> inquiry,
+      AskMessages<?, R> inquiry,
       Duration timeout,
       Duration idleTimeout,
       Optional<Payload> reducer,
       Optional<ActorId> caller,
-      AnswerSink<R, T> sink) {
+      ReplySink<R, T> sink) {
     public Request {
       Timeouts.checkPositive(timeout);
       Timeouts.checkPositive(idleTimeout);
@@ -79,7 +79,7 @@ public final class GatherActor<R, T> {
       Request<R, T> request,
       WorldWatch.Handle world,
       Duration lateReports,
-      CompletableFuture<SortedMap<Integer, Answer.Failure<R>>> settled) {
+      CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled) {
     this.context = context;
     this.timers = timers;
     this.request = request;
@@ -107,7 +107,7 @@ public final class GatherActor<R, T> {
     return send(world, request).thenApply(settled -> request.sink().result(Map.of()));
   }
 
-  private static <R> CompletableFuture<SortedMap<Integer, Answer.Failure<R>>> send(
+  private static <R> CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> send(
       WorldClient world, Request<R, ?> request) {
     return send(
         world.controlPlaneClient().system(),
@@ -122,13 +122,13 @@ public final class GatherActor<R, T> {
    * Sends the request in the calling thread, so that it keeps its order relative to that thread's
    * casts.
    */
-  static <R, T> CompletableFuture<SortedMap<Integer, Answer.Failure<R>>> send(
+  static <R, T> CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> send(
       ActorSystem<?> system,
       Function<Behavior<Object>, ActorRef<Object>> start,
       Request<R, T> request,
       WorldWatch.Handle world,
       Duration lateReports,
-      CompletableFuture<SortedMap<Integer, Answer.Failure<R>>> settled) {
+      CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled) {
     ActorRef<Object> gatherer =
         start.apply(
             Behaviors.setup(
@@ -139,7 +139,7 @@ public final class GatherActor<R, T> {
                                 .start())));
     if (!world.end().isDone()) {
       try {
-        request.inquiry().send(new Inquiry.Sender<>(system, request, gatherer));
+        request.inquiry().send(new AskMessages.Sender<>(system, request, gatherer));
       } catch (RuntimeException e) {
         gatherer.tell(new NotSent(e));
       }

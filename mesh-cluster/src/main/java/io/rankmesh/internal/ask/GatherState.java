@@ -1,13 +1,13 @@
 package io.rankmesh.internal.ask;
 
-import io.rankmesh.Answer;
+import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.CastReply.Piece;
-import io.rankmesh.protocol.cast.MemberAnswer;
+import io.rankmesh.protocol.cast.MemberReply;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Run;
@@ -28,13 +28,13 @@ final class GatherState<R> {
   private final Recipients recipients;
   private final Class<R> type;
   private final PayloadCodec codec;
-  private final AnswerSink<R, ?> sink;
+  private final ReplySink<R, ?> sink;
   private final BitSet answered = new BitSet();
-  private final SortedMap<Integer, Answer.Failure<R>> unexplained = new TreeMap<>();
-  private final Map<Integer, Answer.Failure<R>> ending = new HashMap<>();
+  private final SortedMap<Integer, Reply.Failure<R>> unexplained = new TreeMap<>();
+  private final Map<Integer, Reply.Failure<R>> ending = new HashMap<>();
   private int missing;
 
-  GatherState(Recipients recipients, Class<R> type, PayloadCodec codec, AnswerSink<R, ?> sink) {
+  GatherState(Recipients recipients, Class<R> type, PayloadCodec codec, ReplySink<R, ?> sink) {
     this.recipients = recipients;
     this.type = type;
     this.codec = codec;
@@ -47,7 +47,7 @@ final class GatherState<R> {
   }
 
   /** Returns the failures whose exact cause is not known, by position. */
-  SortedMap<Integer, Answer.Failure<R>> unexplained() {
+  SortedMap<Integer, Reply.Failure<R>> unexplained() {
     return unexplained;
   }
 
@@ -68,22 +68,22 @@ final class GatherState<R> {
       settle(
           position,
           type.isInstance(answer)
-              ? new Answer.Value<>(type.cast(answer))
+              ? new Reply.Value<>(type.cast(answer))
               : failure(
                   position,
-                  FailureKind.BAD_ANSWER,
+                  FailureKind.INVALID_REPLY,
                   "its answer is a " + answer.getClass().getName() + ", not a " + type.getName()));
     }
   }
 
   /** Records the answers that a node reports for its members. */
   void onReply(CastReply reply) {
-    if (reply instanceof CastReply.Answers answers) {
-      answers.answers().runs().forEach(this::onRun);
+    if (reply instanceof CastReply.Replies answers) {
+      answers.replies().runs().forEach(this::onRun);
     } else if (reply instanceof CastReply.Combined combined) {
       onCombined(combined, sink::combined);
     } else if (reply instanceof CastReply.Resent resent) {
-      onCombined(resent.answers(), sink::resent);
+      onCombined(resent.replies(), sink::resent);
     }
   }
 
@@ -94,14 +94,14 @@ final class GatherState<R> {
         .forEach((failure, rank) -> onFailure(recipients.positionOf(rank), reported(failure)));
   }
 
-  private void onRun(Run<MemberAnswer> run) {
-    if (run.value() instanceof MemberAnswer.Failure failure) {
+  private void onRun(Run<MemberReply> run) {
+    if (run.value() instanceof MemberReply.Failure failure) {
       eachNew(run, position -> fail(position, reported(failure)));
       return;
     }
     try {
-      Answer<R> value =
-          new Answer.Value<>(codec.decode(((MemberAnswer.Value) run.value()).value(), type));
+      Reply<R> value =
+          new Reply.Value<>(codec.decode(((MemberReply.Value) run.value()).value(), type));
       eachNew(run, position -> settle(position, value));
     } catch (IllegalArgumentException e) {
       eachNew(run, position -> settle(position, bad(position, e)));
@@ -132,7 +132,7 @@ final class GatherState<R> {
     }
   }
 
-  private void onFailure(int position, Answer.Failure<R> failure) {
+  private void onFailure(int position, Reply.Failure<R> failure) {
     if (isNew(position)) {
       fail(position, failure);
     } else {
@@ -146,14 +146,14 @@ final class GatherState<R> {
     int position = recipients.positions().applyAsInt(proc.rank().value());
     if (isNew(position)) {
       String cause = TerminationCause.ofProc(proc, health, recipients.member(position));
-      settle(position, new Answer.Failure<>(FailureKind.PROC_LOST, cause));
+      settle(position, new Reply.Failure<>(FailureKind.PROC_LOST, cause));
     }
   }
 
   /** Fails all outstanding recipients, because the world has ended. */
   void onEnd(TerminationCause loss) {
     for (int i : outstanding()) {
-      settle(i, new Answer.Failure<>(FailureKind.WORLD_ENDED, loss.of(recipients.member(i))));
+      settle(i, new Reply.Failure<>(FailureKind.WORLD_TERMINATED, loss.of(recipients.member(i))));
     }
   }
 
@@ -161,7 +161,7 @@ final class GatherState<R> {
   void onTimeout(String why) {
     onEndings();
     for (int i : outstanding()) {
-      Answer.Failure<R> failure = failure(i, FailureKind.NO_ANSWER, why);
+      Reply.Failure<R> failure = failure(i, FailureKind.NO_REPLY, why);
       unexplained.put(i, failure);
       settle(i, failure);
     }
@@ -191,34 +191,34 @@ final class GatherState<R> {
    * An agent ends with its proc. Its failure is held back, because the cause of the proc's loss
    * follows soon and explains more.
    */
-  private void fail(int position, Answer.Failure<R> failure) {
-    if (recipients.areAgents() && failure.kind() != FailureKind.BAD_ANSWER) {
+  private void fail(int position, Reply.Failure<R> failure) {
+    if (recipients.areAgents() && failure.kind() != FailureKind.INVALID_REPLY) {
       ending.put(position, failure);
       return;
     }
-    if (failure.kind() != FailureKind.BAD_ANSWER) {
+    if (failure.kind() != FailureKind.INVALID_REPLY) {
       unexplained.put(position, failure);
     }
     settle(position, failure);
   }
 
-  private Answer.Failure<R> reported(MemberAnswer.Failure failure) {
-    return new Answer.Failure<>(failure.kind(), failure.cause());
+  private Reply.Failure<R> reported(MemberReply.Failure failure) {
+    return new Reply.Failure<>(failure.kind(), failure.cause());
   }
 
-  private Answer.Failure<R> bad(int position, IllegalArgumentException e) {
-    return failure(position, FailureKind.BAD_ANSWER, "its answer: " + e.getMessage());
+  private Reply.Failure<R> bad(int position, IllegalArgumentException e) {
+    return failure(position, FailureKind.INVALID_REPLY, "its answer: " + e.getMessage());
   }
 
-  private Answer.Failure<R> failure(int position, FailureKind kind, String why) {
-    return new Answer.Failure<>(kind, recipients.member(position) + ": " + why);
+  private Reply.Failure<R> failure(int position, FailureKind kind, String why) {
+    return new Reply.Failure<>(kind, recipients.member(position) + ": " + why);
   }
 
   private boolean isNew(int position) {
     return position >= 0 && position < recipients.size() && !answered.get(position);
   }
 
-  private void settle(int position, Answer<R> answer) {
+  private void settle(int position, Reply<R> answer) {
     answered.set(position);
     missing--;
     sink.answered(position, answer);

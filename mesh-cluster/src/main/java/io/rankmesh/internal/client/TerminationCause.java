@@ -39,9 +39,9 @@ public record TerminationCause(String how) {
   public static boolean isLoss(ProcHealth health) {
     return health instanceof ProcHealth.Exited
         || health instanceof ProcHealth.Completed
-        || health.isEndedOnRequest()
+        || health.isStoppedOnRequest()
         || health instanceof ProcHealth.ConnectionFailure
-        || health instanceof ProcHealth.Expired expired && expired.forGood();
+        || health instanceof ProcHealth.Expired expired && expired.isPermanent();
   }
 
   /** Returns the reason why a proc, or an actor on it, no longer answers. */

@@ -126,7 +126,7 @@ public final class WorldCreation {
     awaitProgress();
     Instant since = Instant.now();
     Optional<ActorRef<WorldEvent>> owner =
-        Optional.of(subscription.subscriber()).filter(any -> spec.endsWithCreator());
+        Optional.of(subscription.subscriber()).filter(any -> spec.stopsWithCreator());
     context.pipeToSelf(client.upsert(spec, owner), Upserted::new);
     return Behaviors.receive(Command.class)
         .onMessage(Upserted.class, this::onUpserted)
@@ -259,7 +259,7 @@ public final class WorldCreation {
    */
   private Optional<String> failure(WorldEvent.Change change) {
     if (change instanceof WorldEvent.ProcLost lost
-        && !lost.health().isEndedOnRequest()
+        && !lost.health().isStoppedOnRequest()
         && TerminationCause.isLoss(lost.health())) {
       if (spec.restarts(client.settings().restarts()).isPresent()
           || started.contains(lost.proc())) {
@@ -376,7 +376,7 @@ public final class WorldCreation {
    * down. Call this before the creator is notified, which may shut down at once.
    */
   private Behavior<Command> ownOrStop() {
-    if (!spec.endsWithCreator()) {
+    if (!spec.stopsWithCreator()) {
       return Behaviors.stopped();
     }
     Cancellable stopAtShutdown =

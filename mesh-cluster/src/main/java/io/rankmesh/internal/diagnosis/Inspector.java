@@ -5,7 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.stream.javadsl.Source;
-import io.rankmesh.Answer;
+import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.ActorInfo;
@@ -224,31 +224,31 @@ public final class Inspector {
    * Returns the state of the actor with this name on each of these procs, as known to their agents.
    * If a state is unknown, the failure contains the reason.
    */
-  public CompletableFuture<SortedMap<ProcId, Answer<ActorInfo>>> actors(
+  public CompletableFuture<SortedMap<ProcId, Reply<ActorInfo>>> actors(
       Collection<ProcInfo> procs, String name) {
     return this.<ProcId, ProcMessage, IntrospectReply>ask(
             agents(procs.stream()),
             (proc, replyTo) -> new IntrospectMessage.Query(proc.actor(name, 0), replyTo))
         .thenApply(
             known -> {
-              SortedMap<ProcId, Answer<ActorInfo>> actors = new TreeMap<>();
+              SortedMap<ProcId, Reply<ActorInfo>> actors = new TreeMap<>();
               procs.forEach(proc -> actors.put(proc.proc(), answer(proc, known.get(proc.proc()))));
               return actors;
             });
   }
 
-  private Answer<ActorInfo> answer(ProcInfo proc, IntrospectReply known) {
+  private Reply<ActorInfo> answer(ProcInfo proc, IntrospectReply known) {
     if (known instanceof IntrospectReply.ActorNode node) {
-      return new Answer.Value<>(node.info());
+      return new Reply.Value<>(node.info());
     }
     if (known instanceof IntrospectReply.NotFound none) {
-      return new Answer.Failure<>(FailureKind.ACTOR_ENDED, none.message());
+      return new Reply.Failure<>(FailureKind.ACTOR_TERMINATED, none.message());
     }
     return TerminationCause.isLoss(proc.health())
-        ? new Answer.Failure<>(
+        ? new Reply.Failure<>(
             FailureKind.PROC_LOST, TerminationCause.ofProc(proc.proc(), proc.health(), proc.proc()))
-        : new Answer.Failure<>(
-            FailureKind.NO_ANSWER, proc.proc() + ": " + Inspection.silence(timeout));
+        : new Reply.Failure<>(
+            FailureKind.NO_REPLY, proc.proc() + ": " + Inspection.silence(timeout));
   }
 
   /** Returns the agents of the hosts of these worlds and of idle hosts, by node address. */

@@ -98,7 +98,7 @@ final class ControlPlaneNode {
   }
 
   /** Completes when the control plane, on this node or another, has ended the system. */
-  CompletionStage<Done> whenEnded() {
+  CompletionStage<Done> whenTerminated() {
     return ended.minimalCompletionStage();
   }
 

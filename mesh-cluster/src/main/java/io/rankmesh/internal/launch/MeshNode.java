@@ -87,7 +87,7 @@ public final class MeshNode implements Extension {
         self.hasRole(MeshRoles.SYSTEM)
             ? Optional.of(new ControlPlaneNode(system, codeAgent.narrow()))
             : Optional.empty();
-    controlPlaneNode.ifPresent(node -> node.whenEnded().thenAccept(ended::complete));
+    controlPlaneNode.ifPresent(node -> node.whenTerminated().thenAccept(ended::complete));
     Behavior<SystemMessage> whenElected =
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
@@ -201,7 +201,7 @@ public final class MeshNode implements Extension {
   }
 
   /** Completes when the control plane has requested the end of the components on this node. */
-  public CompletableFuture<Done> whenEnded() {
+  public CompletableFuture<Done> whenTerminated() {
     return ended;
   }
 

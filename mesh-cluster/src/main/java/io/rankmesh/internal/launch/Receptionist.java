@@ -34,10 +34,10 @@ final class Receptionist {
 
   private static SystemMessage answeredHere(SystemMessage message, ActorContext<?> context) {
     if (message instanceof Join join) {
-      return join.answeredTo(context.spawnAnonymous(answerTo(join.replyTo())).narrow());
+      return join.withReplyTo(context.spawnAnonymous(answerTo(join.replyTo())).narrow());
     }
     return message instanceof ProcsStopped stopped
-        ? stopped.answeredTo(context.spawnAnonymous(answerTo(stopped.replyTo())).narrow())
+        ? stopped.withReplyTo(context.spawnAnonymous(answerTo(stopped.replyTo())).narrow())
         : message;
   }
 

@@ -8,8 +8,8 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.Answer;
 import io.rankmesh.Gathered;
+import io.rankmesh.Reply;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.cast.Caster.Group;
@@ -44,21 +44,21 @@ class GatherActorTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   private final CompletableFuture<TerminationCause> endOfWorld = new CompletableFuture<>();
-  private final CompletableFuture<SortedMap<Integer, Answer.Failure<String>>> settled =
+  private final CompletableFuture<SortedMap<Integer, Reply.Failure<String>>> settled =
       new CompletableFuture<>();
   private final Set<Integer> answered = ConcurrentHashMap.newKeySet();
-  private final AnswerSink<String, Gathered<String>> sink =
-      new AnswerSink<>() {
-        private final AnswerSink<String, Gathered<String>> answers = AnswerSink.gather(2);
+  private final ReplySink<String, Gathered<String>> sink =
+      new ReplySink<>() {
+        private final ReplySink<String, Gathered<String>> answers = ReplySink.gather(2);
 
         @Override
-        public void answered(int position, Answer<String> answer) {
+        public void answered(int position, Reply<String> answer) {
           answers.answered(position, answer);
           answered.add(position);
         }
 
         @Override
-        public Gathered<String> result(Map<Integer, Answer.Failure<String>> explained) {
+        public Gathered<String> result(Map<Integer, Reply.Failure<String>> explained) {
           return answers.result(explained);
         }
       };
@@ -249,7 +249,7 @@ class GatherActorTest {
   }
 
   private void ask(Group group, Duration idleTimeout) {
-    Inquiry<Ask, String> inquiry = new Inquiry.OfAll<>(String.class, Ask::new);
+    AskMessages<Ask, String> inquiry = new AskMessages.OfAll<>(String.class, Ask::new);
     GatherActor.Request<String, Gathered<String>> request =
         new GatherActor.Request<>(
             Recipients.of(group, IntStream.range(0, 2)),

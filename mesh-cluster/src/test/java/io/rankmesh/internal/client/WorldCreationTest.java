@@ -262,7 +262,7 @@ class WorldCreationTest {
   @DisplayName(
       "SA-3: the creator of a world that ends with it renews its subscription until the world ends")
   void theCreatorKeepsItsSubscription() {
-    begin(SPEC.endWithCreator());
+    begin(SPEC.stopWithCreator());
     String subscriber =
         ActorRefResolver.get(KIT.system()).toSerializationFormat(subscription.subscriber());
     assertThat(upsert.request().owner()).contains(new ProcAddress(subscriber));

@@ -58,11 +58,11 @@ class ControlPlaneNodeTest {
             Waiting.LIMIT,
             systems.get(2).scheduler()));
 
-    get(second.whenEnded());
-    get(third.whenEnded());
+    get(second.whenTerminated());
+    get(third.whenTerminated());
     leave(1);
     leave(2);
-    get(first.whenEnded());
+    get(first.whenTerminated());
   }
 
   @Test
@@ -77,7 +77,7 @@ class ControlPlaneNodeTest {
     leave(0);
 
     assertThat(snapshot(second).executionId()).isEqualTo(before.executionId());
-    assertThat(second.whenEnded().toCompletableFuture()).isNotDone();
+    assertThat(second.whenTerminated().toCompletableFuture()).isNotDone();
   }
 
   private MeshNode node() {

@@ -59,7 +59,7 @@ class ReceptionistTest {
 
     SystemMessage.Join forwarded =
         controlPlane.expectMessageClass(SystemMessage.Join.class, Waiting.LIMIT);
-    assertThat(forwarded.answeredTo(proc.ref())).isEqualTo(join);
+    assertThat(forwarded.withReplyTo(proc.ref())).isEqualTo(join);
     assertThat(forwarded.replyTo().path().parent()).isEqualTo(receptionist.path());
 
     JoinReply answer = new JoinReply.Joined(id, new Epoch(1));
@@ -78,7 +78,7 @@ class ReceptionistTest {
 
     HostReport.ProcsStopped forwarded =
         controlPlane.expectMessageClass(HostReport.ProcsStopped.class, Waiting.LIMIT);
-    assertThat(forwarded.answeredTo(proc.ref())).isEqualTo(stopped);
+    assertThat(forwarded.withReplyTo(proc.ref())).isEqualTo(stopped);
     assertThat(forwarded.replyTo().path().parent()).isEqualTo(receptionist.path());
 
     forwarded.replyTo().tell(new Ack());

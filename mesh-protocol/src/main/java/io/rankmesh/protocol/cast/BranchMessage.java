@@ -15,8 +15,8 @@ public sealed interface BranchMessage extends MeshSerializable {
    *
    * @param number identifies the message among those of its sender
    */
-  record Answered(
-      CastId cast, long number, CastReply.Combined answers, ActorRef<BranchMessage> replyTo)
+  record Replied(
+      CastId cast, long number, CastReply.Combined replies, ActorRef<BranchMessage> replyTo)
       implements BranchMessage {}
 
   /**

@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param messages one message for all members, or one per member in rank order
  * @param branches nodes that this node forwards the cast to
  * @param relayed whether the cast may also have arrived on another route before
- * @param question present when the sender expects answers
+ * @param ask present when the sender expects answers
  */
 public record CastEnvelope(
     CastId id,
@@ -36,7 +36,7 @@ public record CastEnvelope(
     List<Payload> messages,
     List<Branch> branches,
     boolean relayed,
-    Optional<CastQuestion> question)
+    Optional<CastAsk> ask)
     implements MeshSerializable {
   public CastEnvelope {
     messages = List.copyOf(messages);
@@ -50,7 +50,7 @@ public record CastEnvelope(
   }
 
   /** Returns the envelope that forwards this cast to another node, with its own question. */
-  public CastEnvelope to(Branch branch, Optional<CastQuestion> forwarded) {
+  public CastEnvelope to(Branch branch, Optional<CastAsk> forwarded) {
     return new CastEnvelope(
         id,
         sender,

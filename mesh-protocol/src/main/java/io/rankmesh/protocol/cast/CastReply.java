@@ -17,7 +17,7 @@ public sealed interface CastReply extends MeshSerializable {
    * <p>This message also reports that a question did not reach a node, or may not have, even when
    * answers are combined. Members that have already answered keep their answers.
    */
-  record Answers(ValueOverlay<MemberAnswer> answers) implements CastReply {}
+  record Replies(ValueOverlay<MemberReply> replies) implements CastReply {}
 
   /**
    * Combined answers, and the members without an answer.
@@ -25,7 +25,7 @@ public sealed interface CastReply extends MeshSerializable {
    * @param pieces combined answers, in rank order
    * @param failures failures of ranks that these pieces cover
    */
-  record Combined(List<Piece> pieces, ValueOverlay<MemberAnswer.Failure> failures)
+  record Combined(List<Piece> pieces, ValueOverlay<MemberReply.Failure> failures)
       implements CastReply {}
 
   /**
@@ -33,7 +33,7 @@ public sealed interface CastReply extends MeshSerializable {
    * has not confirmed them. The same answers may also arrive within a larger piece, before or after
    * this message. Each piece is then either wholly contained in the larger one or not at all.
    */
-  record Resent(Combined answers) implements CastReply {}
+  record Resent(Combined replies) implements CastReply {}
 
   /**
    * The combined answers of ranks {@code start} to {@code end - 1}.

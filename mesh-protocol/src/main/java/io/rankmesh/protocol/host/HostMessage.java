@@ -300,7 +300,7 @@ public sealed interface HostMessage extends MeshSerializable {
    * and reports the end of each proc. The control plane repeats this message while the host does
    * not answer. A repetition reports the end of procs that have ended.
    */
-  record EndProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
+  record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}
 
   /**

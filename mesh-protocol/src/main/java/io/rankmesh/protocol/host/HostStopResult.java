@@ -1,9 +1,9 @@
 package io.rankmesh.protocol.host;
 
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -20,16 +20,17 @@ import java.util.stream.Stream;
  * @param ended the procs that this request ended, grouped by the way they ended
  * @param ignored the reason when nothing was stopped because the request had an older epoch
  */
-public record HostStopResult(String node, List<ProcEnds> ended, Optional<String> ignored)
+public record HostStopResult(String node, List<ProcTerminations> ended, Optional<String> ignored)
     implements MeshSerializable {
   /** Creates the result for procs that have ended. */
-  public static HostStopResult of(String node, List<ProcEnd> ended) {
-    Map<ProcEnds, List<Integer>> ranks = new LinkedHashMap<>();
-    for (ProcEnd end : ended) {
-      var alike = new ProcEnds(end.proc().world(), RankSet.none(), end.outcome(), end.step());
+  public static HostStopResult of(String node, List<ProcTermination> ended) {
+    Map<ProcTerminations, List<Integer>> ranks = new LinkedHashMap<>();
+    for (ProcTermination end : ended) {
+      var alike =
+          new ProcTerminations(end.proc().world(), RankSet.none(), end.outcome(), end.step());
       ranks.computeIfAbsent(alike, a -> new ArrayList<>()).add(end.proc().rank().value());
     }
-    List<ProcEnds> together = new ArrayList<>();
+    List<ProcTerminations> together = new ArrayList<>();
     ranks.forEach((alike, some) -> together.add(alike.with(some)));
     return new HostStopResult(node, together, Optional.empty());
   }
@@ -40,18 +41,19 @@ public record HostStopResult(String node, List<ProcEnds> ended, Optional<String>
   }
 
   /** Returns each proc that this request ended. */
-  public Stream<ProcEnd> each() {
-    return ended.stream().flatMap(ProcEnds::each);
+  public Stream<ProcTermination> each() {
+    return ended.stream().flatMap(ProcTerminations::each);
   }
 
   /** Procs of a world that ended in the same way. */
-  public record ProcEnds(WorldId world, RankSet ranks, ProcExit.Outcome outcome, Step step) {
-    private ProcEnds with(List<Integer> some) {
-      return new ProcEnds(world, RankSet.of(some), outcome, step);
+  public record ProcTerminations(
+      WorldId world, RankSet ranks, ProcExit.Outcome outcome, Step step) {
+    private ProcTerminations with(List<Integer> some) {
+      return new ProcTerminations(world, RankSet.of(some), outcome, step);
     }
 
-    private Stream<ProcEnd> each() {
-      return ranks.stream().mapToObj(rank -> new ProcEnd(world.proc(rank), outcome, step));
+    private Stream<ProcTermination> each() {
+      return ranks.stream().mapToObj(rank -> new ProcTermination(world.proc(rank), outcome, step));
     }
   }
 }

@@ -43,7 +43,7 @@ public sealed interface HostReport extends SystemMessage {
    * host repeats the first report while the proc is silent, and the second one when SpawnProc is
    * repeated. A proc that stays silent is killed.
    */
-  record ProcAnswers(ProcId proc, long start, boolean isAnswering) implements HostReport {}
+  record ProcResponsiveness(ProcId proc, long start, boolean isResponsive) implements HostReport {}
 
   /** Same as {@link ProcStarted}, for many procs inside the host's own process. */
   record ProcsStarted(ProcStarts procs, String hostNode, long pid) implements HostReport {}
@@ -74,7 +74,7 @@ public sealed interface HostReport extends SystemMessage {
       ProcStarts procs, long nodeUid, List<ProcStopResult> others, ActorRef<Ack> replyTo)
       implements HostReport {
     /** Returns the same report with another recipient of the answer. */
-    public ProcsStopped answeredTo(ActorRef<Ack> recipient) {
+    public ProcsStopped withReplyTo(ActorRef<Ack> recipient) {
       return new ProcsStopped(procs, nodeUid, others, recipient);
     }
 

@@ -62,7 +62,7 @@ public sealed interface SystemMessage extends MeshSerializable
       ActorRef<JoinReply> replyTo)
       implements SystemMessage {
     /** Returns the same request with another recipient of the answer. */
-    public Join answeredTo(ActorRef<JoinReply> recipient) {
+    public Join withReplyTo(ActorRef<JoinReply> recipient) {
       return new Join(proc, incarnation, node, member, pid, labels, lifecycle, agent, recipient);
     }
   }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.host.HostMessage.StopProcs;
@@ -69,12 +69,12 @@ class LargeWorldsOnTheWireTest {
   @ParameterizedTest
   @MethodSource("ranks")
   void stopResultsFitAFrame(RankSet ranks) {
-    List<ProcEnd> ended = ranks.stream().mapToObj(LargeWorldsOnTheWireTest::end).toList();
+    List<ProcTermination> ended = ranks.stream().mapToObj(LargeWorldsOnTheWireTest::end).toList();
 
     HostStopResult result = HostStopResult.of("akka://mesh@127.0.0.1:25520", ended);
 
     fits(result);
-    List<ProcEnd> read = result.each().toList();
+    List<ProcTermination> read = result.each().toList();
     assertThat(read).hasSameSizeAs(ended);
     assertThat(Set.copyOf(read).equals(Set.copyOf(ended))).as("the same ends").isTrue();
   }
@@ -117,10 +117,10 @@ class LargeWorldsOnTheWireTest {
     fits(new StopProcs(new Epoch(1), procs, Duration.ofSeconds(5), "a test"));
   }
 
-  private static ProcEnd end(int rank) {
+  private static ProcTermination end(int rank) {
     return rank % 1000 == 0
-        ? new ProcEnd(TRAIN.proc(rank), new Outcome.Abandoned(), Step.KILLED)
-        : new ProcEnd(TRAIN.proc(rank), new Outcome.Exited(0), Step.STOPPED);
+        ? new ProcTermination(TRAIN.proc(rank), new Outcome.Abandoned(), Step.KILLED)
+        : new ProcTermination(TRAIN.proc(rank), new Outcome.Exited(0), Step.STOPPED);
   }
 
   private static void fits(Object message) {

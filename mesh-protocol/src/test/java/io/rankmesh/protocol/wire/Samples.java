@@ -7,8 +7,8 @@ import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastQuestion;
 import io.rankmesh.protocol.cast.CastReply.Piece;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.ProcStarts;
@@ -216,8 +216,7 @@ final class Samples {
         && component.getType() == Shape.class) {
       return List.of(SHAPE);
     }
-    if (component.getDeclaringRecord() == CastQuestion.class
-        && component.getType() == Duration.class) {
+    if (component.getDeclaringRecord() == CastAsk.class && component.getType() == Duration.class) {
       return List.of(Duration.ofNanos(1), Timeouts.LONGEST);
     }
     if (component.getDeclaringRecord() == SystemMessage.JoinLocal.class) {

@@ -61,7 +61,7 @@ final class EffectRunner {
   record HostSilent(Effect stop) {}
 
   /** The host did not answer a request to end procs. */
-  record EndSilent(Effect.EndProcs end) {}
+  record EndSilent(Effect.TerminateProcs end) {}
 
   /** The host ends procs, and reports the end of each. */
   record EndAnswered() {}
@@ -140,7 +140,7 @@ final class EffectRunner {
       findPort(find);
     } else if (effect instanceof Effect.RefuseHost refuse) {
       host(refuse.host().agent()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
-    } else if (effect instanceof Effect.EndProcs end) {
+    } else if (effect instanceof Effect.TerminateProcs end) {
       endProcs(end);
     } else if (effect instanceof Effect.StopProc stop) {
       stopProc(stop);
@@ -222,12 +222,12 @@ final class EffectRunner {
     }
   }
 
-  private void endProcs(Effect.EndProcs end) {
+  private void endProcs(Effect.TerminateProcs end) {
     ask(
         Ack.class,
         host(end.host().agent()),
         setup.settings().spawnAnswer(),
-        (ActorRef<Ack> answer) -> new HostMessage.EndProcs(epoch, end.procs(), answer),
+        (ActorRef<Ack> answer) -> new HostMessage.TerminateProcs(epoch, end.procs(), answer),
         reply -> reply.isPresent() ? new EndAnswered() : new EndSilent(end));
   }
 

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane;
 
 import io.rankmesh.admin.NodeVersion;
-import io.rankmesh.admin.ProcEnd;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
@@ -57,7 +57,7 @@ final class MessageParts {
     List<List<MeshName>> stopped = runs(whole.stopped(), PART_OF_A_STOP);
     List<List<ActorId>> actorsStopped = runs(whole.actorsStopped(), PART_OF_A_STOP);
     List<List<ActorId>> actorsAborted = runs(whole.actorsAborted(), PART_OF_A_STOP);
-    List<List<ProcEnd>> ended = runs(whole.ended(), PART_OF_A_STOP);
+    List<List<ProcTermination>> ended = runs(whole.ended(), PART_OF_A_STOP);
     List<List<String>> unanswered = runs(whole.unanswered(), PART_OF_A_STOP);
     int count =
         Stream.of(worlds, stopped, actorsStopped, actorsAborted, ended, unanswered)

@@ -355,8 +355,8 @@ public final class SystemActor {
     } else if (report instanceof HostReport.ProcsStarted many) {
       many.procs().stream()
           .forEach(p -> worlds.procStarted(p.proc(), p.start(), many.hostNode(), many.pid()));
-    } else if (report instanceof HostReport.ProcAnswers one) {
-      worlds.procAnswers(one.proc(), one.start(), one.isAnswering(), now());
+    } else if (report instanceof HostReport.ProcResponsiveness one) {
+      worlds.procAnswers(one.proc(), one.start(), one.isResponsive(), now());
     } else if (report instanceof HostReport.ProcExited one) {
       worlds.procExited(one.proc(), one.start(), one.exit(), now());
     } else if (report instanceof HostReport.ProcsExited many) {

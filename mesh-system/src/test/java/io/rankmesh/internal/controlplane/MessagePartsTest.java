@@ -7,10 +7,10 @@ import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.NodeVersion;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
@@ -78,9 +78,9 @@ class MessagePartsTest {
     assertThat(parts).hasSizeLessThan(2 + procs / 200);
   }
 
-  private static ProcEnd end(int rank) {
+  private static ProcTermination end(int rank) {
     ProcExit.Outcome outcome = new ProcExit.Outcome.NotStarted("no such program, says the host");
-    return new ProcEnd(TRAIN.proc(rank), outcome, Step.TERMINATED);
+    return new ProcTermination(TRAIN.proc(rank), outcome, Step.TERMINATED);
   }
 
   @ParameterizedTest

@@ -10,9 +10,9 @@ import static io.rankmesh.admin.ChildState.STOPPING;
 
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs.HostProc;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 import java.time.Instant;

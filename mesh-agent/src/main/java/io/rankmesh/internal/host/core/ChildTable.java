@@ -3,9 +3,9 @@ package io.rankmesh.internal.host.core;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.HostProcs.HostProc;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
@@ -40,10 +40,10 @@ public final class ChildTable {
   private final Map<WorldId, StartHistory> histories = new HashMap<>();
 
   /** A stop of one world, or of all worlds, and the procs whose end it waits for. */
-  private record Stop(Optional<WorldId> world, Set<ProcId> awaited, List<ProcEnd> ended) {}
+  private record Stop(Optional<WorldId> world, Set<ProcId> awaited, List<ProcTermination> ended) {}
 
   /** A completed stop, with the end of each proc that it waited for. */
-  public record StopDone(long stop, List<ProcEnd> ended) {}
+  public record StopDone(long stop, List<ProcTermination> ended) {}
 
   /**
    * The effect of a proc's end.
@@ -154,7 +154,7 @@ public final class ChildTable {
     ended.addFirst(child);
     for (Stop stop : stops.values()) {
       if (stop.awaited().remove(proc)) {
-        stop.ended().add(new ProcEnd(proc, exit.outcome(), child.step()));
+        stop.ended().add(new ProcTermination(proc, exit.outcome(), child.step()));
       }
     }
     return new Ended(report, complete(), forgetOldest());

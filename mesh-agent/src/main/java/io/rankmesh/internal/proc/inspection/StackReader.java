@@ -8,7 +8,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.internal.adapter.ActorRefAdapter;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.QuestionProgress;
+import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.internal.cast.Casts;
@@ -53,7 +53,7 @@ public final class StackReader {
   private final WorldId world;
   private final List<Seen> actors = new ArrayList<>(); // of the requested ranks
   private final RankSet ranks; // those in this JVM
-  private final List<QuestionProgress> questions;
+  private final List<AskProgress> questions;
   private final Map<Long, ThreadInfo> threads = new HashMap<>();
   private final Map<Long, GuardedActor> actorOn = new HashMap<>(); // by thread, of all worlds
 
@@ -165,8 +165,8 @@ public final class StackReader {
     Duration time = Duration.ofNanos(Math.max(0, now - observed.since()));
     String name = seen.actor().id().name();
     String message = observed.message().map(Class::getSimpleName).orElse("");
-    Optional<QuestionProgress> owed = owed(name, seen.rank());
-    Optional<String> question = owed.map(QuestionProgress::message);
+    Optional<AskProgress> owed = owed(name, seen.rank());
+    Optional<String> question = owed.map(AskProgress::message);
     Activity activity;
     if (isStuck(seen)) {
       Optional<ThreadInfo> thread = thread(seen);
@@ -189,7 +189,7 @@ public final class StackReader {
       activity =
           new Activity.Actor(
               name, state, message, place, Optional.empty(), Optional.empty(), false, question);
-      time = owed.map(QuestionProgress::age).orElse(time);
+      time = owed.map(AskProgress::age).orElse(time);
     }
     return new RankActivity(
         RankSet.range(seen.rank(), seen.rank() + 1), activity, time, time, messages, messages);
@@ -208,14 +208,14 @@ public final class StackReader {
    * Returns the newest question that the actor has not answered. One that has timed out counts
    * until all actors here have answered a later one.
    */
-  private Optional<QuestionProgress> owed(String actor, int rank) {
-    List<QuestionProgress> newestFirst =
+  private Optional<AskProgress> owed(String actor, int rank) {
+    List<AskProgress> newestFirst =
         questions.stream()
             .filter(question -> question.actor().equals(actor))
-            .sorted(Comparator.comparing(QuestionProgress::age))
+            .sorted(Comparator.comparing(AskProgress::age))
             .toList();
     return Stream.concat(
-            newestFirst.stream().filter(QuestionProgress::isOpen),
+            newestFirst.stream().filter(AskProgress::isOpen),
             newestFirst.stream().takeWhile(question -> !question.missing().isEmpty()))
         .filter(question -> question.missing().contains(rank))
         .findFirst();

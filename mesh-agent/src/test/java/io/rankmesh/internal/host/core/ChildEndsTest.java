@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs.HostProc;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.core.ChildTable.Ended;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.topology.ProcStart;
@@ -105,7 +105,8 @@ class ChildEndsTest {
     assertThat(ended.stops())
         .containsExactly(
             new StopDone(
-                stop, List.of(new ProcEnd(TRAIN0.proc(), exit.outcome(), Step.TERMINATED))));
+                stop,
+                List.of(new ProcTermination(TRAIN0.proc(), exit.outcome(), Step.TERMINATED))));
     assertThat(table.show(NOW))
         .containsExactly(new HostProc(TRAIN0, FAILED, 4711, ZERO, NEVER_JOINED.toString()));
   }

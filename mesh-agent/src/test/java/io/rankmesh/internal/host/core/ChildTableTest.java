@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs.HostProc;
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.core.ChildTable.Ended;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.topology.ProcStart;
@@ -93,7 +93,9 @@ class ChildTableTest {
     List<StopDone> done =
         step == null
             ? List.of()
-            : List.of(new StopDone(0, List.of(new ProcEnd(TRAIN0.proc(), CLEAN.outcome(), step))));
+            : List.of(
+                new StopDone(
+                    0, List.of(new ProcTermination(TRAIN0.proc(), CLEAN.outcome(), step))));
 
     assertThat(stage.table().procs()).isEqualTo(isThere ? List.of(TRAIN0) : List.of());
     assertThat(begin(stage.table(), TRAIN0)).isEqualTo(again ? List.of(TRAIN0) : List.of());
@@ -133,8 +135,8 @@ class ChildTableTest {
             new StopDone(
                 stop,
                 List.of(
-                    new ProcEnd(TRAIN1.proc(), TERM.outcome(), Step.STOPPED),
-                    new ProcEnd(TRAIN0.proc(), CLEAN.outcome(), Step.STOPPED))));
+                    new ProcTermination(TRAIN1.proc(), TERM.outcome(), Step.STOPPED),
+                    new ProcTermination(TRAIN0.proc(), CLEAN.outcome(), Step.STOPPED))));
     assertThat(table.complete()).isEmpty();
   }
 
@@ -152,8 +154,8 @@ class ChildTableTest {
     begin(table, TRAIN0, SERVE0);
     long train = table.stop(Optional.of(TRAIN));
     long all = table.stop(Optional.empty());
-    ProcEnd trainEnd = new ProcEnd(TRAIN0.proc(), CLEAN.outcome(), Step.STOPPED);
-    ProcEnd serveEnd = new ProcEnd(SERVE0.proc(), TERM.outcome(), Step.STOPPED);
+    ProcTermination trainEnd = new ProcTermination(TRAIN0.proc(), CLEAN.outcome(), Step.STOPPED);
+    ProcTermination serveEnd = new ProcTermination(SERVE0.proc(), TERM.outcome(), Step.STOPPED);
 
     assertThat(end(TRAIN0, CLEAN)).containsExactly(new StopDone(train, List.of(trainEnd)));
     assertThat(end(SERVE0, TERM)).containsExactly(new StopDone(all, List.of(trainEnd, serveEnd)));
@@ -198,7 +200,7 @@ class ChildTableTest {
 
     assertThat(end(TRAIN0, TERM))
         .flatExtracting(StopDone::ended)
-        .extracting(ProcEnd::step)
+        .extracting(ProcTermination::step)
         .containsExactly(Step.KILLED, Step.KILLED);
   }
 

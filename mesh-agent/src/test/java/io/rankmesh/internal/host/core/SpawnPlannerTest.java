@@ -3,9 +3,9 @@ package io.rankmesh.internal.host.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.core.SpawnPlanner.Ended;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.core.SpawnPlanner.Plan;

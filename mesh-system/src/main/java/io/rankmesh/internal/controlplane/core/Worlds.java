@@ -310,7 +310,7 @@ public final class Worlds {
   }
 
   /** Handles a request to end procs that the host did not answer in time. */
-  public void endSilent(Effect.EndProcs end) {
+  public void endSilent(Effect.TerminateProcs end) {
     requests.silent(end);
   }
 

@@ -265,7 +265,7 @@ class RequestedRestartTest {
   @DisplayName("SA-26: a silent host receives the request again until the proc has ended")
   void theRequestIsRepeated() {
     scene.restart(TRAIN, Optional.empty(), 3);
-    Effect.EndProcs end = scene.all(Effect.EndProcs.class).get(0);
+    Effect.TerminateProcs end = scene.all(Effect.TerminateProcs.class).get(0);
 
     assertThat(scene.effectsOf(worlds -> worlds.endSilent(end))).containsExactly(end);
     scene.exits(LAST, 0);

@@ -3,8 +3,8 @@ package io.rankmesh.internal.controlplane.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcEnd;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
@@ -136,7 +136,7 @@ final class Scene {
     }
   }
 
-  void hostAnswers(String node, Optional<WorldId> world, ProcEnd... ended) {
+  void hostAnswers(String node, Optional<WorldId> world, ProcTermination... ended) {
     worlds.hostStopped(world, HostStopResult.of(node, List.of(ended)), now);
     keep();
   }
@@ -213,7 +213,7 @@ final class Scene {
 
   /** Returns the procs that hosts were requested to end, as {@code node: train[0] train[1]}. */
   List<String> ended() {
-    return all(Effect.EndProcs.class).stream()
+    return all(Effect.TerminateProcs.class).stream()
         .map(
             end ->
                 end.host().node()

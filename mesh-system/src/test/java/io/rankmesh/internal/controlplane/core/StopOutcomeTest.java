@@ -4,9 +4,9 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.ProcEnd;
-import io.rankmesh.admin.ProcEnd.Step;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.internal.controlplane.core.Scene.Caller;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -221,7 +221,7 @@ class StopOutcomeTest {
     return new Incarnation(scene.startOf(proc), 1);
   }
 
-  private static ProcEnd end(ProcId proc) {
-    return new ProcEnd(proc, new ProcExit.Outcome.Exited(0), Step.STOPPED);
+  private static ProcTermination end(ProcId proc) {
+    return new ProcTermination(proc, new ProcExit.Outcome.Exited(0), Step.STOPPED);
   }
 }

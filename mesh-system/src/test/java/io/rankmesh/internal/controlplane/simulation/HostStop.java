@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.admin.ProcEnd;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ final class HostStop {
   final Optional<WorldId> world;
   private final Set<SimulatedProc> awaited;
   private final Consumer<HostStopResult> answer;
-  private final List<ProcEnd> ends = new ArrayList<>();
+  private final List<ProcTermination> ends = new ArrayList<>();
 
   HostStop(Optional<WorldId> world, List<SimulatedProc> awaited, Consumer<HostStopResult> answer) {
     this.world = world;
@@ -26,7 +26,7 @@ final class HostStop {
 
   void ended(SimulatedProc proc, ProcExit exit) {
     if (awaited.remove(proc)) {
-      ends.add(new ProcEnd(proc.id(), exit.outcome(), ProcEnd.Step.STOPPED));
+      ends.add(new ProcTermination(proc.id(), exit.outcome(), ProcTermination.Step.STOPPED));
     }
   }
 

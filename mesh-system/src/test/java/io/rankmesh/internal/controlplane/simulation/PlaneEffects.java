@@ -43,7 +43,7 @@ final class PlaneEffects {
     }
     if (effect instanceof Effect.SpawnProcs spawn) {
       spawn(spawn);
-    } else if (effect instanceof Effect.EndProcs end) {
+    } else if (effect instanceof Effect.TerminateProcs end) {
       endProcs(end);
     } else if (effect instanceof Effect.StopProc stop) {
       SimulatedProc proc = mesh.procs.get(stop.address().reference());
@@ -116,7 +116,7 @@ final class PlaneEffects {
         });
   }
 
-  private void endProcs(Effect.EndProcs end) {
+  private void endProcs(Effect.TerminateProcs end) {
     SimulatedHost host = hostOf(end.host());
     boolean[] isAnswered = {false};
     mesh.network.send(

@@ -191,7 +191,7 @@ final class SimulatedHost {
   }
 
   /** Ends procs that start again, and reports those that have ended. */
-  void endProcs(Plane plane, Effect.EndProcs end, Runnable answer) {
+  void endProcs(Plane plane, Effect.TerminateProcs end, Runnable answer) {
     if (isOld(plane)) {
       return;
     }
@@ -199,7 +199,7 @@ final class SimulatedHost {
     for (ProcStart start : end.procs().stream().toList()) {
       SimulatedProc child = children.get(start.proc());
       if (child != null && child.start.equals(start)) {
-        mesh.checker.processes.toldToStop(child, "EndProcs of " + plane);
+        mesh.checker.processes.toldToStop(child, "TerminateProcs of " + plane);
         child.node.later(mesh.clock.chance(0.8) ? 50 : Times.STOP_ACTORS, () -> child.exit(0));
         node.later(Times.STOP_ACTORS + Times.KILL_AFTER, child::kill);
       } else if (ended.containsKey(start)) {

@@ -49,7 +49,7 @@ class SimulationTest {
         .contains("SpawnProcs", "StopProc", "StopWorldOnHost", "StopHost", "DownNode", "Answer")
         .contains("StartDeadline", "CancelDeadline", "EndSystem", "Created", "Live", "Unhealthy")
         .contains("ProcJoined", "ProcLost", "Stopped", "Evicted", "evicted while calm")
-        .contains("EndProcs", "restart: Restarting", "move: Restarting", "move: Refused")
+        .contains("TerminateProcs", "restart: Restarting", "move: Restarting", "move: Refused")
         .contains("Resized", "grow: Resized", "grow: Refused", "shrink: Resized")
         .contains("drain BEGIN: Draining", "drain BEGIN: Refused", "drain FORCE: Draining")
         .contains("restored", "restore time over", "superseded", "records from hosts");

@@ -129,7 +129,8 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
                 .add(new ProcStart(slot.proc(), slot.start())));
     byHost.forEach(
         (host, procs) ->
-            ProcStarts.of(procs).forEach(some -> state.emit(new Effect.EndProcs(host, some))));
+            ProcStarts.of(procs)
+                .forEach(some -> state.emit(new Effect.TerminateProcs(host, some))));
   }
 
   /** Returns why no rank of the world can be restarted or removed, if that is the case. */

@@ -241,7 +241,7 @@ public record RequestedRestarts(
   }
 
   /** Repeats a request that the host did not answer, for the procs that have not ended. */
-  public void silent(Effect.EndProcs end) {
+  public void silent(Effect.TerminateProcs end) {
     if (state.hosts().contains(end.host())) {
       state
           .world(end.procs().world())

@@ -296,7 +296,7 @@ public record WorldResizes(
         .map(PendingRanks::toString)
         .forEach(remaining::add);
     state.ledger().unhealthy(world.id()).stream()
-        .filter(proc -> proc.health() instanceof ProcHealth.Expired gone && !gone.forGood())
+        .filter(proc -> proc.health() instanceof ProcHealth.Expired gone && !gone.isPermanent())
         .filter(proc -> world.shape().contains(proc.proc().rank()))
         .forEach(proc -> remaining.add(proc.proc() + ": is unreachable"));
     return remaining;

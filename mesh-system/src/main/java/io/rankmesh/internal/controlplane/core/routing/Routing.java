@@ -82,7 +82,7 @@ public record Routing(MeshState state) {
   private void unbind(List<ProcId> subscribers, MeshName prefix, List<ProcSupervisionState> gone) {
     Set<Long> ended = nodes(gone, this::hasProcessEnded);
     Set<Long> removed =
-        nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired lost && lost.forGood());
+        nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired lost && lost.isPermanent());
     send(addresses(subscribers), new Unbind(state.epoch(), prefix, ended, removed));
   }
 

@@ -40,7 +40,7 @@ public sealed interface Effect {
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
 
   /** Requests the host to end procs that start again, or whose ranks were removed. */
-  record EndProcs(HostNode host, ProcStarts procs) implements Effect {}
+  record TerminateProcs(HostNode host, ProcStarts procs) implements Effect {}
 
   /**
    * Requests the proc to stop.

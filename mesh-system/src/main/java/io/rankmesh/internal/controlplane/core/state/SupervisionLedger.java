@@ -202,7 +202,7 @@ public final class SupervisionLedger {
   }
 
   private static boolean isUnreachable(ProcHealth health) {
-    return health instanceof ProcHealth.Expired expired && !expired.forGood();
+    return health instanceof ProcHealth.Expired expired && !expired.isPermanent();
   }
 
   private static int rank(ProcHealth health) {
@@ -210,7 +210,7 @@ public final class SupervisionLedger {
       return 0;
     }
     if (health instanceof ProcHealth.Expired expired) {
-      return expired.forGood() ? GONE : 1;
+      return expired.isPermanent() ? GONE : 1;
     }
     return health instanceof ProcHealth.ConnectionFailure ? 2 : GONE + 1;
   }

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.admin.ProcEnd;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -32,7 +32,7 @@ public final class WorldShutdown {
   private final Set<MeshName> stopped = new LinkedHashSet<>();
   private final List<ActorId> actorsStopped = new ArrayList<>();
   private final List<ActorId> actorsAborted = new ArrayList<>();
-  private final Map<ProcId, ProcEnd> ended = new TreeMap<>();
+  private final Map<ProcId, ProcTermination> ended = new TreeMap<>();
   private Instant lastEnd = Instant.EPOCH;
 
   /**

@@ -2,10 +2,10 @@ package io.rankmesh.internal.ask;
 
 import akka.Done;
 import io.rankmesh.Accumulator;
-import io.rankmesh.Answer;
-import io.rankmesh.AnswerConsumer;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reduced;
+import io.rankmesh.Reply;
+import io.rankmesh.ReplyConsumer;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.protocol.cast.CastReply.Piece;
 import io.rankmesh.topology.ValueMesh;
@@ -20,9 +20,9 @@ import java.util.function.Consumer;
  * @param <R> type of the answers
  * @param <T> type of the result
  */
-public interface AnswerSink<R, T> {
+public interface ReplySink<R, T> {
   /** Processes the answer of the recipient at this position. */
-  void answered(int position, Answer<R> answer);
+  void answered(int position, Reply<R> answer);
 
   /** Processes a combined answer. Called only if the request has a reducer. */
   default void combined(Piece piece, R value) {
@@ -42,20 +42,20 @@ public interface AnswerSink<R, T> {
    *
    * @param explained more precise failures for some of the recipients
    */
-  T result(Map<Integer, Answer.Failure<R>> explained);
+  T result(Map<Integer, Reply.Failure<R>> explained);
 
   /** Collects each answer. */
-  static <R> AnswerSink<R, Gathered<R>> gather(int size) {
+  static <R> ReplySink<R, Gathered<R>> gather(int size) {
     @SuppressWarnings("unchecked")
-    Answer<R>[] answers = (Answer<R>[]) new Answer<?>[size];
-    return new AnswerSink<>() {
+    Reply<R>[] answers = (Reply<R>[]) new Reply<?>[size];
+    return new ReplySink<>() {
       @Override
-      public void answered(int position, Answer<R> answer) {
+      public void answered(int position, Reply<R> answer) {
         answers[position] = answer;
       }
 
       @Override
-      public Gathered<R> result(Map<Integer, Answer.Failure<R>> explained) {
+      public Gathered<R> result(Map<Integer, Reply.Failure<R>> explained) {
         explained.forEach((position, failure) -> answers[position] = failure);
         return new Gathered<>(ValueMesh.of(answers.length, position -> answers[position]));
       }
@@ -63,51 +63,51 @@ public interface AnswerSink<R, T> {
   }
 
   /** Passes on each answer as it arrives. */
-  static <R> AnswerSink<R, Done> stream(AnswerConsumer<R> consumer) {
-    return new AnswerSink<>() {
+  static <R> ReplySink<R, Done> stream(ReplyConsumer<R> consumer) {
+    return new ReplySink<>() {
       @Override
-      public void answered(int position, Answer<R> answer) {
+      public void answered(int position, Reply<R> answer) {
         consumer.accept(position, answer);
       }
 
       @Override
-      public Done result(Map<Integer, Answer.Failure<R>> explained) {
+      public Done result(Map<Integer, Reply.Failure<R>> explained) {
         return Done.getInstance();
       }
     };
   }
 
   /** Adds the answers to a running value in order of arrival. */
-  static <R, A> AnswerSink<R, Reduced<A>> accumulate(
+  static <R, A> ReplySink<R, Reduced<A>> accumulate(
       A start, Accumulator<A, R> op, Consumer<A> running) {
-    return new AnswerSink<>() {
-      private final TreeMap<Integer, Answer.Failure<A>> failed = new TreeMap<>();
+    return new ReplySink<>() {
+      private final TreeMap<Integer, Reply.Failure<A>> failed = new TreeMap<>();
       private A value = start;
 
       @Override
-      public void answered(int position, Answer<R> answer) {
-        if (answer instanceof Answer.Failure<R> failure) {
+      public void answered(int position, Reply<R> answer) {
+        if (answer instanceof Reply.Failure<R> failure) {
           fail(position, failure);
         } else {
-          value = op.apply(value, position, ((Answer.Value<R>) answer).value());
+          value = op.apply(value, position, ((Reply.Value<R>) answer).value());
           running.accept(value);
         }
       }
 
       @Override
-      public Reduced<A> result(Map<Integer, Answer.Failure<R>> explained) {
+      public Reduced<A> result(Map<Integer, Reply.Failure<R>> explained) {
         explained.forEach(this::fail);
         return new Reduced<>(value, failed);
       }
 
-      private void fail(int position, Answer.Failure<R> failure) {
-        failed.put(position, new Answer.Failure<>(failure.kind(), failure.cause()));
+      private void fail(int position, Reply.Failure<R> failure) {
+        failed.put(position, new Reply.Failure<>(failure.kind(), failure.cause()));
       }
     };
   }
 
   /** Combines the answers in rank order. */
-  static <R> AnswerSink<R, Reduced<R>> reduce(Reducer<R> reducer) {
+  static <R> ReplySink<R, Reduced<R>> reduce(Reducer<R> reducer) {
     return new Reduction<>(reducer);
   }
 
@@ -115,11 +115,11 @@ public interface AnswerSink<R, T> {
    * The combined answers of {@link #reduce}. Adjacent answers are combined at once, others when the
    * gap between them is closed.
    */
-  final class Reduction<R> implements AnswerSink<R, Reduced<R>> {
+  final class Reduction<R> implements ReplySink<R, Reduced<R>> {
     private final Reducer<R> reducer;
     private final TreeMap<Integer, Part<R>> parts = new TreeMap<>(); // by start; none are adjacent
     private final TreeMap<Integer, Part<R>> resent = new TreeMap<>(); // may be contained in parts
-    private final TreeMap<Integer, Answer.Failure<R>> failed = new TreeMap<>();
+    private final TreeMap<Integer, Reply.Failure<R>> failed = new TreeMap<>();
 
     /** The combined answers up to {@code end}, exclusive. */
     private record Part<R>(int end, R value) {}
@@ -129,11 +129,11 @@ public interface AnswerSink<R, T> {
     }
 
     @Override
-    public void answered(int position, Answer<R> answer) {
-      if (answer instanceof Answer.Failure<R> failure) {
+    public void answered(int position, Reply<R> answer) {
+      if (answer instanceof Reply.Failure<R> failure) {
         failed.put(position, failure);
       } else {
-        put(position, new Part<>(position + 1, ((Answer.Value<R>) answer).value()));
+        put(position, new Part<>(position + 1, ((Reply.Value<R>) answer).value()));
       }
     }
 
@@ -174,7 +174,7 @@ public interface AnswerSink<R, T> {
     }
 
     @Override
-    public Reduced<R> result(Map<Integer, Answer.Failure<R>> explained) {
+    public Reduced<R> result(Map<Integer, Reply.Failure<R>> explained) {
       failed.putAll(explained);
       resent.forEach(
           (start, part) -> {

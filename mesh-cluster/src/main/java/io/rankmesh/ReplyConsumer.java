@@ -5,7 +5,7 @@ package io.rankmesh;
  * block.
  */
 @FunctionalInterface
-public interface AnswerConsumer<R> {
+public interface ReplyConsumer<R> {
   /** Receives the answer or failure of the member with this rank. */
-  void accept(int rank, Answer<R> answer);
+  void accept(int rank, Reply<R> answer);
 }

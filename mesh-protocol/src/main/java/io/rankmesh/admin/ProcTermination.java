@@ -3,7 +3,7 @@ package io.rankmesh.admin;
 import io.rankmesh.topology.ProcId;
 
 /** The end of one proc. The last lines of its output are in the report of its exit. */
-public record ProcEnd(ProcId proc, ProcExit.Outcome outcome, Step step) {
+public record ProcTermination(ProcId proc, ProcExit.Outcome outcome, Step step) {
   /** The step that ended a proc. */
   public enum Step {
     /** The proc ended by itself after it was notified to stop. */

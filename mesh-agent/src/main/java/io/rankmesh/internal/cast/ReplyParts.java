@@ -2,11 +2,11 @@ package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Reducer;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastQuestion;
 import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.MemberAnswer;
-import io.rankmesh.protocol.cast.MemberAnswer.Failure;
+import io.rankmesh.protocol.cast.MemberReply;
+import io.rankmesh.protocol.cast.MemberReply.Failure;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.protocol.wire.PayloadCodec;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 
 /** Creates the messages that carry a node's answers to the caller. */
-interface AnswerParts {
+interface ReplyParts {
   /**
    * Approximate maximum size of the answers in one message, in bytes. A message must fit into a
    * frame.
@@ -31,7 +31,7 @@ interface AnswerParts {
    * Returns the messages for a set of answers.
    *
    * @param answers by the caster's rank, a value or a {@link
-   *     io.rankmesh.protocol.cast.MemberAnswer.Failure}
+   *     io.rankmesh.protocol.cast.MemberReply.Failure}
    */
   List<CastReply> of(SortedMap<Integer, Object> answers, CastEnvelope cast);
 
@@ -40,12 +40,12 @@ interface AnswerParts {
    *
    * @throws IllegalArgumentException if the reducer of the question cannot be deserialized
    */
-  static AnswerParts of(CastQuestion question, AnswerCodec codec) {
+  static ReplyParts of(CastAsk question, ReplyCodec codec) {
     return question
         .reducer()
-        .<AnswerParts>map(
-            reducer -> new CombinedAnswers(codec, codec.codec().decode(reducer, Reducer.class)))
-        .orElseGet(() -> new SingleAnswers(codec));
+        .<ReplyParts>map(
+            reducer -> new CombinedReplies(codec, codec.codec().decode(reducer, Reducer.class)))
+        .orElseGet(() -> new SingleReplies(codec));
   }
 
   /**
@@ -53,7 +53,7 @@ interface AnswerParts {
    *
    * @param largest maximum size of a serialized answer, in bytes, so that it fits into a frame
    */
-  record AnswerCodec(PayloadCodec codec, int largest) {
+  record ReplyCodec(PayloadCodec codec, int largest) {
     /** Maximum length of a cause, because the message of an exception can have any length. */
     private static final int LONGEST_CAUSE = 300;
 
@@ -75,42 +75,42 @@ interface AnswerParts {
     static Failure bad(CastEnvelope cast, String what) {
       String cause = cast.world() + "." + cast.actor() + ": invalid answer: " + what;
       return new Failure(
-          FailureKind.BAD_ANSWER, cause.substring(0, Math.min(cause.length(), LONGEST_CAUSE)));
+          FailureKind.INVALID_REPLY, cause.substring(0, Math.min(cause.length(), LONGEST_CAUSE)));
     }
   }
 
   /**
    * Sends each member's answer. Equal answers of neighbouring ranks are serialized and sent once.
    */
-  record SingleAnswers(AnswerCodec codec) implements AnswerParts {
+  record SingleReplies(ReplyCodec codec) implements ReplyParts {
 
     @Override
     public List<CastReply> of(SortedMap<Integer, Object> answers, CastEnvelope cast) {
-      List<Run<MemberAnswer>> runs = new ArrayList<>();
+      List<Run<MemberReply>> runs = new ArrayList<>();
       for (Run<Object> run : ValueOverlay.<Object>of(answers).runs()) { // equal neighbours merged
         runs.add(new Run<>(run.start(), run.end(), answer(run.value(), cast)));
       }
       return MessageSplitter.split(runs, PART_BYTES, run -> RUN_BYTES + size(run.value())).stream()
-          .<CastReply>map(part -> new CastReply.Answers(new ValueOverlay<>(part)))
+          .<CastReply>map(part -> new CastReply.Replies(new ValueOverlay<>(part)))
           .toList();
     }
 
-    private MemberAnswer answer(Object answer, CastEnvelope cast) {
-      if (answer instanceof MemberAnswer.Failure failure) {
+    private MemberReply answer(Object answer, CastEnvelope cast) {
+      if (answer instanceof MemberReply.Failure failure) {
         return failure;
       }
       try {
-        return new MemberAnswer.Value(codec.encode(answer));
+        return new MemberReply.Value(codec.encode(answer));
       } catch (IllegalArgumentException e) {
-        return AnswerCodec.bad(cast, e.getMessage());
+        return ReplyCodec.bad(cast, e.getMessage());
       }
     }
 
-    private static int size(MemberAnswer answer) {
-      if (answer instanceof MemberAnswer.Failure failure) {
+    private static int size(MemberReply answer) {
+      if (answer instanceof MemberReply.Failure failure) {
         return failure.cause().length();
       }
-      Payload payload = ((MemberAnswer.Value) answer).value();
+      Payload payload = ((MemberReply.Value) answer).value();
       return payload.bytes().length + payload.manifest().length();
     }
   }

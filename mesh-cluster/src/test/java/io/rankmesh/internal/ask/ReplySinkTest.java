@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class AnswerSinkTest {
-  private final AnswerSink<String, Reduced<String>> sink = AnswerSink.reduce(Reducers.concat());
+class ReplySinkTest {
+  private final ReplySink<String, Reduced<String>> sink = ReplySink.reduce(Reducers.concat());
 
   @Test
   @DisplayName("AM-4: an answer that also arrives in a combined piece counts once")

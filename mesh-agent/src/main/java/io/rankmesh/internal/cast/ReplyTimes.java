@@ -1,7 +1,7 @@
 package io.rankmesh.internal.cast;
 
 import akka.actor.ActorPath;
-import io.rankmesh.admin.QuestionProgress;
+import io.rankmesh.admin.AskProgress;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param slowest the rank that has answered last; -1 if some have not answered
  * @param asker the actor that has asked; empty if it is no actor of a proc
  */
-record AnswerTimes(
+record ReplyTimes(
     ActorPath caller,
     WorldId world,
     String actor,
@@ -29,8 +29,8 @@ record AnswerTimes(
     long medianTime,
     Optional<ActorId> asker) {
 
-  QuestionProgress progress(boolean isOpen, long now) {
-    return new QuestionProgress(
+  AskProgress progress(boolean isOpen, long now) {
+    return new AskProgress(
         caller.toStringWithoutAddress() + "#" + caller.uid(),
         actor,
         message.getSimpleName(),

@@ -2,14 +2,14 @@ package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.internal.cast.AnswerParts.AnswerCodec;
+import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
 import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.protocol.cast.BranchMessage.Answered;
 import io.rankmesh.protocol.cast.BranchMessage.Confirmed;
+import io.rankmesh.protocol.cast.BranchMessage.Replied;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastQuestion;
 import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.MemberAnswer;
+import io.rankmesh.protocol.cast.MemberReply;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  * <p>No node on the way can lose answers: each node keeps its answers until they have reached the
  * caller. If the next node does not confirm this in time, they are sent to the caller directly.
  */
-final class AnswerCollector {
+final class ReplyCollector {
   /**
    * Time after the question's timeout at which answers are dropped. The caller no longer waits
    * then.
@@ -45,10 +45,10 @@ final class AnswerCollector {
 
   private final Casts casts;
   final CastEnvelope envelope;
-  private final CastQuestion question;
+  private final CastAsk question;
   private final Members members;
   private final List<?> messages;
-  private final AnswerParts parts;
+  private final ReplyParts parts;
   private final long until;
   private final long confirmWithin;
   private final Map<Long, Batch> unconfirmed =
@@ -67,13 +67,13 @@ final class AnswerCollector {
   private SortedMap<Integer, Object> fresh = new TreeMap<>();
   private int answered; // number of members on this node that have answered
   private long medianTime;
-  private List<Answered> received = new ArrayList<>(); // whose answers are in fresh
+  private List<Replied> received = new ArrayList<>(); // whose answers are in fresh
   private long wait = FIRST_FLUSH;
   private long flushAt = System.nanoTime() + FIRST_FLUSH;
 
   /** Answers that were sent to the next node and have not reached the caller yet. */
   private record Batch(
-      List<CastReply> replies, List<Answered> received, long sentAt, AtomicInteger open) {}
+      List<CastReply> replies, List<Replied> received, long sentAt, AtomicInteger open) {}
 
   /**
    * Creates a collector without answers.
@@ -81,12 +81,8 @@ final class AnswerCollector {
    * @throws IllegalArgumentException if the question cannot be deserialized or has no component for
    *     the reply reference
    */
-  AnswerCollector(
-      Casts casts,
-      CastEnvelope envelope,
-      CastQuestion question,
-      Members members,
-      List<?> messages) {
+  ReplyCollector(
+      Casts casts, CastEnvelope envelope, CastAsk question, Members members, List<?> messages) {
     this.casts = casts;
     this.envelope = envelope;
     this.question = question;
@@ -96,8 +92,7 @@ final class AnswerCollector {
       messages.forEach(message -> Template.check(message, question.slot()));
     }
     this.parts =
-        AnswerParts.of(
-            question, new AnswerCodec(casts.codec, casts.links.settings().messageBytes()));
+        ReplyParts.of(question, new ReplyCodec(casts.codec, casts.links.settings().messageBytes()));
     this.until = System.nanoTime() + question.timeout().toNanos() + LATE;
     this.confirmWithin = Math.min(casts.links.settings().lease(), question.timeout().toNanos() / 4);
     this.positions = positions(envelope.members());
@@ -163,16 +158,16 @@ final class AnswerCollector {
   }
 
   /** Returns who has not answered yet, or empty if all members on this node have. */
-  synchronized Optional<AnswerTimes> unanswered() {
+  synchronized Optional<ReplyTimes> unanswered() {
     return answered == positions.length ? Optional.empty() : Optional.of(times(-1, 0));
   }
 
-  private AnswerTimes times(int slowest, long slowestTime) {
+  private ReplyTimes times(int slowest, long slowestTime) {
     IntStream missing =
         IntStream.range(0, positions.length)
             .filter(i -> awaited.get(positions[i]))
             .map(i -> members.ranks()[i]);
-    return new AnswerTimes(
+    return new ReplyTimes(
         question.replyTo().path(),
         envelope.world(),
         envelope.actor(),
@@ -198,11 +193,11 @@ final class AnswerCollector {
   }
 
   /** Adds the answers of a node behind this one. */
-  void onAnswered(Answered answered) {
+  void onAnswered(Replied answered) {
     change(
         () -> {
           received.add(answered);
-          CombinedAnswers.partsOf(answered.answers())
+          CombinedReplies.partsOf(answered.replies())
               .forEach(
                   (start, part) -> {
                     fresh.put(start, part);
@@ -263,7 +258,7 @@ final class AnswerCollector {
       if (silent.get(positions[i]) && members.isGone(i)) {
         if (gone.get(i)) {
           String cause = envelope.member(members.ranks()[i]) + ": " + members.end(i);
-          give(i, new MemberAnswer.Failure(FailureKind.ACTOR_ENDED, cause));
+          give(i, new MemberReply.Failure(FailureKind.ACTOR_TERMINATED, cause));
         }
         gone.set(i);
       }
@@ -277,7 +272,7 @@ final class AnswerCollector {
   /** Sends the answers collected since the last flush. */
   void flush() {
     SortedMap<Integer, Object> answers;
-    List<Answered> contained;
+    List<Replied> contained;
     synchronized (this) {
       answers = fresh;
       fresh = new TreeMap<>();
@@ -288,7 +283,7 @@ final class AnswerCollector {
     removeIfDone();
   }
 
-  private void send(List<CastReply> replies, List<Answered> contained) {
+  private void send(List<CastReply> replies, List<Replied> contained) {
     if (question.parent().isEmpty()) {
       replies.forEach(question.replyTo()::tell);
       confirm(contained);
@@ -317,7 +312,7 @@ final class AnswerCollector {
     }
   }
 
-  private static void confirm(List<Answered> answers) {
+  private static void confirm(List<Replied> answers) {
     answers.forEach(one -> one.replyTo().tell(new Confirmed(one.cast(), one.number())));
   }
 
@@ -328,6 +323,6 @@ final class AnswerCollector {
   }
 
   private boolean isAnsweredHere() {
-    return question.slot() != CastQuestion.ANSWERED_ELSEWHERE;
+    return question.slot() != CastAsk.OWN_REPLY_REFS;
   }
 }

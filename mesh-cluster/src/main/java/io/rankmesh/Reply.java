@@ -4,12 +4,12 @@ import io.rankmesh.actor.FailureKind;
 import java.util.function.Function;
 
 /** The result of a question for one rank: a value or a failure. */
-public sealed interface Answer<R> {
+public sealed interface Reply<R> {
   /** Applies {@code onValue} to the value, or {@code onFailure} to the reason of the failure. */
   <T> T fold(Function<R, T> onValue, Function<String, T> onFailure);
 
   /** The rank answered. */
-  record Value<R>(R value) implements Answer<R> {
+  record Value<R>(R value) implements Reply<R> {
     @Override
     public <T> T fold(Function<R, T> onValue, Function<String, T> onFailure) {
       return onValue.apply(value);
@@ -26,7 +26,7 @@ public sealed interface Answer<R> {
    *
    * @param cause the reason; starts with the name of the actor or proc
    */
-  record Failure<R>(FailureKind kind, String cause) implements Answer<R> {
+  record Failure<R>(FailureKind kind, String cause) implements Reply<R> {
     @Override
     public <T> T fold(Function<R, T> onValue, Function<String, T> onFailure) {
       return onFailure.apply(cause);

@@ -11,13 +11,13 @@ import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Reducers;
 import io.rankmesh.internal.cast.Template;
-import io.rankmesh.protocol.cast.CastQuestion;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.CastReply.Answers;
 import io.rankmesh.protocol.cast.CastReply.Combined;
-import io.rankmesh.protocol.cast.MemberAnswer;
-import io.rankmesh.protocol.cast.MemberAnswer.Failure;
-import io.rankmesh.protocol.cast.MemberAnswer.Value;
+import io.rankmesh.protocol.cast.CastReply.Replies;
+import io.rankmesh.protocol.cast.MemberReply;
+import io.rankmesh.protocol.cast.MemberReply.Failure;
+import io.rankmesh.protocol.cast.MemberReply.Value;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Questions to all members of a mesh on two nodes. */
-class CastQuestionsTest {
+class CastAsksTest {
   private static final Slice REVERSED =
       Slice.all(CastWorld.SHAPE).select("gpu", Selection.list(3, 2, 1, 0));
   private static TestNode here;
@@ -86,7 +86,7 @@ class CastQuestionsTest {
 
     world.caster.ask(world.of(REVERSED), question("who?"), single());
 
-    SortedMap<Integer, MemberAnswer> answers = awaitAnswers(4);
+    SortedMap<Integer, MemberReply> answers = awaitAnswers(4);
     for (int rank = 0; rank < 4; rank++) {
       assertThat(text(answers.get(REVERSED.rankOf(rank)))).isEqualTo("<who? " + rank + ">");
     }
@@ -127,13 +127,15 @@ class CastQuestionsTest {
 
     world.caster.ask(world.all(), question(""), single());
 
-    SortedMap<Integer, MemberAnswer> answers = awaitAnswers(4);
+    SortedMap<Integer, MemberReply> answers = awaitAnswers(4);
     assertThat(text(answers.get(0))).isEqualTo("< 0>");
-    assertThat(answers.get(1)).isEqualTo(failure(1, FailureKind.ACTOR_ENDED, ": has ended"));
+    assertThat(answers.get(1)).isEqualTo(failure(1, FailureKind.ACTOR_TERMINATED, ": has ended"));
     assertThat(answers.get(2))
         .isEqualTo(
             failure(
-                2, FailureKind.ACTOR_ENDED, ": failed: java.lang.IllegalStateException: broken"));
+                2,
+                FailureKind.ACTOR_TERMINATED,
+                ": failed: java.lang.IllegalStateException: broken"));
     assertThat(((Failure) answers.get(3)).kind()).isEqualTo(FailureKind.UNDELIVERABLE);
     assertThat(((Failure) answers.get(3)).cause()).startsWith(world.id.proc(3) + ".worker[0]: ");
   }
@@ -183,7 +185,7 @@ class CastQuestionsTest {
 
     world.caster.ask(world.all(), question("x".repeat(300_000)), single());
 
-    SortedMap<Integer, MemberAnswer> answers = awaitAnswers(4);
+    SortedMap<Integer, MemberReply> answers = awaitAnswers(4);
     assertThat(((Failure) answers.get(1)).kind()).isEqualTo(FailureKind.UNDELIVERABLE);
     assertThat(((Failure) answers.get(3)).cause()).contains("the limit is");
   }
@@ -200,17 +202,17 @@ class CastQuestionsTest {
     return new Question(text, asked.getRef().narrow());
   }
 
-  private CastQuestion single() {
+  private CastAsk single() {
     return question(Optional.empty());
   }
 
-  private CastQuestion combined() {
+  private CastAsk combined() {
     return question(Optional.of(codec.encode(Reducers.concat())));
   }
 
-  private CastQuestion question(Optional<Payload> reducer) {
+  private CastAsk question(Optional<Payload> reducer) {
     int slot = Template.slot(question(""), asked.getRef()).orElseThrow();
-    return new CastQuestion(
+    return new CastAsk(
         slot, Duration.ofHours(1), reducer, replies.getRef(), Optional.empty(), Optional.empty());
   }
 
@@ -236,10 +238,10 @@ class CastQuestionsTest {
     return new Failure(kind, world.id.proc(rank).actor(CastWorld.ACTOR, 0) + cause);
   }
 
-  private SortedMap<Integer, MemberAnswer> awaitAnswers(int count) {
-    SortedMap<Integer, MemberAnswer> answers = new TreeMap<>();
+  private SortedMap<Integer, MemberReply> awaitAnswers(int count) {
+    SortedMap<Integer, MemberReply> answers = new TreeMap<>();
     while (answers.size() < count) {
-      for (Run<MemberAnswer> run : ((Answers) replies.receiveMessage()).answers().runs()) {
+      for (Run<MemberReply> run : ((Replies) replies.receiveMessage()).replies().runs()) {
         for (int rank = run.start(); rank < run.end(); rank++) {
           assertThat(answers.put(rank, run.value())).as("rank %s, once", rank).isNull();
         }
@@ -248,7 +250,7 @@ class CastQuestionsTest {
     return answers;
   }
 
-  private String text(MemberAnswer answer) {
+  private String text(MemberReply answer) {
     return codec.decode(((Value) answer).value(), String.class);
   }
 }

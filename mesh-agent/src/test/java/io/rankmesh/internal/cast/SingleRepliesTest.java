@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.actor.FailureKind;
-import io.rankmesh.internal.cast.AnswerParts.AnswerCodec;
-import io.rankmesh.internal.cast.AnswerParts.SingleAnswers;
+import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
+import io.rankmesh.internal.cast.ReplyParts.SingleReplies;
 import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.CastReply.Answers;
-import io.rankmesh.protocol.cast.MemberAnswer;
-import io.rankmesh.protocol.cast.MemberAnswer.Failure;
+import io.rankmesh.protocol.cast.CastReply.Replies;
+import io.rankmesh.protocol.cast.MemberReply;
+import io.rankmesh.protocol.cast.MemberReply.Failure;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.TestKits;
@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SingleAnswersTest {
+class SingleRepliesTest {
   private static final ActorTestKit KIT = TestKits.create();
 
-  private final AnswerCodec codec =
-      new AnswerCodec(new PayloadCodec(KIT.system()), TestAnswers.LARGEST);
+  private final ReplyCodec codec =
+      new ReplyCodec(new PayloadCodec(KIT.system()), TestReplies.LARGEST);
 
   @AfterAll
   static void stop() {
@@ -39,23 +39,23 @@ class SingleAnswersTest {
   @DisplayName("AM-4: each answer is sent once, and equal neighbours as one run")
   void sendsEachAnswerOnce(long seed) {
     Random random = new Random(seed);
-    SortedMap<Integer, Object> answers = TestAnswers.answers(random, 3000);
+    SortedMap<Integer, Object> answers = TestReplies.answers(random, 3000);
 
-    SortedMap<Integer, MemberAnswer> sent = new TreeMap<>();
-    for (CastReply reply : new SingleAnswers(codec).of(answers, TestAnswers.CAST)) {
-      Answers part = (Answers) reply;
-      TestAnswers.each(part.answers())
+    SortedMap<Integer, MemberReply> sent = new TreeMap<>();
+    for (CastReply reply : new SingleReplies(codec).of(answers, TestReplies.CAST)) {
+      Replies part = (Replies) reply;
+      TestReplies.each(part.replies())
           .forEach((rank, answer) -> assertThat(sent.put(rank, answer)).isNull());
     }
 
     assertThat(sent.keySet()).isEqualTo(answers.keySet());
     answers.forEach(
         (rank, answer) -> {
-          MemberAnswer got = sent.get(rank);
+          MemberReply got = sent.get(rank);
           if (answer instanceof String) {
-            assertThat(text(((MemberAnswer.Value) got).value())).isEqualTo(answer);
-          } else if (answer instanceof TestAnswers.Secret) {
-            assertThat(((Failure) got).kind()).isEqualTo(FailureKind.BAD_ANSWER);
+            assertThat(text(((MemberReply.Value) got).value())).isEqualTo(answer);
+          } else if (answer instanceof TestReplies.Secret) {
+            assertThat(((Failure) got).kind()).isEqualTo(FailureKind.INVALID_REPLY);
           } else {
             assertThat(got).isEqualTo(answer);
           }
@@ -70,9 +70,9 @@ class SingleAnswersTest {
       answers.put(rank, "same");
     }
 
-    List<CastReply> parts = new SingleAnswers(codec).of(answers, TestAnswers.CAST);
+    List<CastReply> parts = new SingleReplies(codec).of(answers, TestReplies.CAST);
 
-    assertThat(((Answers) parts.get(0)).answers().runs()).hasSize(1);
+    assertThat(((Replies) parts.get(0)).replies().runs()).hasSize(1);
     assertThat(parts).hasSize(1);
   }
 
@@ -81,16 +81,16 @@ class SingleAnswersTest {
   void anAnswerLargerThanAFrameFailsAlone() {
     SortedMap<Integer, Object> answers = new TreeMap<>();
     answers.put(0, "a".repeat(47 * 1024));
-    answers.put(1, "b".repeat(TestAnswers.LARGEST - 10));
-    answers.put(2, "c".repeat(TestAnswers.LARGEST + 1));
+    answers.put(1, "b".repeat(TestReplies.LARGEST - 10));
+    answers.put(2, "c".repeat(TestReplies.LARGEST + 1));
     answers.put(3, "d");
 
-    List<CastReply> parts = new SingleAnswers(codec).of(answers, TestAnswers.CAST);
+    List<CastReply> parts = new SingleReplies(codec).of(answers, TestReplies.CAST);
 
     assertThat(parts).allSatisfy(this::fitsIntoAFrame).hasSize(3);
-    Answers last = (Answers) parts.get(2);
-    assertThat(((Failure) TestAnswers.each(last.answers()).get(2)).cause())
-        .contains("at most " + TestAnswers.LARGEST);
+    Replies last = (Replies) parts.get(2);
+    assertThat(((Failure) TestReplies.each(last.replies()).get(2)).cause())
+        .contains("at most " + TestReplies.LARGEST);
   }
 
   @Test
@@ -101,7 +101,7 @@ class SingleAnswersTest {
       answers.put(2 * rank, "forty bytes of an answer, of rank %07d".formatted(rank));
     }
 
-    assertThat(new SingleAnswers(codec).of(answers, TestAnswers.CAST))
+    assertThat(new SingleReplies(codec).of(answers, TestReplies.CAST))
         .allSatisfy(this::fitsIntoAFrame);
   }
 
@@ -110,10 +110,10 @@ class SingleAnswersTest {
   void manyFailuresAreSplit() {
     SortedMap<Integer, Object> answers = new TreeMap<>();
     for (int rank = 0; rank < 5000; rank++) {
-      answers.put(rank, new Failure(FailureKind.ACTOR_ENDED, "\u20ac".repeat(100) + rank));
+      answers.put(rank, new Failure(FailureKind.ACTOR_TERMINATED, "\u20ac".repeat(100) + rank));
     }
 
-    assertThat(new SingleAnswers(codec).of(answers, TestAnswers.CAST))
+    assertThat(new SingleReplies(codec).of(answers, TestReplies.CAST))
         .allSatisfy(this::fitsIntoAFrame);
   }
 
@@ -122,6 +122,6 @@ class SingleAnswersTest {
   }
 
   private void fitsIntoAFrame(CastReply reply) {
-    TestAnswers.verifyFits(codec, reply);
+    TestReplies.verifyFits(codec, reply);
   }
 }

@@ -3,11 +3,11 @@ package io.rankmesh.internal.cast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.FailureKind;
-import io.rankmesh.internal.cast.AnswerParts.AnswerCodec;
+import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.MemberAnswer.Failure;
+import io.rankmesh.protocol.cast.MemberReply.Failure;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Run;
@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Sample answers of members. */
-final class TestAnswers {
+final class TestReplies {
   static final int LARGEST = 200_000;
   private static final int FRAME = 256 * 1024;
   static final CastEnvelope CAST =
@@ -40,7 +40,7 @@ final class TestAnswers {
   /** A type without a serializer. */
   record Secret(int number) {}
 
-  private TestAnswers() {}
+  private TestReplies() {}
 
   /** Returns texts, failures and answers that can't be serialized, with gaps between the ranks. */
   static SortedMap<Integer, Object> answers(Random random, int ranks) {
@@ -48,7 +48,7 @@ final class TestAnswers {
     for (int rank = 0; rank < ranks; rank++) {
       switch (random.nextInt(8)) {
         case 0 -> {} // nothing yet
-        case 1 -> answers.put(rank, new Failure(FailureKind.ACTOR_ENDED, "of " + rank));
+        case 1 -> answers.put(rank, new Failure(FailureKind.ACTOR_TERMINATED, "of " + rank));
         case 2 -> answers.put(rank, new Secret(random.nextInt(2)));
         default -> answers.put(rank, "<" + random.nextInt(3) + ">");
       }
@@ -66,7 +66,7 @@ final class TestAnswers {
     return values;
   }
 
-  static void verifyFits(AnswerCodec codec, CastReply reply) {
+  static void verifyFits(ReplyCodec codec, CastReply reply) {
     assertThat(codec.codec().encode(reply).bytes().length).isLessThan(FRAME);
   }
 }

@@ -6,11 +6,11 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.Reducers;
-import io.rankmesh.internal.cast.AnswerParts.AnswerCodec;
+import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.CastReply.Combined;
 import io.rankmesh.protocol.cast.CastReply.Piece;
-import io.rankmesh.protocol.cast.MemberAnswer.Failure;
+import io.rankmesh.protocol.cast.MemberReply.Failure;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.TestKits;
@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CombinedAnswersTest {
+class CombinedRepliesTest {
   private static final ActorTestKit KIT = TestKits.create();
 
-  private final AnswerCodec codec =
-      new AnswerCodec(new PayloadCodec(KIT.system()), TestAnswers.LARGEST);
+  private final ReplyCodec codec =
+      new ReplyCodec(new PayloadCodec(KIT.system()), TestReplies.LARGEST);
 
   /** Combines to null. */
   private record Forgetful() implements Reducer<String> {
@@ -68,7 +68,7 @@ class CombinedAnswersTest {
   @DisplayName("AM-4: the pieces contain all answers in rank order")
   void combinesInRankOrder(long seed) {
     Random random = new Random(seed);
-    SortedMap<Integer, Object> answers = TestAnswers.answers(random, 400);
+    SortedMap<Integer, Object> answers = TestReplies.answers(random, 400);
     Map<Integer, String> pieces = new TreeMap<>();
     SortedMap<Integer, Failure> failures = new TreeMap<>();
     SortedMap<Integer, Integer> covered = new TreeMap<>();
@@ -76,7 +76,7 @@ class CombinedAnswersTest {
     for (SortedMap<Integer, Object> some : inSeveralFlushes(answers, random)) {
       for (CastReply reply : combined(Reducers.concat(), some)) {
         Combined part = (Combined) reply;
-        TestAnswers.each(part.failures()).forEach(failures::put);
+        TestReplies.each(part.failures()).forEach(failures::put);
         for (Piece piece : part.pieces()) {
           pieces.put(piece.start(), piece.value().map(this::text).orElse(""));
           assertThat(covered.put(piece.start(), piece.end())).isNull();
@@ -108,11 +108,11 @@ class CombinedAnswersTest {
   @DisplayName("AM-4: combined answers of other nodes are combined in rank order")
   void combinesAnswersOfOtherNodes(long seed) {
     Random random = new Random(seed);
-    SortedMap<Integer, Object> answers = TestAnswers.answers(random, 400);
+    SortedMap<Integer, Object> answers = TestReplies.answers(random, 400);
     SortedMap<Integer, Object> received = new TreeMap<>();
     for (SortedMap<Integer, Object> some : inSeveralFlushes(answers, random)) {
       combined(Reducers.concat(), some)
-          .forEach(reply -> received.putAll(CombinedAnswers.partsOf((Combined) reply)));
+          .forEach(reply -> received.putAll(CombinedReplies.partsOf((Combined) reply)));
     }
 
     assertThat(combined(Reducers.concat(), received))
@@ -123,10 +123,10 @@ class CombinedAnswersTest {
   @DisplayName("AM-4: a combined answer too large for a message is sent in parts, in rank order")
   void sendsALargeAnswerInParts() {
     SortedMap<Integer, Object> answers = new TreeMap<>();
-    String half = "x".repeat(TestAnswers.LARGEST / 2 + 1);
-    answers.put(0, "x".repeat(TestAnswers.LARGEST + 1));
+    String half = "x".repeat(TestReplies.LARGEST / 2 + 1);
+    answers.put(0, "x".repeat(TestReplies.LARGEST + 1));
     answers.put(1, half + "1");
-    Failure ended = new Failure(FailureKind.ACTOR_ENDED, "it");
+    Failure ended = new Failure(FailureKind.ACTOR_TERMINATED, "it");
     answers.put(2, ended);
     answers.put(3, half + "3");
     answers.put(4, "small");
@@ -136,14 +136,14 @@ class CombinedAnswersTest {
     SortedMap<Integer, Failure> failures = new TreeMap<>();
     StringBuilder joined = new StringBuilder();
     for (CastReply part : parts) {
-      failures.putAll(TestAnswers.each(((Combined) part).failures()));
+      failures.putAll(TestReplies.each(((Combined) part).failures()));
       ((Combined) part)
           .pieces()
           .forEach(piece -> joined.append(piece.value().map(this::text).orElse("")));
     }
     assertThat(joined.toString()).isEqualTo(half + "1" + half + "3small");
     assertThat(failures).containsOnlyKeys(0, 2).containsEntry(2, ended);
-    assertThat(failures.get(0).kind()).isEqualTo(FailureKind.BAD_ANSWER);
+    assertThat(failures.get(0).kind()).isEqualTo(FailureKind.INVALID_REPLY);
     assertThat(failures.get(0).cause()).startsWith("train.worker: ");
   }
 
@@ -154,7 +154,7 @@ class CombinedAnswersTest {
 
     Combined only = (Combined) combined(Reducers.longSum(), answers).get(0);
 
-    assertThat(TestAnswers.each(only.failures())).containsOnlyKeys(0);
+    assertThat(TestReplies.each(only.failures())).containsOnlyKeys(0);
     assertThat(codec.codec().decode(only.pieces().get(0).value().orElseThrow(), Long.class))
         .isEqualTo(42L);
   }
@@ -167,7 +167,7 @@ class CombinedAnswersTest {
     Combined only = (Combined) combined(new Forgetful(), answers).get(0);
 
     assertThat(only.pieces().get(0).value().map(this::text)).hasValue("ab");
-    assertThat(TestAnswers.each(only.failures())).containsOnlyKeys(1);
+    assertThat(TestReplies.each(only.failures())).containsOnlyKeys(1);
   }
 
   @Test
@@ -175,7 +175,7 @@ class CombinedAnswersTest {
   void anErrorOfAReducerIsAFailure() {
     Combined only = (Combined) combined(new Deadly(), new TreeMap<>(Map.of(4, "a", 5, "b"))).get(0);
 
-    assertThat(TestAnswers.each(only.failures())).containsOnlyKeys(4, 5);
+    assertThat(TestReplies.each(only.failures())).containsOnlyKeys(4, 5);
     assertThat(only.pieces()).containsExactly(new Piece(4, 6, Optional.empty()));
   }
 
@@ -195,7 +195,7 @@ class CombinedAnswersTest {
   void manyFailuresAreSplit() {
     SortedMap<Integer, Object> answers = new TreeMap<>();
     for (int rank = 0; rank < 5000; rank++) {
-      answers.put(rank, new Failure(FailureKind.ACTOR_ENDED, "\u20ac".repeat(100) + rank));
+      answers.put(rank, new Failure(FailureKind.ACTOR_TERMINATED, "\u20ac".repeat(100) + rank));
     }
 
     List<CastReply> parts = combined(Reducers.concat(), answers);
@@ -204,7 +204,7 @@ class CombinedAnswersTest {
     int answerCount = 0;
     for (CastReply part : parts) {
       Combined some = (Combined) part;
-      for (int rank : TestAnswers.each(some.failures()).keySet()) {
+      for (int rank : TestReplies.each(some.failures()).keySet()) {
         assertThat(some.pieces())
             .as("pieces that come with the failure of rank %s", rank)
             .anyMatch(piece -> piece.start() <= rank && rank < piece.end());
@@ -215,7 +215,7 @@ class CombinedAnswersTest {
   }
 
   private List<CastReply> combined(Reducer<?> reducer, SortedMap<Integer, Object> answers) {
-    return new CombinedAnswers(codec, reducer).of(answers, TestAnswers.CAST);
+    return new CombinedReplies(codec, reducer).of(answers, TestReplies.CAST);
   }
 
   private String text(Payload payload) {
@@ -231,6 +231,6 @@ class CombinedAnswersTest {
   }
 
   private void fitsIntoAFrame(CastReply reply) {
-    TestAnswers.verifyFits(codec, reply);
+    TestReplies.verifyFits(codec, reply);
   }
 }

@@ -2,9 +2,9 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.actor.Reducer;
-import io.rankmesh.internal.ask.AnswerSink;
+import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.GatherActor;
-import io.rankmesh.internal.ask.Inquiry;
+import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.proc.agent.LocalProcs;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.routing.Payload;
@@ -25,13 +25,13 @@ import java.util.function.Function;
  *
  * @param <R> type of the answers
  */
-public final class Question<R> {
+public final class Ask<R> {
   private final ActorMesh<?> mesh;
-  private final Inquiry<?, R> inquiry;
+  private final AskMessages<?, R> inquiry;
   private final Duration timeout;
   private final Duration idleTimeout;
 
-  Question(ActorMesh<?> mesh, Inquiry<?, R> inquiry, Duration timeout, Duration idleTimeout) {
+  Ask(ActorMesh<?> mesh, AskMessages<?, R> inquiry, Duration timeout, Duration idleTimeout) {
     Timeouts.checkPositive(timeout);
     Timeouts.checkPositive(idleTimeout);
     this.mesh = mesh;
@@ -45,9 +45,9 @@ public final class Question<R> {
    *
    * @param total more than zero, at most 10 days
    */
-  public Question<R> within(Duration total) {
+  public Ask<R> within(Duration total) {
     boolean hasIdleTimeout = idleTimeout.compareTo(timeout) < 0;
-    return new Question<>(mesh, inquiry, total, hasIdleTimeout ? idleTimeout : total);
+    return new Ask<>(mesh, inquiry, total, hasIdleTimeout ? idleTimeout : total);
   }
 
   /**
@@ -55,8 +55,8 @@ public final class Question<R> {
    *
    * @param idle more than zero
    */
-  public Question<R> idle(Duration idle) {
-    return new Question<>(mesh, inquiry, timeout, idle);
+  public Ask<R> idle(Duration idle) {
+    return new Ask<>(mesh, inquiry, timeout, idle);
   }
 
   /**
@@ -77,7 +77,7 @@ public final class Question<R> {
 
   /** Collects the answer or failure of every member. */
   public CompletableFuture<Gathered<R>> gather() {
-    return ask(AnswerSink.gather(mesh.size()), Optional.empty());
+    return ask(ReplySink.gather(mesh.size()), Optional.empty());
   }
 
   /**
@@ -87,8 +87,8 @@ public final class Question<R> {
    * @param consumer called with one answer at a time, on an actor's thread; must not block
    * @return fails with any exception that the consumer throws
    */
-  public CompletableFuture<Done> stream(AnswerConsumer<R> consumer) {
-    return ask(AnswerSink.stream(consumer), Optional.empty());
+  public CompletableFuture<Done> stream(ReplyConsumer<R> consumer) {
+    return ask(ReplySink.stream(consumer), Optional.empty());
   }
 
   /**
@@ -105,7 +105,7 @@ public final class Question<R> {
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return ask(AnswerSink.reduce(reducer), Optional.of(payload));
+    return ask(ReplySink.reduce(reducer), Optional.of(payload));
   }
 
   /**
@@ -128,7 +128,7 @@ public final class Question<R> {
             return op.apply(left, right);
           }
         };
-    return ask(AnswerSink.reduce(here), Optional.empty());
+    return ask(ReplySink.reduce(here), Optional.empty());
   }
 
   /**
@@ -141,7 +141,7 @@ public final class Question<R> {
    */
   public <A> CompletableFuture<Reduced<A>> accumulate(
       A start, Accumulator<A, R> op, Consumer<A> running) {
-    return ask(AnswerSink.accumulate(start, op, running), Optional.empty());
+    return ask(ReplySink.accumulate(start, op, running), Optional.empty());
   }
 
   /**
@@ -177,7 +177,7 @@ public final class Question<R> {
             });
   }
 
-  private <T> CompletableFuture<T> ask(AnswerSink<R, T> sink, Optional<Payload> reducer) {
+  private <T> CompletableFuture<T> ask(ReplySink<R, T> sink, Optional<Payload> reducer) {
     return mesh.ask(
         new GatherActor.Request<>(
             mesh.recipients(),

@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param medianTime how long half of the members have taken, approximately
  * @param caller the actor that waits for the answers, if known
  */
-public record QuestionProgress(
+public record AskProgress(
     String id,
     String actor,
     String message,
@@ -36,23 +36,23 @@ public record QuestionProgress(
     Optional<ActorId> caller) {
 
   /** Merges the reports of several nodes about one question. */
-  static QuestionProgress merge(List<QuestionProgress> parts) {
-    QuestionProgress first = parts.get(0);
-    QuestionProgress last =
-        parts.stream().max(Comparator.comparing(QuestionProgress::slowestTime)).orElseThrow();
-    List<QuestionProgress> byMedian =
+  static AskProgress merge(List<AskProgress> parts) {
+    AskProgress first = parts.get(0);
+    AskProgress last =
+        parts.stream().max(Comparator.comparing(AskProgress::slowestTime)).orElseThrow();
+    List<AskProgress> byMedian =
         parts.stream()
             .filter(part -> part.slowest >= 0)
-            .sorted(Comparator.comparing(QuestionProgress::medianTime))
+            .sorted(Comparator.comparing(AskProgress::medianTime))
             .toList();
-    return new QuestionProgress(
+    return new AskProgress(
         first.id,
         first.actor,
         first.message,
-        parts.stream().mapToInt(QuestionProgress::asked).sum(),
+        parts.stream().mapToInt(AskProgress::asked).sum(),
         RankSet.of(parts.stream().flatMapToInt(part -> part.missing.stream())),
-        parts.stream().anyMatch(QuestionProgress::isOpen),
-        parts.stream().map(QuestionProgress::age).max(Duration::compareTo).orElseThrow(),
+        parts.stream().anyMatch(AskProgress::isOpen),
+        parts.stream().map(AskProgress::age).max(Duration::compareTo).orElseThrow(),
         last.slowest,
         last.slowestTime,
         byMedian.isEmpty() ? Duration.ZERO : byMedian.get((byMedian.size() - 1) / 2).medianTime,

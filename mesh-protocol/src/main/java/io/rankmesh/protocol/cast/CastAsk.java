@@ -11,8 +11,8 @@ import java.util.Optional;
  * Describes the answers that the sender of a cast expects from its recipients.
  *
  * @param slot index of the message's record component that holds the reply reference. Each member
- *     receives its own reference there. With {@link #ANSWERED_ELSEWHERE}, the messages already
- *     contain reply references, and only failures are reported.
+ *     receives its own reference there. With {@link #OWN_REPLY_REFS}, the messages already contain
+ *     reply references, and only failures are reported.
  * @param timeout how long to wait for answers; more than 0 and at most {@link Timeouts#LONGEST}
  * @param reducer a serialized {@link io.rankmesh.actor.Reducer} when nodes combine the answers on
  *     the way to the sender
@@ -21,7 +21,7 @@ import java.util.Optional;
  *     it; empty if the answers are sent to {@code replyTo} directly
  * @param caller the actor that has asked; empty if the caller is no actor of a proc
  */
-public record CastQuestion(
+public record CastAsk(
     int slot,
     Duration timeout,
     Optional<Payload> reducer,
@@ -29,19 +29,19 @@ public record CastQuestion(
     Optional<ActorRef<BranchMessage>> parent,
     Optional<ActorId> caller) {
   /** The messages already contain reply references. */
-  public static final int ANSWERED_ELSEWHERE = -1;
+  public static final int OWN_REPLY_REFS = -1;
 
-  public CastQuestion {
-    if (slot < ANSWERED_ELSEWHERE) {
+  public CastAsk {
+    if (slot < OWN_REPLY_REFS) {
       throw new IllegalArgumentException("a slot is an index or -1, was " + slot);
     }
     Timeouts.checkPositive(timeout);
   }
 
   /** Returns the question that a node forwards. The node receives the answers that it combines. */
-  public CastQuestion forwardedBy(ActorRef<BranchMessage> node) {
+  public CastAsk forwardedBy(ActorRef<BranchMessage> node) {
     return reducer.isEmpty()
         ? this
-        : new CastQuestion(slot, timeout, reducer, replyTo, Optional.of(node), caller);
+        : new CastAsk(slot, timeout, reducer, replyTo, Optional.of(node), caller);
   }
 }

@@ -1,12 +1,12 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.Reducer;
-import io.rankmesh.internal.cast.AnswerParts.AnswerCodec;
+import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.CastReply.Combined;
 import io.rankmesh.protocol.cast.CastReply.Piece;
-import io.rankmesh.protocol.cast.MemberAnswer.Failure;
+import io.rankmesh.protocol.cast.MemberReply.Failure;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.topology.ValueOverlay;
@@ -21,8 +21,8 @@ import java.util.TreeMap;
  * Combines the answers of neighbouring ranks in rank order, as long as the result fits into a
  * message. An answer is that of a member, or a {@link Part} from another node.
  */
-final class CombinedAnswers implements AnswerParts {
-  private final AnswerCodec codec;
+final class CombinedReplies implements ReplyParts {
+  private final ReplyCodec codec;
   private final Reducer<Object> reducer;
 
   /**
@@ -34,7 +34,7 @@ final class CombinedAnswers implements AnswerParts {
   record Part(int end, Optional<Payload> value, SortedMap<Integer, Failure> failures) {}
 
   @SuppressWarnings("unchecked") // only answers of a wrong type fail
-  CombinedAnswers(AnswerCodec codec, Reducer<?> reducer) {
+  CombinedReplies(ReplyCodec codec, Reducer<?> reducer) {
     this.codec = codec;
     this.reducer = (Reducer<Object>) reducer;
   }
@@ -65,7 +65,7 @@ final class CombinedAnswers implements AnswerParts {
     }
     split(streak, streaks);
     return MessageSplitter.split(streaks, PART_BYTES, Streak::size).stream()
-        .map(CombinedAnswers::message)
+        .map(CombinedReplies::message)
         .toList();
   }
 
@@ -154,7 +154,7 @@ final class CombinedAnswers implements AnswerParts {
 
     private void fail(int from, String why) {
       for (int rank = from; rank < end; rank++) {
-        failures.putIfAbsent(rank, AnswerCodec.bad(cast, why));
+        failures.putIfAbsent(rank, ReplyCodec.bad(cast, why));
       }
     }
 

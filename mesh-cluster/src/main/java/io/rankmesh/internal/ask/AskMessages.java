@@ -6,7 +6,7 @@ import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.Template;
-import io.rankmesh.protocol.cast.CastQuestion;
+import io.rankmesh.protocol.cast.CastAsk;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
@@ -18,14 +18,15 @@ import java.util.function.Function;
  * @param <M> messages that the recipients accept
  * @param <R> answers of the recipients
  */
-public sealed interface Inquiry<M, R> {
+public sealed interface AskMessages<M, R> {
   Class<R> replies();
 
   /** Sends the request. */
   void send(Sender<R> sender);
 
   /** Sends the same message to all recipients. */
-  record OfAll<M, R>(Class<R> replies, Function<ActorRef<R>, M> message) implements Inquiry<M, R> {
+  record OfAll<M, R>(Class<R> replies, Function<ActorRef<R>, M> message)
+      implements AskMessages<M, R> {
     @Override
     public void send(Sender<R> sender) {
       M template = message.apply(sender.replyTo());
@@ -40,7 +41,7 @@ public sealed interface Inquiry<M, R> {
 
   /** Sends a separate message to each recipient. */
   record OfEach<M, R>(Class<R> replies, BiFunction<Integer, ActorRef<R>, M> message)
-      implements Inquiry<M, R> {
+      implements AskMessages<M, R> {
     @Override
     public void send(Sender<R> sender) {
       Recipients recipients = sender.request().recipients();
@@ -54,7 +55,7 @@ public sealed interface Inquiry<M, R> {
         slot = own;
       }
       if (!alike) {
-        slot = OptionalInt.of(CastQuestion.ANSWERED_ELSEWHERE);
+        slot = OptionalInt.of(CastAsk.OWN_REPLY_REFS);
         for (int i = 0; i < messages.length; i++) {
           messages[i] = message.apply(i, sender.replyTo(i));
         }
@@ -101,8 +102,8 @@ public sealed interface Inquiry<M, R> {
     }
 
     /** Returns the information that nodes need to collect the answers. */
-    CastQuestion question(int slot) {
-      return new CastQuestion(
+    CastAsk question(int slot) {
+      return new CastAsk(
           slot,
           request.timeout(),
           request.reducer(),
