@@ -1,6 +1,25 @@
 package io.rankmesh.cli;
 
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.cli.inspect.LinksCommand;
+import io.rankmesh.cli.inspect.LogsCommand;
+import io.rankmesh.cli.inspect.ProcsCommand;
+import io.rankmesh.cli.inspect.SnapshotCommand;
+import io.rankmesh.cli.inspect.StacksCommand;
+import io.rankmesh.cli.inspect.WatchCommand;
+import io.rankmesh.cli.node.DownCommand;
+import io.rankmesh.cli.node.HostCommand;
+import io.rankmesh.cli.node.ShutdownCommand;
+import io.rankmesh.cli.node.SystemCommand;
+import io.rankmesh.cli.node.TlsCommand;
+import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.cli.run.DemoCommand;
+import io.rankmesh.cli.run.RunCommand;
+import io.rankmesh.cli.top.ReplayCommand;
+import io.rankmesh.cli.top.TopCommand;
+import io.rankmesh.cli.world.ActorCommand;
+import io.rankmesh.cli.world.RankCommand;
+import io.rankmesh.cli.world.WorldCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

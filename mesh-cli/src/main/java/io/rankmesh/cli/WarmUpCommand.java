@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.MeshProgram;
 import io.rankmesh.TlsKeys;
+import io.rankmesh.cli.options.TlsOptions;
 import io.rankmesh.examples.wordcount.WordCount;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,5 @@
 /**
- * The {@code mesh} command, with one class for each subcommand.
- *
- * <p>Package {@code report} formats results as text and JSON. The word count of {@code mesh demo}
- * is in {@code io.rankmesh.examples}. This module is for people and scripts; libraries don't depend
- * on it.
+ * The entry point of the {@code mesh} command. Subcommands are in subpackages, by purpose. This
+ * module is for people and scripts; libraries do not depend on it.
  */
 package io.rankmesh.cli;

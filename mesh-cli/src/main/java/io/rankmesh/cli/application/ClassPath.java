@@ -1,0 +1,122 @@
+package io.rankmesh.cli.application;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The class path of an application, as text with the separators of the platform. */
+public final class ClassPath {
+  private static final String PROPERTY = "java.class.path";
+  private static final String ALL_JARS = "*";
+
+  private ClassPath() {}
+
+  /**
+   * Returns the files of class paths.
+   *
+   * @param texts class paths; {@code lib/*} stands for all jars in {@code lib}
+   * @throws IllegalArgumentException if a file does not exist
+   */
+  public static List<Path> parse(List<String> texts) {
+    List<Path> files = new ArrayList<>();
+    for (String text : texts) {
+      for (String entry : text.split(File.pathSeparator)) {
+        Path path = Path.of(entry).toAbsolutePath().normalize();
+        if (path.endsWith(ALL_JARS)) {
+          files.addAll(jarsIn(path.getParent()));
+        } else if (Files.isDirectory(path)) {
+          files.add(path);
+        } else if (Files.exists(path)) {
+          files.addAll(jarsOf(path));
+        } else {
+          throw new IllegalArgumentException("class path: " + path + " does not exist");
+        }
+      }
+    }
+    return files;
+  }
+
+  private static Set<Path> jarsOf(Path file) {
+    try (ApplicationJar jar = new ApplicationJar(file)) {
+      return jar.classPath();
+    } catch (IOException e) {
+      throw new IllegalArgumentException("class path: can't unpack " + file + ": " + e, e);
+    }
+  }
+
+  private static List<Path> jarsIn(Path directory) {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
+    } catch (IOException e) {
+      throw new IllegalArgumentException("class path: can't read " + directory, e);
+    }
+  }
+
+  /**
+   * Adds files to the class path of this JVM and of the JVMs that it starts. Classes of this
+   * program have priority.
+   */
+  public static void add(List<Path> files) {
+    if (files.isEmpty()) {
+      return;
+    }
+    Thread.currentThread().setContextClassLoader(loader(files));
+    System.setProperty(PROPERTY, with(files));
+  }
+
+  /**
+   * Adds the libraries for Kubernetes to the class path of this JVM. They are in a directory of
+   * their own, because no other program needs them.
+   *
+   * @throws IllegalArgumentException if this program does not run from a distribution
+   */
+  public static void addKubernetes() {
+    URI program;
+    try {
+      program = ClassPath.class.getProtectionDomain().getCodeSource().getLocation().toURI();
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException(e);
+    }
+    URL[] urls =
+        jarsIn(Path.of(program).resolveSibling("lib").resolve("kubernetes")).stream()
+            .map(ClassPath::url)
+            .toArray(URL[]::new);
+    Thread thread = Thread.currentThread();
+    thread.setContextClassLoader(new URLClassLoader(urls, thread.getContextClassLoader()));
+  }
+
+  /** Returns a loader for classes of this program and of the files. */
+  static URLClassLoader loader(List<Path> files) {
+    URL[] urls = files.stream().map(ClassPath::url).toArray(URL[]::new);
+    return new URLClassLoader(urls, ClassPath.class.getClassLoader());
+  }
+
+  /** Returns the class path of this program, with more files at its end. */
+  public static String with(List<Path> files) {
+    String own = System.getProperty(PROPERTY);
+    return files.isEmpty() ? own : own + File.pathSeparator + join(files);
+  }
+
+  public static String join(List<Path> files) {
+    return String.join(File.pathSeparator, files.stream().map(Path::toString).toList());
+  }
+
+  private static URL url(Path file) {
+    try {
+      return file.toUri().toURL();
+    } catch (MalformedURLException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.rankmesh.cli.client;
+
+import io.rankmesh.EventSubscription;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Waits for results of the mesh in the main thread of a program. */
+public final class Await {
+  private Await() {}
+
+  /** Returns the value of the stage, or throws its exception without a wrapper. */
+  public static <T> T value(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Closes a subscription, and waits until its consumer has handled the events that arrived. */
+  public static void closed(EventSubscription events) {
+    events.close();
+    value(events.whenTerminated().handle((done, lost) -> done));
+  }
+
+  /** Removes a shutdown hook that handled an interruption of the wait. */
+  public static void removeHook(Thread interrupted) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(interrupted);
+    } catch (IllegalStateException e) {
+      // The hook is already running.
+    }
+  }
+}

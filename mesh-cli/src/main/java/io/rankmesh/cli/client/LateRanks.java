@@ -1,0 +1,35 @@
+package io.rankmesh.cli.client;
+
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.SnapshotFilter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Reports which ranks delay a request. */
+public final class LateRanks {
+  private static final long LATE_MS = 5_000;
+
+  private LateRanks() {}
+
+  /** Logs the ranks that have not started after 5 s, unless the operation has completed. */
+  public static void report(
+      Mesh mesh, SnapshotFilter worlds, CompletableFuture<?> operation, Consumer<String> log) {
+    CompletableFuture.delayedExecutor(LATE_MS, TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              if (!operation.isDone()) {
+                print(mesh, worlds, log);
+              }
+            });
+  }
+
+  private static void print(Mesh mesh, SnapshotFilter worlds, Consumer<String> log) {
+    mesh.snapshot(worlds)
+        .thenAccept(
+            snapshot ->
+                snapshot.worlds().stream()
+                    .flatMap(world -> world.pending().stream())
+                    .forEach(late -> log.accept(late.toString())));
+  }
+}

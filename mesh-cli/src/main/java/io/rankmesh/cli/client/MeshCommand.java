@@ -1,0 +1,144 @@
+package io.rankmesh.cli.client;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.Mesh;
+import io.rankmesh.MeshException;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.cli.options.NodeOptions;
+import io.rankmesh.report.Report;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.WorldId;
+import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+
+/** Base class of the commands for a running mesh: common options, connection and output. */
+public abstract class MeshCommand implements Callable<Integer> {
+  @Spec protected CommandSpec spec;
+  @Mixin private NodeOptions options;
+
+  @Option(names = "--json", description = "Print the result as JSON to stdout.")
+  private boolean json;
+
+  @Override
+  public final Integer call() {
+    check();
+    try (Connection connection = new Connection(settings())) {
+      return run(connection);
+    }
+  }
+
+  /**
+   * Runs another command for a running mesh with this connection. Errors are printed to stderr.
+   *
+   * @param command names and arguments, such as {@code rank restart train[3]}
+   * @return the exit code
+   */
+  protected final int runOther(Connection connection, List<String> command) {
+    CommandLine root = Arguments.register(new CommandLine(spec.root().userObject().getClass()));
+    ParseResult parsed = root.parseArgs(command.toArray(String[]::new));
+    while (parsed.hasSubcommand()) {
+      parsed = parsed.subcommand();
+    }
+    MeshCommand chosen = (MeshCommand) parsed.commandSpec().userObject();
+    try {
+      return chosen.run(connection);
+    } catch (RuntimeException e) {
+      chosen.log(chosen.spec.qualifiedName() + ": " + e.getMessage());
+      return ExitCode.SOFTWARE;
+    }
+  }
+
+  /**
+   * Returns the configuration of the client. It listens on a free port, even if the file configures
+   * the port of a node.
+   */
+  final Config settings() {
+    Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
+    // The end of the mesh is detected after six intervals, which must outlast a take-over.
+    defaults.put("mesh.client.subscription-renewal", "3s");
+    Config anyPort = ConfigFactory.parseMap(Map.of(NodeOptions.PORT, 0));
+    return options.load(NodeConfig.detached(), anyPort, defaults);
+  }
+
+  /** Throws a ParameterException if valid options can't be combined. */
+  protected void check() {}
+
+  /** Executes the command and returns its exit code. */
+  protected abstract int run(Connection connection);
+
+  /**
+   * Prints a result to stdout, and its problems to stderr.
+   *
+   * @return the exit code: 1 if the result has problems
+   */
+  protected final int print(Report report) {
+    out().println(json ? report.jsonLine() : report.text());
+    out().flush();
+    report.problems().forEach(problem -> log(spec.qualifiedName() + ": " + problem));
+    return report.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  /** Returns whether the user has requested JSON. */
+  protected final boolean isJson() {
+    return json;
+  }
+
+  /** Prints a line to stderr. */
+  protected final void log(String text) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println(text);
+    err.flush();
+  }
+
+  protected final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  public final Labels labels(String option, List<Labels> given) {
+    return Arguments.labels(spec.commandLine(), option, given);
+  }
+
+  protected final ParameterException invalid(String reason) {
+    return new ParameterException(spec.commandLine(), reason);
+  }
+
+  /**
+   * Returns the worlds with these names.
+   *
+   * @throws MeshException if one of them does not exist; the message lists the existing worlds
+   */
+  protected static List<WorldSnapshot> find(Mesh mesh, List<WorldId> names) {
+    SnapshotFilter filter = new SnapshotFilter(names, Labels.none(), Labels.none());
+    List<WorldSnapshot> found = Await.value(mesh.snapshot(filter)).worlds();
+    for (WorldId name : names) {
+      if (found.stream().noneMatch(world -> world.world().equals(name))) {
+        String existing =
+            Await.value(mesh.snapshot(SnapshotFilter.all())).worlds().stream()
+                .map(world -> world.world().name())
+                .collect(Collectors.joining(", "));
+        throw new MeshException(
+            "world %s: unknown; %s"
+                .formatted(
+                    name,
+                    existing.isEmpty() ? "there are no worlds" : "the worlds are " + existing));
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,140 @@
+package io.rankmesh.cli.client;
+
+import akka.Done;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.EventSubscription;
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Prints the output of worlds on a running mesh. Reads it from the hosts, which keep the latest
+ * lines of each proc.
+ */
+public final class WorldOutput implements AutoCloseable {
+  /** The output of a rank arrives late if its host is busy, and is not skipped. */
+  public static final Config PATIENT =
+      ConfigFactory.parseString("mesh.client { attach-timeout = 30s, inspect-timeout = 1m }");
+
+  private final Mesh mesh;
+  private final Duration stopMargin;
+  private final RankOutput output;
+  private final Printer printer;
+  private final Set<CompletableFuture<Done>> unread = ConcurrentHashMap.newKeySet();
+  private final Map<ProcId, Long> next = new ConcurrentHashMap<>(); // numbers of lines
+  private Optional<EventSubscription> events = Optional.empty();
+  private volatile boolean isMissing;
+
+  /** Prints a line of a proc; {@code number} counts from 0 since the start of its process. */
+  @FunctionalInterface
+  public interface Printer {
+    void print(ProcId proc, long number, String line);
+  }
+
+  public WorldOutput(Mesh mesh, Config client, RankOutput output) {
+    this(mesh, client, output, (proc, number, line) -> output.add(proc, System.out, line));
+  }
+
+  /**
+   * @param client the settings {@code mesh.client}
+   * @param output prints messages about missing output
+   */
+  public WorldOutput(Mesh mesh, Config client, RankOutput output, Printer printer) {
+    this.mesh = mesh;
+    this.stopMargin = client.getDuration("stop-margin");
+    this.output = output;
+    this.printer = printer;
+  }
+
+  /** Begins to print the output of these worlds, including those that are created later. */
+  public void print(SnapshotFilter filter) {
+    events = Optional.of(Await.value(mesh.events(filter, this::onEvent)));
+  }
+
+  /**
+   * Handles an event of the worlds, if {@link #print(SnapshotFilter)} has not subscribed to them.
+   */
+  public void onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.Current current) {
+      current.snapshot().worlds().stream().map(WorldSnapshot::world).forEach(this::begin);
+    } else if (event instanceof WorldEvent.Created created) {
+      begin(created.world());
+    }
+  }
+
+  private void begin(WorldId world) {
+    CompletableFuture<Done> end =
+        print(SliceName.all(world), 0, true).thenCompose(EventSubscription::whenTerminated);
+    unread.add(end);
+    end.exceptionally(this::explain).thenRun(() -> unread.remove(end));
+  }
+
+  /**
+   * Begins to print the output of some ranks of a world.
+   *
+   * @param lastLines number of lines of each rank to begin with; 0: all
+   * @param follow whether to continue until the end of the world
+   */
+  public CompletableFuture<EventSubscription> print(
+      SliceName ranks, int lastLines, boolean follow) {
+    return mesh.admin().output(ranks, lastLines, follow, log -> print(log, lastLines > 0));
+  }
+
+  private void print(ProcLog log, boolean mayBeginLater) {
+    if (log instanceof ProcLog.None none) {
+      isMissing = true;
+      output.add(none.proc(), System.err, "no output: " + none.why());
+      return;
+    }
+    ProcLog.Lines part = (ProcLog.Lines) log;
+    long expected = next.getOrDefault(part.proc(), mayBeginLater ? part.first() : 0);
+    if (part.first() > expected) {
+      output.add(
+          part.proc(), System.err, (part.first() - expected) + " lines of output were dropped");
+    }
+    next.put(part.proc(), part.next());
+    long number = part.first();
+    for (String line : part.lines()) {
+      printer.print(part.proc(), number++, line);
+    }
+  }
+
+  /** Returns whether a rank has no output of its own, which has been printed with the reason. */
+  public boolean isMissing() {
+    return isMissing;
+  }
+
+  /** Waits until the output of all worlds has been printed that have ended. */
+  public void awaitEnd() {
+    CompletableFuture.allOf(unread.toArray(CompletableFuture[]::new))
+        .exceptionally(explained -> null)
+        .completeOnTimeout(null, stopMargin.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  private Done explain(Throwable failure) {
+    output.flush();
+    System.err.println(failure.getMessage());
+    return Done.getInstance();
+  }
+
+  /** Prints what the ranks have written so far, and ends. */
+  @Override
+  public void close() {
+    events.ifPresent(EventSubscription::close);
+    awaitEnd();
+  }
+}

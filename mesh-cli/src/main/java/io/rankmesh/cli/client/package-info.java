@@ -1,0 +1,5 @@
+/**
+ * What all commands for a running mesh share: the connection, and the printing of results, progress
+ * and rank output. Contains no concrete command.
+ */
+package io.rankmesh.cli.client;

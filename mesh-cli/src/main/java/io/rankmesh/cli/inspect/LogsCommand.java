@@ -1,0 +1,95 @@
+package io.rankmesh.cli.inspect;
+
+import akka.Done;
+import io.rankmesh.EventSubscription;
+import io.rankmesh.cli.client.Await;
+import io.rankmesh.cli.client.Connection;
+import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.cli.client.OutputWatch;
+import io.rankmesh.cli.client.RankOutput;
+import io.rankmesh.cli.client.WorldOutput;
+import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.report.Report;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.SliceName;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mesh logs}. */
+@Command(
+    name = "logs",
+    description = {
+      "Prints the last output of ranks, stdout and stderr, with the rank in front of each line.",
+      "Equal lines of several ranks are printed once. The lines of a single rank are printed"
+          + " unchanged.",
+      "Also works for some time after the ranks have ended. With --json, prints one document per"
+          + " line."
+    })
+public final class LogsCommand extends MeshCommand {
+  @Parameters(
+      paramLabel = "WORLD[SLICE]",
+      description = "All ranks (train), one rank (train[3]) or a slice (train[host=0]).")
+  private SliceName where;
+
+  @Option(
+      names = "--lines",
+      paramLabel = "N",
+      description = "Begin with the last N lines of each rank.",
+      converter = Arguments.Count.class)
+  private Optional<Integer> lines = Optional.empty();
+
+  @Option(
+      names = "--follow",
+      description =
+          "Continue until the world has ended, or until Ctrl-C. Includes ranks that start later or"
+              + " again.")
+  private boolean follow;
+
+  private final CompletableFuture<Done> unread = new CompletableFuture<>();
+  private volatile boolean hasPrinted;
+
+  @Override
+  protected int run(Connection connection) {
+    boolean isOneRank = where.rank().isPresent();
+    try (OutputWatch stdout = new OutputWatch();
+        RankOutput output = new RankOutput(true)) {
+      WorldOutput.Printer printer =
+          isOneRank || isJson()
+              ? this::print
+              : (proc, number, line) ->
+                  output.add(proc, System.out, Report.ofLine(proc, number, line).text());
+      WorldOutput world =
+          new WorldOutput(
+              connection.attach(),
+              connection.settings(),
+              output,
+              (proc, number, line) -> {
+                hasPrinted = true;
+                printer.print(proc, number, line);
+              });
+      try (EventSubscription logs = Await.value(world.print(where, lines.orElse(0), follow))) {
+        Await.value(
+            CompletableFuture.anyOf(
+                logs.whenTerminated(),
+                stdout.whenUnread().copy(),
+                output.whenUnread().copy(),
+                unread));
+      }
+      if (!hasPrinted && !follow && !world.isMissing()) {
+        log(where + " has not printed anything");
+      }
+      return world.isMissing() && !hasPrinted ? ExitCode.SOFTWARE : ExitCode.OK;
+    }
+  }
+
+  private void print(ProcId proc, long number, String line) {
+    print(Report.ofLine(proc, number, line));
+    if (out().checkError()) {
+      unread.complete(Done.getInstance());
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.rankmesh.cli.node;
+
+import io.rankmesh.cli.client.Connection;
+import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.report.Report;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code mesh down}. */
+@Command(
+    name = "down",
+    description = {
+      "Declares that unreachable nodes have stopped.",
+      "The mesh then continues without them. You must be sure that the nodes and their ranks have"
+          + " stopped; otherwise a control plane or a rank may run twice. Give any surviving member"
+          + " with --seed. No control plane is needed."
+    })
+public final class DownCommand extends MeshCommand {
+  @Parameters(
+      paramLabel = "NODE",
+      arity = "1..*",
+      description = "Address of a stopped node, such as 10.0.0.1:25520.")
+  private List<String> nodes;
+
+  private record Result(List<String> downed, List<String> unreachable) {}
+
+  @Override
+  protected int run(Connection connection) {
+    List<String> others = connection.down(nodes);
+    String text = "downed " + String.join(", ", nodes);
+    if (!others.isEmpty()) {
+      text += "\nstill unreachable: " + String.join(", ", others);
+    }
+    return print(new Report(text, new Result(nodes, others)));
+  }
+}

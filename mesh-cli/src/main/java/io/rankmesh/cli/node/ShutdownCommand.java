@@ -1,0 +1,19 @@
+package io.rankmesh.cli.node;
+
+import io.rankmesh.Mesh;
+import io.rankmesh.cli.client.Await;
+import io.rankmesh.cli.client.Connection;
+import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.report.WorldStopReport;
+import picocli.CommandLine.Command;
+
+/** {@code mesh shutdown}. */
+@Command(name = "shutdown", description = "Stops every world, every host and the control plane.")
+public final class ShutdownCommand extends MeshCommand {
+  @Override
+  protected int run(Connection connection) {
+    Mesh mesh = connection.attach();
+    log("stopping every world, every host and the control plane");
+    return print(WorldStopReport.ofMesh(Await.value(mesh.admin().shutdown())));
+  }
+}

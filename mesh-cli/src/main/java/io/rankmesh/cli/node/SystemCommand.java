@@ -1,0 +1,173 @@
+package io.rankmesh.cli.node;
+
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import io.rankmesh.MeshException;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.cli.options.NodeOptions;
+import io.rankmesh.http.MeshHttp;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code mesh system}. */
+@Command(
+    name = "system",
+    description = {
+      "Runs a control plane node until the mesh stops it.",
+      "Without --seed and --discover, the node creates a new cluster, which hosts and clients join at"
+          + " its address.",
+      "Run one node, or three. Give each of them the same --discover, or the addresses of all three as"
+          + " seeds."
+    })
+public final class SystemCommand extends NodeCommand {
+  private static final String STORE = "mesh.store.directory";
+  private static final String JOURNAL = "mesh.journal.file";
+  private static final String HTTP = "mesh.http.address";
+  private static final String OFF = "off";
+
+  /** Stands for the user's state directory until the address of the node is known. */
+  private static final String DEFAULT = "default";
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = {
+        "Number of control plane nodes of the mesh. It works while more than half of them run."
+            + " Default: 3 with --discover, the number of seeds if this node is one of them, else 1."
+      },
+      converter = Arguments.Count.class)
+  private Optional<Integer> nodes = Optional.empty();
+
+  @Option(
+      names = "--force-new-cluster",
+      description = {
+        "Create a cluster from this node's store without waiting for other nodes. Add --nodes 1 to"
+            + " recover from the loss of a majority. Stop all other nodes first, or ranks may run"
+            + " twice. Use it for one start only."
+      })
+  private boolean forceNewCluster;
+
+  @Option(
+      names = "--store",
+      paramLabel = "DIR",
+      description = {
+        "Directory for the state of the mesh, which the node finds when it is started again; off: only"
+            + " in memory. Default: rankmesh/HOST_PORT in the user's state directory, or off with"
+            + " --port 0."
+      })
+  private Optional<String> store = Optional.empty();
+
+  @Option(
+      names = "--journal",
+      paramLabel = "FILE",
+      description = {
+        "File for the events of all worlds, one JSON document per line; off: none."
+            + " Default: journal.jsonl in the directory of --store."
+      })
+  private Optional<String> journal = Optional.empty();
+
+  @Option(
+      names = "--http",
+      paramLabel = "[HOST:]PORT",
+      description = {
+        "Serve the API, metrics and health checks over HTTP, on loopback unless HOST is given. Port 0"
+            + " selects a free port. Prints a URL that logs in."
+      })
+  private Optional<String> http = Optional.empty();
+
+  @Option(
+      names = "--http-token",
+      paramLabel = "FILE",
+      description = {
+        "File with the token for HTTP requests; created if it does not exist. Default: a new token"
+            + " for each start, in a temporary file."
+      })
+  private Optional<String> httpToken = Optional.empty();
+
+  @Override
+  public Integer call() {
+    Map<String, Object> options = new HashMap<>();
+    nodes.ifPresent(number -> options.put("mesh.control-plane-nodes", number));
+    if (forceNewCluster) {
+      options.put("mesh.force-new-cluster", true);
+    }
+    store.ifPresent(directory -> options.put(STORE, directory));
+    journal.ifPresent(file -> options.put(JOURNAL, file));
+    http.ifPresent(address -> options.put(HTTP, address));
+    httpToken.ifPresent(file -> options.put("mesh.http.token-file", file));
+    Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(Arguments.DEFAULT_PORT));
+    defaults.put(STORE, DEFAULT);
+    defaults.put(JOURNAL, DEFAULT);
+    return run(
+        "system",
+        NodeConfig.withRoles(MeshRoles.SYSTEM),
+        ConfigFactory.parseMap(options),
+        defaults);
+  }
+
+  @Override
+  void onStarted(ActorSystem<?> system) {
+    if (!system.settings().config().getString(HTTP).equals(OFF)) {
+      MeshHttp server = MeshHttp.start(system);
+      System.out.println("system serves HTTP at " + server.address());
+      System.out.println("the HTTP token is in " + server.tokenFile());
+      System.out.println("to log in, paste this URL into a browser: " + loginUrl(server));
+    }
+  }
+
+  /** Reveals the token only to a terminal, because other users may read logs and job output. */
+  private static String loginUrl(MeshHttp server) {
+    return isOutputATerminal()
+        ? server.loginUrl().toString()
+        : server.loginUrl().resolve("/") + "#token=$(cat " + server.tokenFile() + ")";
+  }
+
+  /** {@link System#console} can't tell: on some JDKs, it also exists for redirected output. */
+  private static boolean isOutputATerminal() {
+    try {
+      Process test = new ProcessBuilder("test", "-t", "1").redirectOutput(Redirect.INHERIT).start();
+      return test.onExit().join().exitValue() == 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  Config complete(Config config) {
+    String stored = config.getString(STORE);
+    String directory = stored.equals(DEFAULT) ? directory(config) : stored;
+    String file = config.getString(JOURNAL);
+    if (file.equals(DEFAULT)) {
+      file = directory.equals(OFF) ? OFF : Path.of(directory, "journal.jsonl").toString();
+    }
+    return config
+        .withValue(STORE, ConfigValueFactory.fromAnyRef(directory))
+        .withValue(JOURNAL, ConfigValueFactory.fromAnyRef(file));
+  }
+
+  private static String directory(Config config) {
+    int port = config.getInt(NodeOptions.PORT);
+    if (port == 0) {
+      return OFF;
+    }
+    try {
+      return StateDirectory.of(System.getenv(), config.getString(NodeOptions.HOSTNAME), port)
+          .toString();
+    } catch (IOException e) {
+      throw new MeshException(
+          "store: "
+              + e.getMessage()
+              + "; choose a directory with --store, or keep the state in memory with --store off");
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package io.rankmesh.cli.options;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+
+/** Converters for command line arguments. The error for an invalid value describes a valid one. */
+public final class Arguments {
+  /** Default port of the control plane. */
+  public static final int DEFAULT_PORT = 25520;
+
+  /** Address of a control plane on this machine with the default port. */
+  public static final String DEFAULT_SEED =
+      "akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + DEFAULT_PORT;
+
+  private static final int LAST_PORT = 65_535;
+  private static final Duration LONGEST = Duration.ofHours(24);
+
+  private Arguments() {}
+
+  /** Registers the converters for the types of the mesh with a command and its subcommands. */
+  public static CommandLine register(CommandLine line) {
+    return line.registerConverter(WorldId.class, checked(WorldId::new))
+        .registerConverter(ProcId.class, checked(Arguments::proc))
+        .registerConverter(HostId.class, checked(HostId::parse))
+        .registerConverter(SliceName.class, checked(SliceName::parse))
+        .registerConverter(Shape.class, checked(Arguments::shape))
+        .registerConverter(Duration.class, Arguments::duration)
+        .registerConverter(Labels.class, Arguments::label);
+  }
+
+  private static <T> ITypeConverter<T> checked(Function<String, T> parser) {
+    return text -> {
+      try {
+        return parser.apply(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    };
+  }
+
+  private static ProcId proc(String text) {
+    require(!text.matches("[\\w-]+"), "name a rank, such as " + text + "[0]", text);
+    return ProcId.parse(text);
+  }
+
+  private static void require(boolean valid, String rule, String text) {
+    if (!valid) {
+      throw new TypeConversionException("must " + rule + ", was " + text);
+    }
+  }
+
+  private static Shape shape(String text) {
+    Shape shape = Shape.parse(text);
+    require(shape.isKnown(), "look like host=2,slot=4", text);
+    return shape;
+  }
+
+  static Duration duration(String text) {
+    require(text.matches("\\d{1,9}(ms|s|m|h)"), "be a number with ms, s, m or h, such as 5s", text);
+    Duration time = ConfigFactory.parseMap(Map.of("time", text)).getDuration("time");
+    require(!time.isZero() && time.compareTo(LONGEST) <= 0, "be more than 0 and at most 24h", text);
+    return time;
+  }
+
+  static Labels label(String text) {
+    int equals = text.indexOf('=');
+    require(equals > 0, "look like key=value", text);
+    return Labels.of(text.substring(0, equals), text.substring(equals + 1));
+  }
+
+  /**
+   * Combines the labels that were given for an option.
+   *
+   * @throws ParameterException if a key has two values
+   */
+  public static Labels labels(CommandLine line, String option, List<Labels> given) {
+    Labels all = Labels.none();
+    for (Labels label : given) {
+      for (Map.Entry<String, String> entry : label.entries().entrySet()) {
+        String before = all.entries().getOrDefault(entry.getKey(), entry.getValue());
+        if (!before.equals(entry.getValue())) {
+          throw new ParameterException(
+              line,
+              "Invalid value for option '%s': %s has two values, %s and %s"
+                  .formatted(option, entry.getKey(), before, entry.getValue()));
+        }
+        all = all.with(entry.getKey(), entry.getValue());
+      }
+    }
+    return all;
+  }
+
+  /**
+   * The address of a node, or only its host and port. The cluster of an application can have any
+   * name.
+   */
+  public static final class Seed implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      String node = text.contains("://") ? text : "akka://" + NodeConfig.SYSTEM_NAME + "@" + text;
+      require(isNode(node), "look like 127.0.0.1:25520 or " + DEFAULT_SEED, text);
+      return node;
+    }
+
+    static boolean isNode(String text) {
+      try {
+        URI uri = new URI(text);
+        return "akka".equals(uri.getScheme())
+            && uri.getUserInfo() != null
+            && uri.getUserInfo().matches("[a-zA-Z0-9][a-zA-Z0-9_-]*")
+            && uri.getHost() != null
+            && uri.getPort() > 0
+            && uri.getPort() <= LAST_PORT
+            && uri.getPath().isEmpty();
+      } catch (URISyntaxException e) {
+        return false;
+      }
+    }
+  }
+
+  /** The source of a list of control plane nodes. */
+  static final class Source implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      try {
+        NodeConfig.detached().discover(text);
+        return text;
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+
+  /** The name of an actor. */
+  public static final class ActorName implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      require(ActorId.isActorName(text), "look like [A-Za-z_][A-Za-z0-9_-]*", text);
+      return text;
+    }
+  }
+
+  /** A JSON document. The receiver checks its content. */
+  public static final class Json implements ITypeConverter<String> {
+    private static final ObjectMapper MAPPER =
+        new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    @Override
+    public String convert(String text) throws JsonProcessingException {
+      String example = "be JSON, such as {\"text\": \"hello\"}";
+      try {
+        require(!MAPPER.readTree(text).isMissingNode(), example, "empty");
+      } catch (JsonProcessingException e) {
+        require(false, example, text + ": " + e.getOriginalMessage());
+      }
+      return text;
+    }
+  }
+
+  /** An integer in a range. */
+  private abstract static class Range implements ITypeConverter<Integer> {
+    private final int first;
+    private final int last;
+
+    Range(int first, int last) {
+      this.first = first;
+      this.last = last;
+    }
+
+    @Override
+    public Integer convert(String text) {
+      boolean valid = text.matches("\\d{1,9}") && Integer.parseInt(text) >= first;
+      String rule = last == Integer.MAX_VALUE ? "at least " + first : "in " + first + ".." + last;
+      require(valid && Integer.parseInt(text) <= last, "be " + rule, text);
+      return Integer.valueOf(text);
+    }
+  }
+
+  /** A port to listen on; 0 selects a free port. */
+  public static final class Port extends Range {
+    Port() {
+      super(0, LAST_PORT);
+    }
+  }
+
+  /** A rank. */
+  public static final class RankNumber extends Range {
+    RankNumber() {
+      super(0, Integer.MAX_VALUE);
+    }
+  }
+
+  /** A positive number. */
+  public static final class Count extends Range {
+    Count() {
+      super(1, Integer.MAX_VALUE);
+    }
+  }
+
+  /** A number of processes that one machine can run. */
+  public static final class ProcessCount extends Range {
+    ProcessCount() {
+      super(1, 64);
+    }
+  }
+}

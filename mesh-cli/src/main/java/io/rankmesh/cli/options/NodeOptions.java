@@ -1,0 +1,141 @@
+package io.rankmesh.cli.options;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.cli.application.ClassPath;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * The options that all nodes and clients share. Options override the configuration file, and the
+ * file overrides the defaults.
+ */
+public final class NodeOptions {
+  public static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
+  public static final String PORT = "akka.remote.artery.canonical.port";
+  public static final String DISCOVERY = "mesh.discovery.source";
+  public static final String OFF = "off";
+  private static final String SEEDS = "akka.cluster.seed-nodes";
+
+  @ArgGroup private Others others = new Others();
+
+  @Option(
+      names = "--bind",
+      paramLabel = "HOST",
+      description = "Host name or address of this machine that the other nodes can reach.")
+  private Optional<String> bind = Optional.empty();
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "Settings (HOCON). They override the defaults, and options override them.")
+  private Optional<Path> file = Optional.empty();
+
+  @ArgGroup private TlsOptions tls = new TlsOptions();
+
+  /** How to find the other nodes. These options exclude each other. */
+  private static final class Others {
+    @Option(
+        names = "--seed",
+        paramLabel = "ADDRESS",
+        description = {"A node of the mesh, such as 127.0.0.1:25520. Can be repeated."},
+        converter = Arguments.Seed.class)
+    private List<String> seeds = List.of();
+
+    @Option(
+        names = "--discover",
+        paramLabel = "SOURCE",
+        description = {
+          "Find the mesh without --seed, through a list of its control plane nodes: dns:NAME for the"
+              + " addresses of a DNS name, config:NAME for a service in the file of --config, or"
+              + " kubernetes:SELECTOR for the pods with these labels."
+        },
+        converter = Arguments.Source.class)
+    private Optional<String> source = Optional.empty();
+  }
+
+  /**
+   * Returns the complete configuration of a node or client.
+   *
+   * @param options settings that override the file
+   * @param defaults settings that the file overrides; must have a port and seeds
+   * @throws IllegalArgumentException if the file can't be read or contains an invalid seed, or if
+   *     the host name or the keys can't be used
+   */
+  public Config load(NodeConfig node, Config options, Map<String, Object> defaults) {
+    Config settings =
+        options
+            .withFallback(file.map(NodeOptions::read).orElseGet(ConfigFactory::empty))
+            .withFallback(ConfigFactory.parseMap(defaults));
+    String hostname = bind.orElse(settings.getString(HOSTNAME));
+    if (hostname.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--bind is empty; give the address of this machine, such as 10.0.0.1");
+    }
+    if (!hostname.contains(":") && !Arguments.Seed.isNode("akka://mesh@" + hostname + ":1")) {
+      throw new IllegalArgumentException(
+          "host name "
+              + hostname
+              + ": other nodes can't use it; a name has letters, digits, '-' and '.', but no '_'");
+    }
+    if (hostname.equals("0.0.0.0") || hostname.equals("::")) {
+      throw new IllegalArgumentException(
+          "host name "
+              + hostname
+              + ": other nodes can't use it; give the address of this machine, and to listen on all"
+              + " addresses set akka.remote.artery.bind.hostname with --config");
+    }
+    findOthers(node, settings);
+    tls.warnIfInsecure();
+    return tls.applyTo(node)
+        .address(hostname, settings.getInt(PORT))
+        .over(settings.withFallback(ConfigFactory.defaultApplication()));
+  }
+
+  /** The option for seeds overrides a source in the file. */
+  private void findOthers(NodeConfig node, Config settings) {
+    List<String> seeds = others.seeds;
+    String found =
+        others.source.orElse(settings.hasPath(DISCOVERY) ? settings.getString(DISCOVERY) : OFF);
+    if (seeds.isEmpty() && !found.equals(OFF)) {
+      node.discover(found);
+      if (found.startsWith("kubernetes:")) {
+        ClassPath.addKubernetes();
+      }
+    } else {
+      node.seeds(seeds.isEmpty() ? seedsOf(settings) : seeds);
+    }
+  }
+
+  /** Returns the default settings for {@link #load}. */
+  public static Map<String, Object> defaults(int port, String... seeds) {
+    return Map.of(HOSTNAME, "127.0.0.1", PORT, port, SEEDS, List.of(seeds));
+  }
+
+  private static List<String> seedsOf(Config settings) {
+    try {
+      return settings.getStringList(SEEDS).stream().map(new Arguments.Seed()::convert).toList();
+    } catch (TypeConversionException e) {
+      throw new IllegalArgumentException(SEEDS + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static Config read(Path file) {
+    if (!Files.isReadable(file)) {
+      throw new IllegalArgumentException(file + ": the file does not exist or can't be read");
+    }
+    try {
+      return ConfigFactory.parseFile(file.toFile()).resolve();
+    } catch (ConfigException e) {
+      throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
+    }
+  }
+}

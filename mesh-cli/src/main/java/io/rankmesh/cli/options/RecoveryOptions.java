@@ -1,0 +1,83 @@
+package io.rankmesh.cli.options;
+
+import com.typesafe.config.Config;
+import io.rankmesh.WorldSpec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options for worlds that lose ranks. */
+public final class RecoveryOptions {
+  /** What happens to a world that has lost ranks. */
+  enum Recovery {
+    EVICT("evict"),
+    RESPAWN("respawn"),
+    RESTART_ALL("restart-all");
+
+    private final String text;
+
+    Recovery(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--recovery",
+      paramLabel = "evict|respawn|restart-all",
+      description =
+          "What happens when ranks are lost: stop the world if they do not return (programs continue"
+              + " on the other ranks), restart them, or restart all ranks. Default: evict.")
+  private Recovery recovery = Recovery.EVICT;
+
+  @Option(
+      names = "--max-restarts",
+      paramLabel = "N",
+      description =
+          "Maximum number of restarts of a rank, or of the world with restart-all, within"
+              + " --restart-window. Default: mesh.client.max-restarts (3).",
+      converter = Arguments.Count.class)
+  private Optional<Integer> maxRestarts = Optional.empty();
+
+  @Option(
+      names = "--restart-window",
+      paramLabel = "TIME",
+      description =
+          "Period in which restarts are counted. Default: mesh.client.restart-window (5m).")
+  private Optional<Duration> restartWindow = Optional.empty();
+
+  /** Throws a ParameterException if the options can't be combined. */
+  public void check() {
+    if (recovery == Recovery.EVICT && (maxRestarts.isPresent() || restartWindow.isPresent())) {
+      throw new ParameterException(
+          command.commandLine(),
+          "--max-restarts and --restart-window require --recovery respawn or restart-all");
+    }
+  }
+
+  /**
+   * Adds the recovery to a specification.
+   *
+   * @param settings returns the settings {@code mesh.client}, if they are needed
+   */
+  public WorldSpec addTo(WorldSpec spec, Supplier<Config> settings) {
+    if (recovery == Recovery.EVICT) {
+      return spec;
+    }
+    Config client = settings.get();
+    int max = maxRestarts.orElse(client.getInt("max-restarts"));
+    Duration window = restartWindow.orElse(client.getDuration("restart-window"));
+    return recovery == Recovery.RESPAWN ? spec.respawn(max, window) : spec.restartAll(max, window);
+  }
+}

@@ -1,0 +1,51 @@
+package io.rankmesh.cli.options;
+
+import io.rankmesh.NodeConfig;
+import io.rankmesh.TlsKeys;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options for TLS. They exclude each other, and override all settings. */
+public final class TlsOptions {
+  public static final String SETTING = "mesh.tls";
+  public static final String WARNING =
+      "warning: --insecure turns TLS off; everyone who can connect to a node, including other users"
+          + " of its machine, can control the mesh and run programs as its owner";
+
+  @Option(
+      names = "--tls",
+      paramLabel = "DIR",
+      description =
+          "Use the keys in this directory of `mesh tls new`. Default: the user's keys in"
+              + " ~/.local/state/rankmesh/keys, which the first command creates.")
+  private Optional<Path> directory = Optional.empty();
+
+  @Option(
+      names = "--insecure",
+      description = "Use no TLS. Everyone who can connect to a node can run programs as its owner.")
+  private boolean insecure;
+
+  public void warnIfInsecure() {
+    if (insecure) {
+      System.err.println(WARNING);
+    }
+  }
+
+  /**
+   * Applies the options to a node in this JVM.
+   *
+   * @throws IllegalArgumentException if the keys can't be used
+   */
+  public NodeConfig applyTo(NodeConfig node) {
+    return insecure ? node.insecure() : directory.map(TlsKeys::in).map(node::tls).orElse(node);
+  }
+
+  /** Returns the same options for another command. */
+  public List<String> arguments() {
+    return insecure
+        ? List.of("--insecure")
+        : directory.map(keys -> List.of("--tls=" + keys.toAbsolutePath())).orElse(List.of());
+  }
+}

@@ -1,0 +1,2 @@
+/** Options and argument converters that several commands share. Contains no command. */
+package io.rankmesh.cli.options;

@@ -1,0 +1,178 @@
+package io.rankmesh.cli.run;
+
+import akka.Done;
+import io.rankmesh.MeshException;
+import io.rankmesh.Restarts;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.cli.client.RankOutput;
+import io.rankmesh.report.ProblemsReport;
+import io.rankmesh.topology.ProcId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reports which ranks of a program fail, in order, and determines the exit code of the run.
+ * Thread-safe.
+ */
+final class RankFailures {
+  private static final int FAILED = 1;
+
+  /** In this time, most ranks fail that fail for the same reason. */
+  private static final long OTHERS_MS = 1000;
+
+  private static final Restarts ANY = new Restarts(1, Duration.ofMinutes(1));
+
+  private final WorldSpec spec;
+  private final boolean failFast;
+  private final RankOutput output;
+  private final Executor later;
+  private final Set<ProcId> completed = new HashSet<>();
+  private final Map<ProcId, WorldEvent.ProcJoined> joined = new HashMap<>();
+  private final Map<ProcId, RankFailure> failures = new LinkedHashMap<>();
+  private final CompletableFuture<Done> first = new CompletableFuture<>();
+  private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+
+  /**
+   * @param failFast whether all ranks are stopped when one has failed
+   * @param output the output of the ranks, which is printed up to a failure before its report
+   */
+  RankFailures(WorldSpec spec, boolean failFast, RankOutput output) {
+    this(
+        spec,
+        failFast,
+        output,
+        CompletableFuture.delayedExecutor(OTHERS_MS, TimeUnit.MILLISECONDS));
+  }
+
+  /**
+   * @param later runs a task when other ranks have had time to fail, too
+   */
+  RankFailures(WorldSpec spec, boolean failFast, RankOutput output, Executor later) {
+    this.spec = spec;
+    this.failFast = failFast;
+    this.output = output;
+    this.later = later;
+  }
+
+  /**
+   * Completes when all programs have ended: with 0, or with the exit code of the rank that probably
+   * caused the failures of the others. Fails if the control plane is lost.
+   */
+  CompletableFuture<Integer> exitCode() {
+    return exitCode;
+  }
+
+  /** Completes when a rank has failed. */
+  CompletableFuture<Done> first() {
+    return first;
+  }
+
+  void onMeshLost(Throwable reason) {
+    String why = reason == null ? "the connection was closed" : reason.getMessage();
+    exitCode.completeExceptionally(new MeshException("the mesh is lost: " + why));
+  }
+
+  synchronized void onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.ProcJoined started) {
+      joined.put(started.proc(), started);
+      onJoined(started.proc());
+    } else if (event instanceof WorldEvent.ProcLost lost && !lost.health().isStoppedOnRequest()) {
+      onLost(lost);
+    } else if (event instanceof WorldEvent.ProcCompleted ended) {
+      completed.add(ended.proc());
+    } else if (event instanceof WorldEvent.Completed) {
+      exitCode.complete(0);
+    } else if (event instanceof WorldEvent.Stopped) {
+      end(List.of());
+    } else if (event instanceof WorldEvent.Failed failed) {
+      end(isRestarted() ? failed.causes() : List.of());
+    } else if (event instanceof WorldEvent.Evicted evicted) {
+      end(evicted.causes());
+    }
+  }
+
+  private void onJoined(ProcId proc) {
+    if (failures.remove(proc) == null) {
+      return;
+    }
+    if (spec.restartsAll()) {
+      failures.clear();
+      log("all ranks were started again");
+    } else {
+      log(proc + " was started again");
+    }
+  }
+
+  private void onLost(WorldEvent.ProcLost lost) {
+    Optional<WorldEvent.ProcJoined> start = Optional.ofNullable(joined.get(lost.proc()));
+    RankFailure failure =
+        RankFailure.ofProc(
+            lost.proc(),
+            lost.health(),
+            Instant.now(),
+            start.map(WorldEvent.ProcJoined::node).orElse(""),
+            start.map(WorldEvent.ProcJoined::pid).orElse(0L));
+    failures.putIfAbsent(lost.proc(), failure);
+    if (failures.size() == 1) {
+      log(lost.proc() + " " + failure.cause());
+      first.complete(Done.getInstance());
+      if (!failFast && !isRestarted()) {
+        later.execute(this::reportOthers);
+      }
+    }
+  }
+
+  private synchronized void reportOthers() {
+    int running = spec.shape().size() - failures.size() - completed.size();
+    if (running > 0 && !exitCode.isDone()) {
+      String others = running == 1 ? "1 other rank continues" : running + " other ranks continue";
+      log(others + " (--fail-fast ends all at once)");
+    }
+  }
+
+  private boolean isRestarted() {
+    return spec.restarts(ANY).isPresent();
+  }
+
+  /**
+   * Reports the cause again, because the output of the others may have hidden it.
+   *
+   * @param causes those of the control plane, which knows the restarts; else empty
+   */
+  private void end(List<String> causes) {
+    if (exitCode.isDone()) {
+      return;
+    }
+    causes.forEach(this::log);
+    WorldProblems problems = WorldProblems.of(failures.values());
+    int all = spec.shape().size();
+    if (causes.isEmpty() && (failures.size() > 1 || failFast && !failures.isEmpty() && all > 1)) {
+      log(
+          "%s of %s ranks %s failed\n%s"
+              .formatted(
+                  failures.size(),
+                  all,
+                  failures.size() == 1 ? "has" : "have",
+                  ProblemsReport.text(problems, spec.shape())));
+    }
+    exitCode.complete(problems.first().flatMap(RankFailure::exitCode).orElse(FAILED));
+  }
+
+  private void log(String text) {
+    output.flush();
+    System.err.println("mesh run: " + text);
+  }
+}

@@ -1,0 +1,218 @@
+package io.rankmesh.cli.top;
+
+import java.io.IOError;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jline.keymap.BindingReader;
+import org.jline.keymap.KeyMap;
+import org.jline.terminal.Attributes;
+import org.jline.terminal.Attributes.ControlChar;
+import org.jline.terminal.Attributes.LocalFlag;
+import org.jline.terminal.Size;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import org.jline.terminal.TerminalBuilder.SystemOutput;
+import org.jline.utils.AttributedString;
+import org.jline.utils.Display;
+import org.jline.utils.InfoCmp.Capability;
+import org.jline.utils.ShutdownHooks;
+
+/**
+ * Draws on the whole terminal and reads keys, until it is closed or the program ends. Then the
+ * terminal is as before.
+ */
+final class FullScreen implements AutoCloseable {
+  private static final String TYPED = "typed";
+  private static final String INTERRUPT = "interrupt";
+  private static final long KEY_TIMEOUT_MS = 100;
+
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private final ShutdownHooks.Task onExit = this::restore;
+  private final Terminal terminal;
+  private final Attributes before;
+  private final Display display;
+  private boolean isEnded; // used by the thread of the view
+  private boolean isRestored; // guarded by this
+
+  /** What the terminal shows. Only used by the thread that runs {@link #show}. */
+  interface View {
+    /** Returns at most {@code rows} lines. Longer lines than the terminal are cut. */
+    List<AttributedString> lines(int rows, int columns);
+
+    /**
+     * Handles a key: the typed character, or {@code up}, {@code down}, {@code left}, {@code right},
+     * {@code page up}, {@code page down}, {@code home}, {@code end}, {@code enter}, {@code
+     * backspace} or {@code escape}.
+     *
+     * @return false to end
+     */
+    boolean onKey(String key);
+  }
+
+  private FullScreen() throws IOException {
+    // Else the thread that reads keys changes the settings of the terminal, also after the end.
+    System.setProperty(TerminalBuilder.PROP_NON_BLOCKING_READS, "false");
+    ShutdownHooks.add(onExit); // before that of the terminal, which closes it
+    try {
+      terminal =
+          TerminalBuilder.builder()
+              .systemOutput(SystemOutput.SysOut)
+              .exec(true)
+              .jni(false)
+              .dumb(false)
+              .build();
+    } catch (IOException | RuntimeException e) {
+      ShutdownHooks.remove(onExit);
+      throw e;
+    }
+    before = terminal.enterRawMode();
+    Attributes keys = terminal.getAttributes();
+    keys.setLocalFlag(LocalFlag.ISIG, false); // Ctrl-C and Ctrl-Z are keys
+    keys.setControlChar(ControlChar.VMIN, 1);
+    keys.setControlChar(ControlChar.VTIME, 0);
+    terminal.setAttributes(keys);
+    terminal.puts(Capability.enter_ca_mode);
+    terminal.puts(Capability.keypad_xmit);
+    terminal.puts(Capability.cursor_invisible);
+    display = new Display(terminal, true);
+    terminal.handle(Terminal.Signal.WINCH, signal -> post(() -> {}));
+  }
+
+  /** Returns the screen; empty if the input or the output is no terminal that can be controlled. */
+  static Optional<FullScreen> open() {
+    String type = System.getenv().getOrDefault("TERM", "dumb");
+    if (type.startsWith("dumb")) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(new FullScreen());
+    } catch (IOException | IllegalStateException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Cuts the list to this number of lines, or adds empty ones. */
+  static void resize(List<AttributedString> lines, int rows) {
+    while (lines.size() < rows) {
+      lines.add(AttributedString.EMPTY);
+    }
+    lines.subList(Math.max(0, rows), lines.size()).clear();
+  }
+
+  /** Runs a task on the thread of the view, then draws the view again. */
+  void post(Runnable task) {
+    tasks.add(task);
+  }
+
+  /** Shows a view until it ends, or until the connection to the terminal is lost. */
+  void show(View view) {
+    Thread keys = new Thread(() -> readKeys(view), "keys");
+    keys.setDaemon(true);
+    keys.start();
+    while (!isEnded) {
+      draw(view);
+      try {
+        for (Runnable next = tasks.take(); next != null; next = tasks.poll()) {
+          next.run();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+    }
+  }
+
+  private void draw(View view) {
+    Size size = terminal.getSize();
+    int rows = Math.max(1, size.getRows());
+    int columns = Math.max(1, size.getColumns());
+    display.resize(rows, columns);
+    List<AttributedString> lines = new ArrayList<>(); // the display changes the list
+    view.lines(rows, columns).forEach(line -> lines.add(line.columnSubSequence(0, columns)));
+    resize(lines, rows);
+    display.update(lines, 0);
+  }
+
+  /** Reads a key when the view has handled the previous one. */
+  private void readKeys(View view) {
+    KeyMap<String> keys = keys();
+    BindingReader reader = new BindingReader(terminal.reader());
+    boolean isOpen = true;
+    while (isOpen) {
+      Optional<String> key = readKey(reader, keys);
+      CompletableFuture<Boolean> handled = new CompletableFuture<>();
+      post(
+          () -> {
+            isEnded = key.filter(view::onKey).isEmpty();
+            handled.complete(!isEnded);
+          });
+      isOpen = handled.join();
+    }
+  }
+
+  /** Returns the next key; empty after Ctrl-C, or when the connection to the terminal is lost. */
+  private static Optional<String> readKey(BindingReader reader, KeyMap<String> keys) {
+    try {
+      String key = reader.readBinding(keys);
+      return Optional.ofNullable(TYPED.equals(key) ? reader.getLastBinding() : key)
+          .filter(pressed -> !pressed.equals(INTERRUPT));
+    } catch (RuntimeException | IOError closed) {
+      return Optional.empty();
+    }
+  }
+
+  private KeyMap<String> keys() {
+    KeyMap<String> keys = new KeyMap<>();
+    keys.setAmbiguousTimeout(KEY_TIMEOUT_MS);
+    keys.setNomatch("");
+    keys.bind(TYPED, KeyMap.range(" -~"));
+    bind(keys, "up", Capability.key_up, "\033[A");
+    bind(keys, "down", Capability.key_down, "\033[B");
+    bind(keys, "right", Capability.key_right, "\033[C");
+    bind(keys, "left", Capability.key_left, "\033[D");
+    bind(keys, "page up", Capability.key_ppage, "\033[5~");
+    bind(keys, "page down", Capability.key_npage, "\033[6~");
+    bind(keys, "home", Capability.key_home, "\033[H");
+    bind(keys, "end", Capability.key_end, "\033[F");
+    keys.bind("enter", "\r", "\n");
+    keys.bind("backspace", "\177", "\b");
+    keys.bind("escape", "\033");
+    keys.bind(INTERRUPT, KeyMap.ctrl('C'));
+    return keys;
+  }
+
+  private void bind(KeyMap<String> keys, String name, Capability capability, String usual) {
+    keys.bind(name, usual);
+    String sent = KeyMap.key(terminal, capability);
+    if (sent != null) {
+      keys.bind(name, sent);
+    }
+  }
+
+  private synchronized void restore() {
+    if (!isRestored && terminal != null) {
+      isRestored = true;
+      terminal.puts(Capability.cursor_visible);
+      terminal.puts(Capability.keypad_local);
+      terminal.puts(Capability.exit_ca_mode);
+      terminal.flush();
+      terminal.setAttributes(before);
+    }
+  }
+
+  @Override
+  public void close() {
+    restore();
+    ShutdownHooks.remove(onExit);
+    try {
+      terminal.close();
+    } catch (IOException e) {
+      // The connection to the terminal is lost.
+    }
+  }
+}

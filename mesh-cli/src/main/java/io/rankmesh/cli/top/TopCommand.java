@@ -1,0 +1,48 @@
+package io.rankmesh.cli.top;
+
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.cli.client.Await;
+import io.rankmesh.cli.client.Connection;
+import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.report.OverviewReader;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mesh top}. */
+@Command(
+    name = "top",
+    description = {
+      "Shows the state of the mesh on one screen: failures first, then what holds up others.",
+      "Press ? for the keys. Without a terminal, or with --json, prints the state once."
+    })
+public final class TopCommand extends MeshCommand {
+  @Parameters(paramLabel = "WORLD", arity = "0..1", description = "Only this world.")
+  private Optional<WorldId> world = Optional.empty();
+
+  @Option(names = "--once", description = "Print the state once, also in a terminal.")
+  private boolean once;
+
+  @Override
+  protected int run(Connection connection) {
+    Mesh mesh = connection.attach();
+    world.ifPresent(name -> find(mesh, List.of(name)));
+    SnapshotFilter worlds = world.map(SnapshotFilter::world).orElseGet(SnapshotFilter::all);
+    if (!once && !isJson()) {
+      Optional<FullScreen> terminal = FullScreen.open();
+      if (terminal.isPresent()) {
+        try (FullScreen screen = terminal.get()) {
+          new TopSession(connection, screen, worlds, command -> runOther(connection, command))
+              .run(mesh);
+        }
+        return ExitCode.OK;
+      }
+    }
+    return print(Await.value(new OverviewReader(mesh, worlds).readAll()).report());
+  }
+}

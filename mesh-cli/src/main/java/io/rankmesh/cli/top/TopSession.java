@@ -1,0 +1,165 @@
+package io.rankmesh.cli.top;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rankmesh.EventSubscription;
+import io.rankmesh.Mesh;
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.cli.client.Await;
+import io.rankmesh.cli.client.Connection;
+import io.rankmesh.report.OverviewReader;
+import io.rankmesh.report.OverviewReport;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+
+/**
+ * Reads the state of the mesh for the screen every 2 s and after events, and runs the commands that
+ * the user chooses. Attaches to the mesh again if it has not answered.
+ */
+final class TopSession {
+  private static final long INTERVAL_MS = 2000;
+
+  /** Minimum time between two requests, for worlds with thousands of events. */
+  private static final long PAUSE_MS = 200;
+
+  private final Connection connection;
+  private final FullScreen screen;
+  private final SnapshotFilter worlds;
+  private final ToIntFunction<List<String>> commands;
+  private final Semaphore changes = new Semaphore(0);
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  TopSession(
+      Connection connection,
+      FullScreen screen,
+      SnapshotFilter worlds,
+      ToIntFunction<List<String>> commands) {
+    this.commands = commands;
+    this.connection = connection;
+    this.screen = screen;
+    this.worlds = worlds;
+  }
+
+  /**
+   * Shows the mesh until the user quits. Until then, all output of this program is on the screen.
+   */
+  void run(Mesh mesh) {
+    OverviewReport first =
+        new OverviewReport(Await.value(mesh.snapshot(worlds)), Map.of(), Instant.now());
+    TopView view =
+        new TopView(
+            new OverviewPane(first, OverviewPane.hasColours()),
+            ZoneId.systemDefault(),
+            this::execute);
+    PrintStream stdout = System.out;
+    PrintStream stderr = System.err;
+    PrintStream lines = new PrintStream(new Lines(view), true, UTF_8);
+    System.setOut(lines);
+    System.setErr(lines);
+    try {
+      start("overview", () -> update(mesh, view));
+      screen.show(view);
+    } finally {
+      closed.countDown();
+      System.setOut(stdout);
+      System.setErr(stderr);
+    }
+  }
+
+  private static void start(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void execute(TopView view, List<String> command) {
+    start(
+        "command",
+        () -> {
+          int code = commands.applyAsInt(command);
+          screen.post(() -> view.finished(code));
+        });
+  }
+
+  private void update(Mesh first, TopView view) {
+    Mesh mesh = first;
+    while (!isClosedWithin(PAUSE_MS)) {
+      try {
+        watch(mesh, view);
+        if (connection.isAnySeedListening()) {
+          mesh = connection.attach(); // the mesh may have been restarted
+        }
+      } catch (RuntimeException silence) {
+        screen.post(() -> view.showSilence(String.valueOf(silence.getMessage())));
+      }
+    }
+  }
+
+  /** Shows the state until the user quits, or until the connection to the control plane is lost. */
+  private void watch(Mesh mesh, TopView view) {
+    OverviewReader reader = new OverviewReader(mesh, worlds);
+    try (EventSubscription events = Await.value(mesh.events(worlds, event -> changes.release()))) {
+      CompletableFuture<?> end = events.whenTerminated().toCompletableFuture();
+      while (!isClosedWithin(PAUSE_MS)) {
+        changes.drainPermits();
+        Object next = Await.value(CompletableFuture.anyOf(reader.read(), end));
+        if (next instanceof OverviewReport overview) {
+          screen.post(() -> view.show(overview));
+        } else {
+          return;
+        }
+        awaitChange();
+      }
+    } catch (MeshException silence) {
+      screen.post(() -> view.showSilence(String.valueOf(silence.getMessage())));
+    }
+  }
+
+  private void awaitChange() {
+    try {
+      changes.tryAcquire(INTERVAL_MS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      closed.countDown();
+    }
+  }
+
+  private boolean isClosedWithin(long millis) {
+    try {
+      return closed.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      return true;
+    }
+  }
+
+  /** Passes each written line to the screen. */
+  private final class Lines extends OutputStream {
+    private final TopView view;
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+    Lines(TopView view) {
+      this.view = view;
+    }
+
+    @Override
+    public synchronized void write(int next) {
+      if (next == '\n') {
+        String text = line.toString(UTF_8);
+        line.reset();
+        screen.post(() -> view.print(text));
+      } else {
+        line.write(next);
+      }
+    }
+  }
+}

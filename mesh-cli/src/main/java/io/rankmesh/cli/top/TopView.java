@@ -1,0 +1,302 @@
+package io.rankmesh.cli.top;
+
+import io.rankmesh.report.OverviewReport;
+import io.rankmesh.topology.ProcId;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jline.utils.AttributedString;
+import org.jline.utils.AttributedStyle;
+
+/**
+ * The screen of {@code mesh top}: the overview, or the output of a command that the user has chosen
+ * with a key.
+ */
+final class TopView implements FullScreen.View {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+
+  /** Number of output lines of a rank, and of each rank of a world. */
+  private static final String LINES = "200";
+
+  private static final String LINES_OF_EACH = "10";
+  private static final int MAX_LINES = 10_000;
+  private static final int HEADER_AND_FOOTER = 3;
+
+  private final OverviewPane pane;
+  private final BiConsumer<TopView, List<String>> runner;
+  private final ZoneId zone;
+  private Optional<String> silence = Optional.empty();
+  private String number = ""; // typed digits of a rank
+  private String hint = "";
+  private Optional<List<String>> question = Optional.empty();
+  private Optional<Output> output = Optional.empty();
+  private Optional<Output> running = Optional.empty(); // also while the overview is shown
+
+  /** The output of a command; empty for the help. */
+  private static final class Output {
+    private final String title;
+    private final List<String> lines = new ArrayList<>();
+    private String state = "";
+    private int first;
+    private boolean isAtEnd; // shows the last lines until the user scrolls
+
+    Output(String title) {
+      this.title = title;
+    }
+  }
+
+  /** Keys that run a command for the chosen world or rank. */
+  private enum Action {
+    SHOW("enter", "show", "world show", "show the world in full"),
+    LOG("l", "log", "logs", "print the output"),
+    STACKS("s", "stacks", "stacks", "show what the ranks are doing"),
+    RESTART("r", "restart", "rank restart", "restart the rank on its host"),
+    MOVE("m", "move", "rank move", "restart the rank on another host"),
+    DRAIN("d", "drain", "host drain", "move all ranks of its host, then end the host"),
+    STOP("x", "stop", "world stop", "stop the world");
+
+    private final String key;
+    private final String name;
+    private final String command;
+    private final String effect;
+
+    Action(String key, String name, String command, String effect) {
+      this.key = key;
+      this.name = name;
+      this.command = command;
+      this.effect = effect;
+    }
+
+    private boolean isChange() {
+      return compareTo(STACKS) > 0;
+    }
+  }
+
+  /**
+   * @param runner runs a {@code mesh} command; its output is passed to {@link #print}, and its end
+   *     to {@link #finished}
+   */
+  TopView(OverviewPane pane, ZoneId zone, BiConsumer<TopView, List<String>> runner) {
+    this.pane = pane;
+    this.zone = zone;
+    this.runner = runner;
+  }
+
+  void show(OverviewReport overview) {
+    pane.show(overview);
+    silence = Optional.empty();
+  }
+
+  /** Shows that the mesh does not answer. The last state remains on the screen. */
+  void showSilence(String reason) {
+    silence = Optional.of(reason);
+  }
+
+  /** Adds a line to the output of the running command. */
+  void print(String line) {
+    running
+        .map(its -> its.lines)
+        .filter(lines -> lines.size() < MAX_LINES)
+        .ifPresent(lines -> lines.add(line.replaceAll("\\p{Cntrl}", "  ")));
+  }
+
+  /** Shows that the command has ended. */
+  void finished(int exitCode) {
+    running.ifPresent(its -> its.state = exitCode == 0 ? "done" : "failed");
+    running = Optional.empty();
+  }
+
+  // Keys
+
+  @Override
+  public boolean onKey(String key) {
+    hint = "";
+    if (question.isPresent()) {
+      List<String> command = question.get();
+      question = Optional.empty();
+      if (key.equals("y")) {
+        run(command);
+      }
+      return true;
+    }
+    if (output.isPresent() && scroll(output.get(), key)) {
+      return true;
+    }
+    number = key.matches("\\d") ? number + key : "";
+    if (key.equals("q")) {
+      return false;
+    }
+    switch (key) {
+      case "up" -> pane.moveWorld(-1);
+      case "down" -> pane.moveWorld(1);
+      case "left" -> pane.moveRank(-1);
+      case "right" -> pane.moveRank(1);
+      case "?", "h" -> help();
+      default -> {
+        if (!number.isEmpty()) {
+          chooseRank();
+        }
+        for (Action action : Action.values()) {
+          if (action.key.equals(key)) {
+            choose(action);
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  private void chooseRank() {
+    if (number.length() > 9 || !pane.chooseRank(Integer.parseInt(number))) {
+      hint = "there is no rank " + number;
+      number = "";
+    }
+  }
+
+  /** Handles a key of the output. Returns false if it has another meaning. */
+  private boolean scroll(Output shown, String key) {
+    boolean wasAtEnd = shown.isAtEnd;
+    shown.isAtEnd = false;
+    switch (key) {
+      case "up" -> shown.first--;
+      case "down" -> shown.first++;
+      case "page up" -> shown.first -= 20;
+      case "page down", " " -> shown.first += 20;
+      case "home" -> shown.first = 0;
+      case "end" -> shown.isAtEnd = true;
+      case "escape", "enter", "backspace", "left", "q" -> output = Optional.empty();
+      default -> {
+        shown.isAtEnd = wasAtEnd;
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void choose(Action action) {
+    Optional<List<String>> command = command(action);
+    if (command.isEmpty()) {
+      hint = "choose a rank first: arrow keys, or type its number";
+    } else if (running.isPresent()) {
+      output = running;
+      hint = "this command is still running";
+    } else if (action.isChange()) {
+      question = command;
+    } else {
+      run(command.get());
+    }
+  }
+
+  /** Returns the command for the chosen world or rank; empty if it needs a rank. */
+  private Optional<List<String>> command(Action action) {
+    Optional<String> world = pane.world().map(its -> its.world().name());
+    Optional<String> rank = pane.rank().map(ProcId::toString);
+    return switch (action) {
+      case SHOW -> world.map(name -> List.of("world", "show", name));
+      case LOG ->
+          rank.map(name -> List.of("logs", name, "--lines", LINES))
+              .or(() -> world.map(name -> List.of("logs", name, "--lines", LINES_OF_EACH)));
+      case STACKS -> rank.or(() -> world).map(name -> List.of("stacks", name));
+      case RESTART -> rank.map(name -> List.of("rank", "restart", name));
+      case MOVE -> rank.map(name -> List.of("rank", "move", name));
+      case DRAIN ->
+          pane.node().map(node -> List.of("host", "drain", node.replaceFirst("^akka://mesh@", "")));
+      case STOP -> world.map(name -> List.of("world", "stop", name));
+    };
+  }
+
+  private void run(List<String> command) {
+    Output shown = new Output(text(command));
+    shown.state = "running";
+    shown.isAtEnd = command.contains("logs");
+    output = Optional.of(shown);
+    running = output;
+    runner.accept(this, command);
+  }
+
+  /** Returns a command as the user would type it. */
+  private static String text(List<String> command) {
+    StringBuilder text = new StringBuilder("mesh");
+    command.forEach(word -> text.append(' ').append(word.contains("[") ? "'" + word + "'" : word));
+    return text.toString();
+  }
+
+  private void help() {
+    Output help = new Output("keys");
+    help.lines.add("up, down     choose a world");
+    help.lines.add("left, right  choose a rank, those that need attention first");
+    help.lines.add("0-9          type the number of a rank to choose it");
+    help.lines.add("");
+    for (Action action : Action.values()) {
+      String command = command(action).map(TopView::text).orElse("mesh " + action.command + " ...");
+      help.lines.add("%-11s  %-45s  %s".formatted(action.key, action.effect, command));
+    }
+    help.lines.add("");
+    help.lines.add("q, Ctrl-C    quit");
+    output = Optional.of(help);
+  }
+
+  // Lines
+
+  @Override
+  public List<AttributedString> lines(int rows, int columns) {
+    int free = Math.max(0, rows - HEADER_AND_FOOTER);
+    List<AttributedString> lines = new ArrayList<>();
+    lines.add(header());
+    lines.addAll(
+        output.map(shown -> lines(shown, free, columns)).orElseGet(() -> pane.lines(free)));
+    FullScreen.resize(lines, rows - 2);
+    lines.add(new AttributedString(hint.isEmpty() ? pane.choice() : hint, AttributedStyle.BOLD));
+    lines.add(new AttributedString(keys(columns), AttributedStyle.INVERSE));
+    return lines;
+  }
+
+  private AttributedString header() {
+    Instant at = pane.overview().at();
+    String time = TIME.format(at.atZone(zone));
+    return silence
+        .map(
+            reason ->
+                new AttributedString(
+                    "NO ANSWER since " + time + ": " + reason, AttributedStyle.INVERSE))
+        .orElseGet(() -> new AttributedString(time + "  " + pane.overview().summary()));
+  }
+
+  private static List<AttributedString> lines(Output shown, int rows, int columns) {
+    int free = Math.max(0, rows - 1);
+    List<AttributedString> all =
+        shown.lines.stream()
+            .flatMap(line -> new AttributedString(line).columnSplitLength(columns).stream())
+            .toList();
+    int last = Math.max(0, all.size() - free);
+    shown.first = shown.isAtEnd ? last : Math.max(0, Math.min(shown.first, last));
+    List<AttributedString> lines = new ArrayList<>();
+    String state = shown.state.isEmpty() ? "" : "  (" + shown.state + ")";
+    lines.add(new AttributedString(shown.title + state, AttributedStyle.BOLD));
+    all.stream().skip(shown.first).limit(free).forEach(lines::add);
+    return lines;
+  }
+
+  private String keys(int columns) {
+    if (question.isPresent()) {
+      return text(question.get()) + "  y yes  n no";
+    }
+    if (output.isPresent()) {
+      return "up, down scroll  Esc back";
+    }
+    StringBuilder commands = new StringBuilder("mesh:  ");
+    StringBuilder names = new StringBuilder();
+    for (Action action : Action.values()) {
+      commands.append(action.key).append(' ').append(action.command).append("  ");
+      names.append(action.key).append(' ').append(action.name).append("  ");
+    }
+    String others = "? help  q quit";
+    return (commands.length() + others.length() <= columns ? commands : names) + others;
+  }
+}

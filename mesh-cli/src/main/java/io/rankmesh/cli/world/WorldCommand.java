@@ -1,0 +1,130 @@
+package io.rankmesh.cli.world;
+
+import io.rankmesh.Mesh;
+import io.rankmesh.World;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.cli.client.Await;
+import io.rankmesh.cli.client.Connection;
+import io.rankmesh.cli.client.LateRanks;
+import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.cli.client.RestartProgress;
+import io.rankmesh.report.WorldReport;
+import io.rankmesh.report.WorldStopReport;
+import io.rankmesh.topology.Dimension;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mesh world}: the commands for worlds. */
+@Command(
+    name = "world",
+    description = "Creates, lists, shows, resizes and stops worlds.",
+    subcommands = {
+      WorldCreateCommand.class,
+      WorldCommand.ListWorlds.class,
+      WorldCommand.ShowWorld.class,
+      WorldCommand.ResizeWorld.class,
+      WorldCommand.StopWorlds.class
+    })
+public final class WorldCommand {
+  /** {@code mesh world list}. */
+  @Command(name = "list", description = "Lists the worlds, one per line.")
+  static final class ListWorlds extends MeshCommand {
+    @Override
+    protected int run(Connection connection) {
+      return print(
+          WorldReport.list(Await.value(connection.attach().snapshot(SnapshotFilter.all()))));
+    }
+  }
+
+  /** {@code mesh world show}. */
+  @Command(name = "show", description = "Shows one world: its hosts, and the health of each rank.")
+  static final class ShowWorld extends MeshCommand {
+    @Parameters(paramLabel = "NAME", description = "Name of the world.")
+    private WorldId world;
+
+    @Override
+    protected int run(Connection connection) {
+      return print(WorldReport.of(find(connection.attach(), List.of(world)).get(0)));
+    }
+  }
+
+  /** {@code mesh world resize}. */
+  @Command(
+      name = "resize",
+      description = {
+        "Adds ranks to a world, or removes its last ones, while the others continue.",
+        "Completes when new ranks run and removed ones have ended. If new ranks do not run, because"
+            + " hosts are missing or a rank fails, the world gets its previous size again.",
+        "Ctrl-C ends the command, not the change."
+      })
+  static final class ResizeWorld extends MeshCommand {
+    @Parameters(paramLabel = "NAME", description = "Name of the world.")
+    private WorldId world;
+
+    @Parameters(
+        paramLabel = "DIMENSION=SIZE",
+        description = "The outermost dimension with its new size, such as host=4.")
+    private Shape size;
+
+    @Override
+    protected void check() {
+      if (size.dimensions().size() != 1) {
+        throw invalid(size + ": give one dimension with its new size, such as host=4");
+      }
+    }
+
+    @Override
+    protected int run(Connection connection) {
+      Mesh mesh = connection.attach();
+      Dimension wanted = size.dimensions().get(0);
+      SnapshotFilter events = SnapshotFilter.world(world);
+      RestartProgress.await(
+          mesh,
+          events,
+          this::log,
+          () -> {
+            log("changing world " + world + " to " + wanted);
+            CompletableFuture<World> resized =
+                mesh.admin().resize(world, wanted.name(), wanted.size());
+            LateRanks.report(mesh, events, resized, this::log);
+            return resized;
+          });
+      return print(WorldReport.of(find(mesh, List.of(world)).get(0)));
+    }
+  }
+
+  /** {@code mesh world stop}. */
+  @Command(
+      name = "stop",
+      description = {
+        "Stops worlds and waits until they have ended.",
+        "If one of them does not exist, none is stopped."
+      })
+  static final class StopWorlds extends MeshCommand {
+    @Parameters(paramLabel = "NAME", arity = "1..*", description = "Names of the worlds.")
+    private List<WorldId> worlds;
+
+    @Option(
+        names = "--timeout",
+        paramLabel = "TIME",
+        defaultValue = "5s",
+        description =
+            "Time for the actors to stop, after which they are aborted. Default: ${DEFAULT-VALUE}.")
+    private Duration timeout;
+
+    @Override
+    protected int run(Connection connection) {
+      Mesh mesh = connection.attach();
+      find(mesh, worlds);
+      log("stopping " + worlds.stream().map(WorldId::name).collect(Collectors.joining(", ")));
+      return print(WorldStopReport.ofWorlds(Await.value(mesh.stop(worlds, timeout))));
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package io.rankmesh.cli.world;
+
+import com.typesafe.config.Config;
+import io.rankmesh.EventSubscription;
+import io.rankmesh.Mesh;
+import io.rankmesh.MeshException;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.cli.client.Await;
+import io.rankmesh.cli.client.Connection;
+import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.cli.options.ProgramOptions;
+import io.rankmesh.cli.options.RecoveryOptions;
+import io.rankmesh.report.WorldReport;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mesh world create}. */
+@Command(
+    name = "create",
+    description = {
+      "Creates a world and waits until it is LIVE. A world that does not become LIVE is stopped.",
+      "Ctrl-C ends the command, not the creation of the world."
+    })
+public final class WorldCreateCommand extends MeshCommand {
+  private static final int PROGRESS_STEPS = 4;
+
+  /** Where procs run. */
+  public enum Procs {
+    local,
+    jvm
+  }
+
+  @Parameters(paramLabel = "NAME", description = "Name of the world.")
+  private WorldId world;
+
+  @Option(
+      names = "--shape",
+      required = true,
+      paramLabel = "SHAPE",
+      description = "Dimensions and sizes, outermost first: host=2,slot=4 has 8 ranks.")
+  private Shape shape;
+
+  @Option(
+      names = "--procs-per-host",
+      paramLabel = "N",
+      description =
+          "Number of ranks on each host. By default, a host runs the ranks that share an index in"
+              + " the first dimension, or all ranks if there is only one dimension.",
+      converter = Arguments.Count.class)
+  private Optional<Integer> procsPerHost = Optional.empty();
+
+  @Option(
+      names = "--procs",
+      paramLabel = "local|jvm",
+      description = "Run procs inside the JVM of their host, or each in its own. Default: local.")
+  private Optional<Procs> procs = Optional.empty();
+
+  @Option(names = "--exec", paramLabel = "PROGRAM", description = "Run this program for each proc.")
+  private Optional<String> program = Optional.empty();
+
+  @Option(
+      names = "--arg",
+      paramLabel = "A",
+      description = "An argument of the program. Can be repeated.")
+  private List<String> arguments = List.of();
+
+  @Mixin private ProgramOptions programOptions;
+
+  @Option(
+      names = "--label",
+      paramLabel = "KEY=VALUE",
+      description = "A label of the world. Can be repeated.")
+  private List<Labels> labels = List.of();
+
+  @Option(
+      names = "--proc-label",
+      paramLabel = "KEY=VALUE",
+      description = "A label of each proc. Can be repeated.")
+  private List<Labels> procLabels = List.of();
+
+  @Mixin private RecoveryOptions recovery;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      description =
+          "Time for the world to become LIVE. Default: no limit while ranks join at least every"
+              + " mesh.client.create-world-timeout (60s).")
+  private Optional<Duration> timeout = Optional.empty();
+
+  @Option(names = "--no-wait", description = "Do not wait until the world is LIVE.")
+  private boolean noWait;
+
+  /** Number of procs that have joined. Used on the thread of the events only. */
+  private long joined;
+
+  @Override
+  protected void check() {
+    if (world.isReserved()) {
+      throw invalid(
+          world + ": reserved name; choose one other than system and user, not starting with host");
+    }
+    if (program.isPresent() && procs.isPresent()) {
+      throw invalid("--exec and --procs can't be combined");
+    }
+    if (program.isEmpty() && !arguments.isEmpty()) {
+      throw invalid("--arg requires --exec");
+    }
+    if (program.isEmpty() && programOptions.areGiven()) {
+      throw invalid("--env, --dir, --file and --ready require --exec");
+    }
+    recovery.check();
+    programOptions.check();
+    labels("--label", labels);
+    labels("--proc-label", procLabels);
+  }
+
+  @Override
+  protected int run(Connection connection) {
+    Mesh mesh = connection.attach();
+    log("creating world " + world + ", shape " + shape);
+    WorldSpec spec = spec(connection.settings());
+    if (noWait) {
+      Await.value(mesh.requestWorld(spec));
+    } else {
+      create(mesh, spec);
+    }
+    return print(WorldReport.of(find(mesh, List.of(world)).get(0)));
+  }
+
+  private WorldSpec spec(Config client) {
+    WorldSpec spec = environment(WorldSpec.named(world.name()).shape(shape));
+    spec = timeout.map(spec::within).orElse(spec);
+    for (Map.Entry<String, String> label : labels("--label", labels).entries().entrySet()) {
+      spec = spec.label(label.getKey(), label.getValue());
+    }
+    for (Map.Entry<String, String> label :
+        labels("--proc-label", procLabels).entries().entrySet()) {
+      spec = spec.procLabel(label.getKey(), label.getValue());
+    }
+    spec = procsPerHost.map(spec::procsPerHost).orElse(spec);
+    return recovery.addTo(spec, () -> client);
+  }
+
+  private WorldSpec environment(WorldSpec spec) {
+    if (program.isPresent()) {
+      return programOptions.addTo(spec, program.get(), arguments, false);
+    }
+    return procs.equals(Optional.of(Procs.jvm)) ? spec.jvm() : spec.local();
+  }
+
+  private void create(Mesh mesh, WorldSpec spec) {
+    EventSubscription progress =
+        Await.value(mesh.events(SnapshotFilter.world(world), this::onEvent));
+    Thread interrupted = new Thread(this::onInterrupt, "interrupted");
+    Runtime.getRuntime().addShutdownHook(interrupted);
+    try {
+      Await.value(mesh.createWorld(spec));
+      WorldSnapshot created = find(mesh, List.of(world)).get(0);
+      if (created.status() instanceof WorldStatus.Failed) {
+        throw new MeshException("world " + world + ": " + created.problems());
+      }
+    } finally {
+      Await.closed(progress);
+      Await.removeHook(interrupted);
+    }
+  }
+
+  private void onInterrupt() {
+    log(
+        "interrupted; the creation of world %1$s continues: see `mesh world show %1$s`"
+            .formatted(world));
+  }
+
+  private void onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.ProcJoined) {
+      joined++;
+      if (isProgress(joined, shape.size())) {
+        log("world " + world + ": " + joined + " of " + shape.size() + " procs have joined");
+      }
+    }
+  }
+
+  /** Returns whether another quarter of the ranks is complete. */
+  static boolean isProgress(long joined, int size) {
+    return joined * PROGRESS_STEPS / size > (joined - 1) * PROGRESS_STEPS / size;
+  }
+}

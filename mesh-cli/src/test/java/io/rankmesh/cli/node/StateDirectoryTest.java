@@ -1,0 +1,38 @@
+package io.rankmesh.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StateDirectoryTest {
+  @TempDir private Path user;
+
+  @Test
+  void isInTheUsersStateDirectory() throws IOException {
+    String home = user.resolve("home").toString();
+    String state = user.resolve("state").toString();
+
+    assertThat(StateDirectory.of(Map.of("HOME", home), "127.0.0.1", 25520))
+        .isEqualTo(Path.of(home, ".local/state/rankmesh/127.0.0.1_25520"));
+    assertThat(StateDirectory.of(Map.of("HOME", home, "XDG_STATE_HOME", state), "a.example", 7))
+        .isEqualTo(Path.of(state, "rankmesh/a.example_7"));
+    assertThat(StateDirectory.of(Map.of("HOME", home, "XDG_STATE_HOME", "relative"), "a", 7))
+        .isEqualTo(Path.of(home, ".local/state/rankmesh/a_7"));
+  }
+
+  @Test
+  void namesTheReasonIfThereIsNone() throws IOException {
+    Path file = Files.writeString(user.resolve("file"), "");
+
+    assertThatThrownBy(() -> StateDirectory.of(Map.of(), "a", 7))
+        .hasMessage("neither XDG_STATE_HOME nor HOME is set");
+    assertThatThrownBy(() -> StateDirectory.of(Map.of("XDG_STATE_HOME", file.toString()), "a", 7))
+        .hasMessage(file.resolve("rankmesh") + " can't be created");
+  }
+}
