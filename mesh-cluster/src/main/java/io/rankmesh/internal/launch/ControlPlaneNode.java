@@ -41,7 +41,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class ControlPlaneNode {
   private static final String SINGLETON = "mesh-system";
-  private static final Duration REHEARSAL_DELAY = Duration.ofSeconds(10);
 
   private final ActorSystem<?> system;
   private final DistributedWorldStore store;
@@ -67,7 +66,6 @@ final class ControlPlaneNode {
     ActorRef<Replicator.SubscribeResponse<Bucket>> code =
         system.systemActorOf(WorldCode.create(codeAgent), "mesh-world-code", ProcAgent.DISPATCHER);
     Bucket.NAMES.forEach(name -> replicas.subscribe(name, code));
-    Cluster.get(system).registerOnMemberUp(this::rehearseLater);
   }
 
   ControlPlaneMembers members() {
@@ -76,11 +74,6 @@ final class ControlPlaneNode {
 
   DistributedWorldStore store() {
     return store;
-  }
-
-  /** Prepares a fast take-over, when the start of the mesh no longer needs the CPU time. */
-  private void rehearseLater() {
-    system.scheduler().scheduleOnce(REHEARSAL_DELAY, store::rehearse, system.executionContext());
   }
 
   /**

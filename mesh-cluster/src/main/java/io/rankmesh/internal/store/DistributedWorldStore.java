@@ -25,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -47,9 +46,6 @@ public record DistributedWorldStore(
 
   private static final int READS = 16;
 
-  private static final CompletionStage<Done> DONE =
-      CompletableFuture.completedStage(Done.getInstance());
-
   /** If two nodes take over at the same time, both start again, and the later one wins. */
   @Override
   public CompletionStage<StoredState> takeOver() {
@@ -60,32 +56,6 @@ public record DistributedWorldStore(
                 cause(failure) instanceof Superseded
                     ? takeOver()
                     : CompletableFuture.failedStage(cause(failure)));
-  }
-
-  /**
-   * Reads and writes everything that a take-over reads and writes, and changes nothing. This loads
-   * and compiles the code, so that the first take-over of a JVM is faster.
-   */
-  public CompletionStage<Done> rehearse() {
-    return readTerm()
-        .thenCompose(term -> readHosts().thenApply(onHosts -> term))
-        .thenCompose(term -> term.map(this::rehearse).orElse(DONE));
-  }
-
-  private CompletionStage<Done> rehearse(LeadershipTerm term) {
-    return replicas
-        .write(LeadershipTerm.NAME, term, UnaryOperator.identity())
-        .thenCompose(
-            written ->
-                Source.from(Bucket.NAMES)
-                    .mapAsync(READS, this::rehearse)
-                    .runWith(Sink.ignore(), replicas.system()));
-  }
-
-  private CompletionStage<Done> rehearse(StoredData.Name<Bucket> name) {
-    return replicas
-        .read(name)
-        .thenCompose(read -> replicas.write(name, Bucket.empty(), UnaryOperator.identity()));
   }
 
   /** Returns the hosts of respawning worlds, according to the records on this node. */

@@ -98,20 +98,6 @@ class DistributedWorldStoreTest {
   }
 
   @Test
-  @DisplayName("SA-19: the rehearsal of a take-over changes nothing")
-  void aRehearsalChangesNothing() {
-    WorldRecord train = Records.world("rehearsed", 2);
-    WorldRecord eval = Records.world("rehearsed-too", 2);
-    Epoch epoch = get(nodes.store(0).takeOver()).epoch();
-    get(nodes.store(0).save(epoch, List.of(train)));
-
-    get(nodes.store(1).rehearse());
-
-    get(nodes.store(0).save(epoch, List.of(eval)));
-    assertThat(get(nodes.store(2).takeOver()).worlds()).contains(train, eval);
-  }
-
-  @Test
   @DisplayName("SA-19: a late record of an older control plane is never restored")
   void aLateOldWriteLoses() {
     WorldRecord train = Records.world("punctual", 2);
