@@ -5,7 +5,7 @@ import io.rankmesh.actor.Reducer;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.GatherActor;
 import io.rankmesh.internal.ask.ReplySink;
-import io.rankmesh.internal.proc.agent.LocalProcs;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.routing.Payload;
 import java.time.Duration;

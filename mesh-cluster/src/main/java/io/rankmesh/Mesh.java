@@ -25,6 +25,7 @@ import io.rankmesh.internal.diagnosis.EventJournal;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -337,7 +338,7 @@ public final class Mesh implements Extension, AutoCloseable {
       Optional<String> host = ProcHost.of(system).filter(of -> !isMember(system));
       if (host.isPresent()) {
         ControlPlaneClient client =
-            new ControlPlaneClient(system, MeshNode.receptionist(system, host.get()));
+            new ControlPlaneClient(system, NodeActors.receptionist(system, host.get()));
         return new Mesh(client, client.pending(), () -> {});
       }
       MeshNode node = MeshNode.get(system);

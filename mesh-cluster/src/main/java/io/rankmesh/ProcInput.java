@@ -4,7 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.WriteInput;
@@ -33,7 +33,7 @@ public final class ProcInput {
   ProcInput(ControlPlaneClient client, ProcStart proc, String node) {
     this.client = client;
     this.proc = proc;
-    this.host = MeshNode.hostAgent(client.system(), node);
+    this.host = NodeActors.hostAgent(client.system(), node);
   }
 
   public ProcId proc() {

@@ -5,7 +5,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.ProcLog;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
@@ -26,7 +26,7 @@ public final class ProcOutput {
     this.client = client;
     this.proc = proc;
     this.node = node;
-    this.host = MeshNode.hostAgent(client.system(), node);
+    this.host = NodeActors.hostAgent(client.system(), node);
   }
 
   public ProcId proc() {

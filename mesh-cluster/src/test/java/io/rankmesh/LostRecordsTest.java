@@ -13,8 +13,8 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.NodeEnd;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ class LostRecordsTest {
     HostMessage.KeptRecords kept =
         get(
             AskPattern.<HostMessage, HostMessage.KeptRecords>ask(
-                MeshNode.hostAgent(host, Nodes.address(host)),
+                NodeActors.hostAgent(host, Nodes.address(host)),
                 HostMessage.ReadRecords::new,
                 Waiting.LIMIT,
                 host.scheduler()));

@@ -14,9 +14,9 @@ import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.LocalProc;
-import io.rankmesh.internal.proc.agent.LocalProcs;
 import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
@@ -88,7 +88,7 @@ final class TrialNode {
             ProcSettings.from(system.settings().config()),
             InstantSource.system(),
             code -> {});
-    agent = system.systemActorOf(ProcAgent.create(setup), AGENT, ProcAgent.DISPATCHER);
+    agent = system.systemActorOf(ProcAgent.create(setup), AGENT, ProcSettings.AGENT_DISPATCHER);
     proc = Waiting.present("the proc " + id, () -> LocalProcs.get(system).find(id));
   }
 
@@ -157,7 +157,7 @@ final class TrialNode {
               return Behaviors.same();
             }),
         "returns",
-        ProcAgent.DISPATCHER);
+        ProcSettings.AGENT_DISPATCHER);
   }
 
   private void reach(String receiver) {
@@ -171,7 +171,7 @@ final class TrialNode {
                   return Behaviors.stopped();
                 }),
             "configured",
-            ProcAgent.DISPATCHER);
+            ProcSettings.AGENT_DISPATCHER);
     agent.tell(
         new Configure(
             new Rank(1),

@@ -19,6 +19,7 @@ import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.ChildProcess;
@@ -160,7 +161,9 @@ final class ChildLauncher {
     BooleanSupplier mayRun = term.isPresent() ? term.get()::isHeld : () -> true;
     ActorRef<ProcMessage> agent =
         context.spawn(
-            ProcAgent.create(procSetup, epoch, mayRun), proc.agentName(), ProcAgent.DISPATCHER);
+            ProcAgent.create(procSetup, epoch, mayRun),
+            proc.agentName(),
+            ProcSettings.AGENT_DISPATCHER);
     context.watchWith(agent, new HostAgent.AgentEnded(proc));
     return agent;
   }

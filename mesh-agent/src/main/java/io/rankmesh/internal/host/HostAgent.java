@@ -16,7 +16,7 @@ import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.RecordCopies;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.FreePort;
 import io.rankmesh.protocol.Epoch;
@@ -128,7 +128,7 @@ public final class HostAgent {
         context.spawn(
             ControlPlaneBatcher.create(setup, context.getSelf()),
             "control-plane-batcher",
-            ProcAgent.DISPATCHER);
+            ProcSettings.AGENT_DISPATCHER);
     this.rejoins = new RejoinCoordinator(timers, setup.procSettings());
     this.children = new ChildSupervisor(context, timers, setup, table, logs, batcher, rejoins);
     stopProcsFirst(CoordinatedShutdown.get(context.getSystem()), context.getSelf());

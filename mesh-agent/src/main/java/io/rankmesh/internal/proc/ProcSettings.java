@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc;
 
+import akka.actor.typed.DispatcherSelector;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.rankmesh.protocol.settings.Settings;
@@ -37,6 +38,13 @@ public record ProcSettings(
     int outgoingQueue,
     int terminatedRetention,
     String actorDispatcher) {
+  /**
+   * Dispatcher of agents. User actors and their children run elsewhere, because they may block
+   * their threads forever.
+   */
+  public static final DispatcherSelector AGENT_DISPATCHER =
+      DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
+
   /**
    * Reads the section {@code mesh.proc}.
    *

@@ -13,7 +13,6 @@ import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.proc.CastWorld.Heard;
-import io.rankmesh.internal.proc.messaging.ProcClient;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Selection;

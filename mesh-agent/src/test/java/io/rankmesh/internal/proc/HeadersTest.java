@@ -6,7 +6,6 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.proc.messaging.ProcClient;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;

@@ -6,10 +6,9 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.ProcSnapshot;
-import io.rankmesh.internal.proc.agent.LocalProc;
-import io.rankmesh.internal.proc.agent.LocalProcs;
 import io.rankmesh.internal.proc.agent.ProcAgent;
-import io.rankmesh.internal.proc.messaging.ProcClient;
+import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
@@ -66,7 +65,7 @@ final class NodeProc {
             ProcSettings.from(node.kit.system().settings().config()),
             () -> clock.instant(),
             exitCodes::add);
-    this.agent = node.kit.spawn(ProcAgent.create(setup), ProcAgent.DISPATCHER);
+    this.agent = node.kit.spawn(ProcAgent.create(setup), ProcSettings.AGENT_DISPATCHER);
   }
 
   void join() {

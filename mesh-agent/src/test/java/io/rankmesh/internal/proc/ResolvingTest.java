@@ -8,7 +8,6 @@ import akka.actor.typed.ActorRefResolver;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
-import io.rankmesh.internal.proc.messaging.ProcClient;
 import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;

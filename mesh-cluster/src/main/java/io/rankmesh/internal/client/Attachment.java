@@ -5,8 +5,8 @@ import akka.actor.AddressFromURIString;
 import akka.actor.Identify;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
-import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.membership.MeshVersion;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.membership.SeedDiagnosis;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -57,9 +57,9 @@ public final class Attachment {
       CompletableFuture<ControlPlaneClient> result,
       List<String> contacts) {
     // Akka sends nothing else to a node that was restarted, until it has answered a selection.
-    MeshNode.receptionists(system, contact).tell(new Identify(contact), ActorRef.noSender());
+    NodeActors.receptionists(system, contact).tell(new Identify(contact), ActorRef.noSender());
     ControlPlaneClient client =
-        new ControlPlaneClient(system, MeshNode.receptionist(system, contact));
+        new ControlPlaneClient(system, NodeActors.receptionist(system, contact));
     Supplier<CompletableFuture<Void>> comparison =
         () ->
             MeshVersion.conflict(system, contact, timeout)

@@ -13,7 +13,7 @@ import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
-import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.process.ManifestClassPath;
 import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.code.CodeMessage.Keepers;
@@ -182,7 +182,7 @@ public final class CodeUpload {
 
   /** Looks for the nodes again, because they can change while the code is being sent. */
   private Behavior<Command> onRetry() {
-    MeshNode.codeAgent(context.getSystem(), client.contact())
+    NodeActors.codeAgent(context.getSystem(), client.contact())
         .tell(new CodeMessage.FindKeepers(context.messageAdapter(Keepers.class, Found::new)));
     if (sentBytes > reportedBytes) {
       PROGRESS.info(

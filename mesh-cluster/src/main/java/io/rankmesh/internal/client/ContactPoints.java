@@ -8,7 +8,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -72,7 +72,7 @@ final class ContactPoints {
       isSilent = true;
       askedAt = now;
     }
-    ActorSelection node = MeshNode.receptionists(context.getSystem(), current());
+    ActorSelection node = NodeActors.receptionists(context.getSystem(), current());
     node.tell(new Identify(current), Adapter.toClassic(context.getSelf()));
     node.tell(message, ActorRef.noSender());
   }

@@ -26,7 +26,7 @@ import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldLookup;
-import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
@@ -262,7 +262,8 @@ public final class Inspector {
   private Map<String, ActorRef<HostMessage>> hostAgents(Stream<String> nodes) {
     return nodes
         .distinct()
-        .collect(Collectors.toMap(node -> node, node -> MeshNode.hostAgent(client.system(), node)));
+        .collect(
+            Collectors.toMap(node -> node, node -> NodeActors.hostAgent(client.system(), node)));
   }
 
   private Map<ProcId, ActorRef<ProcMessage>> agents(Stream<ProcInfo> procs) {

@@ -19,7 +19,7 @@ import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.WorldLookup;
-import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage.HostLog;
 import io.rankmesh.protocol.host.HostMessage.LogPosition;
 import io.rankmesh.protocol.host.HostMessage.ReadLogs;
@@ -340,7 +340,7 @@ public final class LogStream {
       host.hasBegun = true;
       context.ask(
           HostLog.class,
-          MeshNode.hostAgent(client.system(), node),
+          NodeActors.hostAgent(client.system(), node),
           client.settings().inspectTimeout(),
           replyTo -> new ReadLogs(where.world(), ranks.orElseThrow(), host.position, replyTo),
           (log, silence) -> new Answered(node, Optional.ofNullable(log)));

@@ -7,7 +7,7 @@ import akka.cluster.Cluster;
 import akka.cluster.UniqueAddress;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.internal.host.HostLease;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.protocol.host.ClusterNode;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +44,9 @@ public final class Leases implements Extension, HostLease {
     this.cluster = Cluster.get(system);
     LeaseSettings settings = LeaseSettings.from(system.settings().config());
     system.systemActorOf(
-        LeaseAgent.create(settings, next -> state = next), LeaseAgent.NAME, ProcAgent.DISPATCHER);
+        LeaseAgent.create(settings, next -> state = next),
+        LeaseAgent.NAME,
+        ProcSettings.AGENT_DISPATCHER);
   }
 
   /** Returns the leases of a cluster node. The first call starts its agent. */

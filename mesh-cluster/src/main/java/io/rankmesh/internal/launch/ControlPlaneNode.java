@@ -19,7 +19,7 @@ import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.controlplane.WorldStore;
 import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.store.Bucket;
 import io.rankmesh.internal.store.DistributedWorldStore;
 import io.rankmesh.internal.store.LeadershipTerm;
@@ -57,14 +57,17 @@ final class ControlPlaneNode {
         new DistributedWorldStore(
             replicas,
             system.systemActorOf(
-                RecordCopier.create(settings), "mesh-record-copier", ProcAgent.DISPATCHER),
+                RecordCopier.create(settings), "mesh-record-copier", ProcSettings.AGENT_DISPATCHER),
             settings,
             InstantSource.system());
     replicas.subscribe(
         LeadershipTerm.NAME,
-        system.systemActorOf(untilTheEnd(), "mesh-system-end", ProcAgent.DISPATCHER).narrow());
+        system
+            .systemActorOf(untilTheEnd(), "mesh-system-end", ProcSettings.AGENT_DISPATCHER)
+            .narrow());
     ActorRef<Replicator.SubscribeResponse<Bucket>> code =
-        system.systemActorOf(WorldCode.create(codeAgent), "mesh-world-code", ProcAgent.DISPATCHER);
+        system.systemActorOf(
+            WorldCode.create(codeAgent), "mesh-world-code", ProcSettings.AGENT_DISPATCHER);
     Bucket.NAMES.forEach(name -> replicas.subscribe(name, code));
   }
 
@@ -86,7 +89,7 @@ final class ControlPlaneNode {
     return ClusterSingleton.get(system)
         .init(
             SingletonActor.of(whenElected, SINGLETON)
-                .withProps(ProcAgent.DISPATCHER)
+                .withProps(ProcSettings.AGENT_DISPATCHER)
                 .withSettings(ClusterSingletonSettings.create(system).withRole(MeshRoles.SYSTEM)));
   }
 

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.launch;
 
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.internal.proc.agent.LocalProcs;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;

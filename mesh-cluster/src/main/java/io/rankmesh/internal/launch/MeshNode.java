@@ -1,11 +1,9 @@
 package io.rankmesh.internal.launch;
 
 import akka.Done;
-import akka.actor.ActorSelection;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -33,13 +31,12 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.DowningCheck;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.membership.MeshVersion;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.SteadyClock;
-import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.OutputSink;
 import io.rankmesh.protocol.code.CodeMessage;
-import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.Incarnation;
 import java.time.Duration;
@@ -50,18 +47,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
 
-/**
- * A cluster node as part of the mesh. Starts the components that the node's roles require. Some
- * have the same path on every node, so that others find them by the address of the node.
- */
+/** A cluster node as part of the mesh. Starts the components that the node's roles require. */
 public final class MeshNode implements Extension {
   private static final Id ID = new Id();
-  private static final String RECEPTIONIST = "mesh-receptionist";
-
-  private static final String CODE_AGENT = "mesh-code";
-
-  /** Name of the HostAgent below /system on every host. */
-  public static final String HOST_AGENT = "mesh-host";
 
   private final ActorSystem<?> system;
   private final ActorTypes actorTypes;
@@ -81,7 +69,7 @@ public final class MeshNode implements Extension {
                 CodeSettings.from(system.settings().config()),
                 InstantSource.system(),
                 () -> codeKeepers(system)),
-            CODE_AGENT,
+            NodeActors.CODE_AGENT,
             CodeAgent.DISPATCHER);
     this.controlPlaneNode =
         self.hasRole(MeshRoles.SYSTEM)
@@ -101,8 +89,9 @@ public final class MeshNode implements Extension {
     }
     MeshVersion.publish(system);
     ManualDowning.start(system);
-    system.systemActorOf(Receptionist.create(controlPlane), RECEPTIONIST, ProcAgent.DISPATCHER);
-    system.systemActorOf(linkEnds(), "mesh-link-ends", ProcAgent.DISPATCHER);
+    system.systemActorOf(
+        Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, ProcSettings.AGENT_DISPATCHER);
+    system.systemActorOf(linkEnds(), "mesh-link-ends", ProcSettings.AGENT_DISPATCHER);
     if (self.hasRole(MeshRoles.HOST)) {
       startHost();
     }
@@ -143,31 +132,6 @@ public final class MeshNode implements Extension {
         .orElse(found);
   }
 
-  /**
-   * Returns the receptionist of a node, whether or not it exists. It forwards messages of
-   * applications outside the cluster to the control plane, which answers them directly.
-   *
-   * @param node address of the node, {@code akka://mesh@127.0.0.1:25520}
-   */
-  public static ActorRef<SystemMessage> receptionist(ActorSystem<?> system, String node) {
-    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + RECEPTIONIST);
-  }
-
-  /** Returns the receptionist of whichever node runs at this address when a message is sent. */
-  public static ActorSelection receptionists(ActorSystem<?> system, String address) {
-    return system.classicSystem().actorSelection(address + "/system/" + RECEPTIONIST);
-  }
-
-  /** Returns the HostAgent of the node at this address, whether or not it exists. */
-  public static ActorRef<HostMessage> hostAgent(ActorSystem<?> system, String node) {
-    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + HOST_AGENT);
-  }
-
-  /** Returns the CodeAgent of the node at this address, whether or not it exists. */
-  public static ActorRef<CodeMessage> codeAgent(ActorSystem<?> system, String node) {
-    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + CODE_AGENT);
-  }
-
   /** Returns the CodeAgents of the control plane's nodes that are up and reachable. */
   private static List<ActorRef<CodeMessage>> codeKeepers(ActorSystem<?> system) {
     CurrentClusterState state = Cluster.get(system).state();
@@ -175,7 +139,7 @@ public final class MeshNode implements Extension {
         .filter(member -> member.hasRole(MeshRoles.SYSTEM))
         .filter(member -> member.status() == MemberStatus.up())
         .filter(member -> !state.getUnreachable().contains(member))
-        .map(member -> codeAgent(system, member.address().toString()))
+        .map(member -> NodeActors.codeAgent(system, member.address().toString()))
         .toList();
   }
 
@@ -237,7 +201,8 @@ public final class MeshNode implements Extension {
             ProcSettings.from(system.settings().config()),
             SteadyClock.start(),
             () -> ended.complete(Done.getInstance()));
-    system.systemActorOf(HostAgent.create(setup), HOST_AGENT, ProcAgent.DISPATCHER);
+    system.systemActorOf(
+        HostAgent.create(setup), NodeActors.HOST_AGENT, ProcSettings.AGENT_DISPATCHER);
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "mesh-host-leave", this::leave);
   }

@@ -4,7 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.HeartbeatSocket;
 import io.rankmesh.internal.process.JvmCommand;
 import io.rankmesh.internal.process.ParentWatch;
@@ -76,12 +77,12 @@ public final class ProcMain {
       ClusterNode host = ProcEnvironment.host(System.getenv());
       HeartbeatSocket.Sender heartbeat = HeartbeatSocket.sender(System.getenv());
       ActorSystem<Void> system = start(host);
-      ActorRef<HostMessage> hostAgent = MeshNode.hostAgent(system, host.address());
+      ActorRef<HostMessage> hostAgent = NodeActors.hostAgent(system, host.address());
       if (isSpare) {
         ProcNode.rehearse(system, host).thenRun(() -> hostAgent.tell(new HostMessage.SpareReady()));
       }
       ActorRef<ProcMessage> agent = run(system, ProcEnvironment.from(variables.join()));
-      Executor dispatcher = system.dispatchers().lookup(ProcAgent.DISPATCHER);
+      Executor dispatcher = system.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER);
       answer.set(() -> dispatcher.execute(heartbeat::send));
     } catch (IllegalArgumentException e) {
       System.err.println("proc: " + e.getMessage() + "; this program is started by a mesh host");

@@ -14,6 +14,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.SteadyClock;
@@ -130,11 +131,11 @@ final class ProcNode {
             pid,
             HostSettings.from(config).labels(),
             MeshNode.actorTypes(system),
-            Optional.of(MeshNode.hostAgent(system, environment.host().address())),
-            MeshNode.receptionist(system, environment.host().address()),
+            Optional.of(NodeActors.hostAgent(system, environment.host().address())),
+            NodeActors.receptionist(system, environment.host().address()),
             settings,
             SteadyClock.start(),
             onEnd);
-    return system.systemActorOf(ProcAgent.create(setup), name, ProcAgent.DISPATCHER);
+    return system.systemActorOf(ProcAgent.create(setup), name, ProcSettings.AGENT_DISPATCHER);
   }
 }

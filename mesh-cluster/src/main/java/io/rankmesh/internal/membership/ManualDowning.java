@@ -14,7 +14,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshException;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.proc.ProcSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ public final class ManualDowning {
               down.replyTo().tell(down(context, down.nodes()));
               return Behaviors.same();
             });
-    system.systemActorOf(behavior, NAME, ProcAgent.DISPATCHER);
+    system.systemActorOf(behavior, NAME, ProcSettings.AGENT_DISPATCHER);
   }
 
   private static Reply down(ActorContext<?> context, List<String> nodes) {

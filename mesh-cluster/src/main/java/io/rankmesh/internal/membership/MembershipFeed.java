@@ -19,7 +19,6 @@ import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
 import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.ProcessProbe;
-import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
@@ -113,7 +112,7 @@ final class MembershipFeed {
     }
     stopped(old -> old.address().equals(node.address())); // one process per address
     if (isHost && status == MemberStatus.up()) {
-      ProcAddress agent = new ProcAddress(member.address() + "/system/" + MeshNode.HOST_AGENT);
+      ProcAddress agent = new ProcAddress(member.address() + "/system/" + NodeActors.HOST_AGENT);
       report(new MembershipEvent.HostUp(node, agent, member.appVersion().version()));
     } else if (isHost && status == MemberStatus.leaving()) {
       report(new NodeUnreachable(node)); // so that it gets no new procs

@@ -9,8 +9,8 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.launch.MeshNode;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.RecordCopy;
@@ -79,7 +79,8 @@ final class RecordCollector {
             context ->
                 new RecordCollector(context, reachable.isEmpty() ? hosts : reachable, result)
                     .start(hosts, timeout));
-    system.systemActorOf(collector, "mesh-records-" + UUID.randomUUID(), ProcAgent.DISPATCHER);
+    system.systemActorOf(
+        collector, "mesh-records-" + UUID.randomUUID(), ProcSettings.AGENT_DISPATCHER);
     return result;
   }
 
@@ -95,7 +96,7 @@ final class RecordCollector {
 
   private Behavior<Object> start(Set<String> hosts, Duration timeout) {
     for (String host : hosts) {
-      MeshNode.hostAgent(context.getSystem(), host)
+      NodeActors.hostAgent(context.getSystem(), host)
           .tell(new HostMessage.ReadRecords(context.getSelf().narrow()));
     }
     context.scheduleOnce(timeout, context.getSelf(), Timeout.EXPIRED);

@@ -9,7 +9,7 @@ import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.pattern.Patterns;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.proc.ProcSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -73,7 +73,8 @@ public final class Replicas {
                         .withDurableStoreProps(disk))
             .orElse(replication);
     this.replicator =
-        system.systemActorOf(Replicator.behavior(durable), REPLICATOR, ProcAgent.DISPATCHER);
+        system.systemActorOf(
+            Replicator.behavior(durable), REPLICATOR, ProcSettings.AGENT_DISPATCHER);
   }
 
   ActorSystem<?> system() {

@@ -15,7 +15,7 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ProcLog;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.diagnosis.LogStream;
-import io.rankmesh.internal.launch.MeshNode;
+import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
@@ -62,7 +62,7 @@ class SilentControlPlaneTest {
   /** Passes messages to the control plane, unless that is silent. */
   private Behavior<SystemMessage> controlPlane() {
     ActorRef<SystemMessage> real =
-        MeshNode.receptionist(LOCAL.system(), LOCAL.mesh().address()).narrow();
+        NodeActors.receptionist(LOCAL.system(), LOCAL.mesh().address()).narrow();
     return Behaviors.receiveMessage(
         message -> {
           if (isSilent.get()) {

@@ -7,6 +7,15 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.util.Timeout;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
+import io.rankmesh.internal.controlplane.Command.EndAnswered;
+import io.rankmesh.internal.controlplane.Command.EndSilent;
+import io.rankmesh.internal.controlplane.Command.HostSilent;
+import io.rankmesh.internal.controlplane.Command.HostStopped;
+import io.rankmesh.internal.controlplane.Command.PortAnswered;
+import io.rankmesh.internal.controlplane.Command.ProcStopped;
+import io.rankmesh.internal.controlplane.Command.SpawnAnswered;
+import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
@@ -16,6 +25,7 @@ import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -35,8 +45,8 @@ final class EffectRunner {
   /** Events of ranks from this one on are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
-  private final ActorContext<Object> context;
-  private final TimerScheduler<Object> timers;
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
   private final ControlPlaneSetup setup;
   private final Epoch epoch;
 
@@ -49,29 +59,9 @@ final class EffectRunner {
   private final ActorRefResolver resolver;
   private boolean hasEnded;
 
-  /** The reply is empty if the host did not answer in time. */
-  record SpawnAnswered(Effect.SpawnProcs spawn, Optional<SpawnProcReply> reply) {}
-
-  /** The port is empty if the host did not answer in time. */
-  record PortAnswered(Effect.FindPort find, Optional<HostMessage.FreePort> found) {}
-
-  /** The world is empty if the host itself was requested to stop. */
-  record HostStopped(Optional<WorldId> world, HostStopResult result) {}
-
-  record HostSilent(Effect stop) {}
-
-  /** The host did not answer a request to end procs. */
-  record EndSilent(Effect.TerminateProcs end) {}
-
-  /** The host ends procs, and reports the end of each. */
-  record EndAnswered() {}
-
-  /** The subscriber has not renewed its subscription in time. */
-  record SubscriptionExpired(ActorRef<WorldEvent> subscriber) {}
-
   EffectRunner(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
       ControlPlaneSetup setup,
       Epoch epoch) {
     this.context = context;
@@ -152,7 +142,8 @@ final class EffectRunner {
     } else if (effect instanceof Effect.StopHost stop) {
       stopOnHost(stop, stop.host(), Optional.empty(), stop.timeout());
     } else if (effect instanceof Effect.StartDeadline start) {
-      timers.startSingleTimer(start.deadline(), start.deadline(), start.after());
+      timers.startSingleTimer(
+          start.deadline(), new DeadlineExpired(start.deadline()), start.after());
     } else if (effect instanceof Effect.CancelDeadline cancel) {
       timers.cancel(cancel.deadline());
     } else if (effect instanceof Effect.AwaitOwner owner) {
@@ -218,7 +209,11 @@ final class EffectRunner {
     } else {
       proc.tell(
           new ProcMessage.Stop(
-              epoch, stop.incarnation(), stop.timeout(), REASON, context.getSelf().narrow()));
+              epoch,
+              stop.incarnation(),
+              stop.timeout(),
+              REASON,
+              context.messageAdapter(ProcStopResult.class, ProcStopped::new)));
     }
   }
 
@@ -265,7 +260,7 @@ final class EffectRunner {
       ActorRef<HostMessage> host,
       Duration timeout,
       Function<ActorRef<R>, HostMessage> request,
-      Function<Optional<R>, Object> toMessage) {
+      Function<Optional<R>, Command> toMessage) {
     context
         .asScala()
         .<HostMessage, R>ask(

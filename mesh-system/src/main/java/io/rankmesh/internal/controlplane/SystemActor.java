@@ -12,10 +12,26 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
+import io.rankmesh.internal.controlplane.Command.EndAnswered;
+import io.rankmesh.internal.controlplane.Command.EndSilent;
+import io.rankmesh.internal.controlplane.Command.Greet;
+import io.rankmesh.internal.controlplane.Command.HostAnnounced;
+import io.rankmesh.internal.controlplane.Command.HostSilent;
+import io.rankmesh.internal.controlplane.Command.HostStopped;
+import io.rankmesh.internal.controlplane.Command.Loaded;
+import io.rankmesh.internal.controlplane.Command.MembershipChanged;
+import io.rankmesh.internal.controlplane.Command.PortAnswered;
+import io.rankmesh.internal.controlplane.Command.ProcStopped;
+import io.rankmesh.internal.controlplane.Command.Received;
+import io.rankmesh.internal.controlplane.Command.RestoreTimeOver;
+import io.rankmesh.internal.controlplane.Command.SpawnAnswered;
+import io.rankmesh.internal.controlplane.Command.Stored;
+import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.Command.Unusable;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Refusal;
@@ -23,7 +39,6 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.SpawnProcReply;
-import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.DrainReply;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.JoinLocalReply;
@@ -57,9 +72,9 @@ import java.util.function.Consumer;
  * wait until then. Requests of users wait until hosts and procs have reported, too.
  */
 public final class SystemActor {
-  private final ActorContext<Object> context;
-  private final TimerScheduler<Object> timers;
-  private final StashBuffer<Object> waiting;
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final StashBuffer<Command> waiting;
   private final ControlPlaneSetup setup;
   private final WorldStore.StoredState previous;
   private final Worlds worlds;
@@ -67,24 +82,10 @@ public final class SystemActor {
   private final DurableCommits commits;
   private boolean isRestoring;
 
-  /** The state of the previous control plane. */
-  private record Loaded(WorldStore.StoredState state) {}
-
-  /** The stored state can't be used. */
-  private record Unusable(Throwable reason) {}
-
-  /** Requests a new host to announce itself. */
-  private record Greet(MembershipEvent.HostUp host) {}
-
-  private record RestoreTimeOver() {}
-
-  /** The result of storing records. */
-  private record Stored(Optional<Throwable> error) {}
-
   private SystemActor(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
-      StashBuffer<Object> waiting,
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      StashBuffer<Command> waiting,
       ControlPlaneSetup setup,
       WorldStore.StoredState previous) {
     this.context = context;
@@ -102,7 +103,7 @@ public final class SystemActor {
    * the exception, skips the message and keeps its state.
    */
   public static Behavior<SystemMessage> create(ControlPlaneSetup setup) {
-    Behavior<Object> behavior =
+    Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
@@ -110,13 +111,16 @@ public final class SystemActor {
                         Behaviors.withStash(
                             setup.settings().waitingRequests(),
                             waiting -> loading(context, timers, waiting, setup))));
-    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()).narrow();
+    return Behaviors.transformMessages(
+        SystemMessage.class,
+        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
+        cases -> cases.matchAny(Received::new));
   }
 
-  private static Behavior<Object> loading(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
-      StashBuffer<Object> waiting,
+  private static Behavior<Command> loading(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      StashBuffer<Command> waiting,
       ControlPlaneSetup setup) {
     Duration retry = setup.settings().limits().retry();
     context.pipeToSelf(
@@ -129,7 +133,7 @@ public final class SystemActor {
             error -> !(cause(error) instanceof WorldStore.OtherSystem),
             context.getSystem()),
         (state, error) -> error == null ? new Loaded(state) : new Unusable(cause(error)));
-    return ReceiveBuilder.create()
+    return ReceiveBuilder.<Command>create()
         .onMessage(
             Unusable.class,
             unusable -> {
@@ -155,55 +159,75 @@ public final class SystemActor {
         : error;
   }
 
-  private Behavior<Object> start() {
+  private Behavior<Command> start() {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
     worlds.restore(previous.worlds(), now());
     isRestoring = !worlds.isRestored();
     timers.startSingleTimer(new RestoreTimeOver(), setup.settings().restoreTime());
-    setup.membership().subscribe(context.getSelf().narrow(), worlds.hostNodes());
+    setup
+        .membership()
+        .subscribe(
+            context.messageAdapter(MembershipEvent.class, MembershipChanged::new),
+            worlds.hostNodes());
     commit(() -> {});
     return running();
   }
 
-  private Behavior<Object> running() {
-    return ReceiveBuilder.create()
-        .onMessage(SystemMessage.class, this::mustWait, this::onEarlyRequest)
-        .onMessage(SystemMessage.Join.class, this::onJoin)
-        .onMessage(SystemMessage.JoinLocal.class, this::onJoinLocal)
-        .onMessage(HostReport.class, this::onReport)
-        .onMessage(SystemMessage.UpsertWorld.class, this::onUpsert)
-        .onMessage(SystemMessage.Stop.class, this::onStop)
-        .onMessage(SystemMessage.RestartRanks.class, this::onRestart)
-        .onMessage(SystemMessage.DrainHost.class, this::onDrain)
-        .onMessage(SystemMessage.ResizeWorld.class, this::onResize)
-        .onMessage(SystemMessage.Snapshot.class, this::onSnapshot)
-        .onMessage(SystemMessage.Subscribe.class, this::onSubscribe)
-        .onMessage(
-            SystemMessage.Resolve.class,
-            r -> handle(() -> worlds.resolve(r.asker(), r.proc(), effects.addressOf(r.replyTo()))))
-        .onMessage(
-            SystemMessage.ReportUnreachable.class,
-            r -> handle(() -> worlds.unreachableReported(r.proc())))
-        .onMessage(SystemMessage.ReportSupervision.class, this::onReportSupervision)
-        .onMessage(SystemMessage.QuerySupervision.class, this::onQuerySupervision)
-        .onMessage(MembershipEvent.class, this::onMember)
+  private Behavior<Command> running() {
+    return ReceiveBuilder.<Command>create()
+        .onMessage(Received.class, received -> mustWait(received.message()), this::onEarlyRequest)
+        .onMessage(Received.class, received -> onReceived(received.message()))
+        .onMessage(MembershipChanged.class, changed -> onMember(changed.event()))
         .onMessage(Greet.class, this::onGreet)
-        .onMessage(HostNode.class, this::onHost)
-        .onMessage(EffectRunner.SpawnAnswered.class, this::onSpawnAnswered)
-        .onMessage(EffectRunner.PortAnswered.class, this::onPortAnswered)
-        .onMessage(ProcStopResult.class, result -> handle(() -> worlds.procStopped(result)))
+        .onMessage(HostAnnounced.class, announced -> onHost(announced.host()))
+        .onMessage(SpawnAnswered.class, this::onSpawnAnswered)
+        .onMessage(PortAnswered.class, this::onPortAnswered)
+        .onMessage(ProcStopped.class, stopped -> handle(() -> worlds.procStopped(stopped.result())))
         .onMessage(
-            EffectRunner.HostStopped.class,
-            s -> handle(() -> worlds.hostStopped(s.world(), s.result(), now())))
-        .onMessage(EffectRunner.HostSilent.class, this::onHostSilent)
-        .onMessage(EffectRunner.EndAnswered.class, answered -> Behaviors.same())
+            HostStopped.class, s -> handle(() -> worlds.hostStopped(s.world(), s.result(), now())))
+        .onMessage(HostSilent.class, this::onHostSilent)
+        .onMessage(EndAnswered.class, answered -> Behaviors.same())
+        .onMessage(EndSilent.class, silent -> handle(() -> worlds.endSilent(silent.end())))
         .onMessage(
-            EffectRunner.EndSilent.class, silent -> handle(() -> worlds.endSilent(silent.end())))
-        .onMessage(Deadline.class, deadline -> handle(() -> worlds.deadlineOver(deadline, now())))
+            DeadlineExpired.class,
+            expired -> handle(() -> worlds.deadlineOver(expired.deadline(), now())))
         .onMessage(RestoreTimeOver.class, over -> onRestoreTimeOver())
-        .onMessage(EffectRunner.SubscriptionExpired.class, this::onSubscriptionExpired)
+        .onMessage(SubscriptionExpired.class, this::onSubscriptionExpired)
         .onMessage(Stored.class, this::onStored)
         .build();
+  }
+
+  private Behavior<Command> onReceived(SystemMessage message) {
+    if (message instanceof SystemMessage.Join join) {
+      return onJoin(join);
+    } else if (message instanceof SystemMessage.JoinLocal join) {
+      return onJoinLocal(join);
+    } else if (message instanceof HostReport report) {
+      return onReport(report);
+    } else if (message instanceof SystemMessage.UpsertWorld request) {
+      return onUpsert(request);
+    } else if (message instanceof SystemMessage.Stop request) {
+      return onStop(request);
+    } else if (message instanceof SystemMessage.RestartRanks request) {
+      return onRestart(request);
+    } else if (message instanceof SystemMessage.DrainHost request) {
+      return onDrain(request);
+    } else if (message instanceof SystemMessage.ResizeWorld request) {
+      return onResize(request);
+    } else if (message instanceof SystemMessage.Snapshot request) {
+      return onSnapshot(request);
+    } else if (message instanceof SystemMessage.Subscribe request) {
+      return onSubscribe(request);
+    } else if (message instanceof SystemMessage.Resolve request) {
+      return onResolve(request);
+    } else if (message instanceof SystemMessage.QuerySupervision request) {
+      return onQuerySupervision(request);
+    } else if (message instanceof SystemMessage.ReportUnreachable report) {
+      return handle(() -> worlds.unreachableReported(report.proc()));
+    } else if (message instanceof SystemMessage.ReportSupervision report) {
+      return onReportSupervision(report);
+    }
+    return Behaviors.unhandled();
   }
 
   private Instant now() {
@@ -213,12 +237,12 @@ public final class SystemActor {
   // Commits
 
   /** Handles an input that has no reply. */
-  private Behavior<Object> handle(Runnable input) {
+  private Behavior<Command> handle(Runnable input) {
     input.run();
     return commit(() -> {});
   }
 
-  private Behavior<Object> commit(Runnable reply) {
+  private Behavior<Command> commit(Runnable reply) {
     commits.submit(reply, now());
     return next();
   }
@@ -233,7 +257,7 @@ public final class SystemActor {
    * Stops handling messages on failure, because another control plane has probably taken over. The
    * usual reason is that the cluster has removed this node, and the node does not know yet.
    */
-  private Behavior<Object> onStored(Stored stored) {
+  private Behavior<Command> onStored(Stored stored) {
     if (stored.error().isPresent()) {
       String error = stored.error().get().toString();
       context.getLog().error("system: {}; this control plane and its node end", error);
@@ -245,7 +269,7 @@ public final class SystemActor {
   }
 
   /** Returns the behaviour after an input, and handles delayed requests if they can be answered. */
-  private Behavior<Object> next() {
+  private Behavior<Command> next() {
     if (isRestoring && worlds.isRestored()) {
       isRestoring = false;
       context.getLog().info("system: take-over complete");
@@ -273,12 +297,12 @@ public final class SystemActor {
             || message instanceof SystemMessage.QuerySupervision);
   }
 
-  private Behavior<Object> onEarlyRequest(SystemMessage request) {
+  private Behavior<Command> onEarlyRequest(Received request) {
     waiting.stash(request);
     return Behaviors.same();
   }
 
-  private Behavior<Object> onRestoreTimeOver() {
+  private Behavior<Command> onRestoreTimeOver() {
     if (isRestoring) {
       context.getLog().warn("system: not all hosts and procs have reported after the take-over");
       worlds.restoreTimeOver(now());
@@ -288,7 +312,7 @@ public final class SystemActor {
 
   // Nodes and hosts
 
-  private Behavior<Object> onMember(MembershipEvent event) {
+  private Behavior<Command> onMember(MembershipEvent event) {
     if (event instanceof MembershipEvent.HostUp up) {
       worlds.hostHasVersion(up.node(), up.version());
       timers.startTimerWithFixedDelay(
@@ -310,17 +334,19 @@ public final class SystemActor {
    * Repeated until the host answers, because a node can be up before its HostAgent has started, and
    * because a request can be lost.
    */
-  private Behavior<Object> onGreet(Greet greet) {
+  private Behavior<Command> onGreet(Greet greet) {
     effects
         .host(greet.host().agent())
         .tell(
             new HostMessage.Announce(
-                previous.epoch(), previous.executionId(), context.getSelf().narrow()));
+                previous.epoch(),
+                previous.executionId(),
+                context.messageAdapter(HostNode.class, HostAnnounced::new)));
     return Behaviors.same();
   }
 
   /** Ignores a repeated announcement, and that of a node that was removed in the meantime. */
-  private Behavior<Object> onHost(HostNode host) {
+  private Behavior<Command> onHost(HostNode host) {
     if (!timers.isTimerActive(host.clusterNode())) {
       return Behaviors.same();
     }
@@ -329,7 +355,7 @@ public final class SystemActor {
     return commit(() -> {});
   }
 
-  private Behavior<Object> onSpawnAnswered(EffectRunner.SpawnAnswered answered) {
+  private Behavior<Command> onSpawnAnswered(SpawnAnswered answered) {
     if (answered.reply().isEmpty()) {
       worlds.spawnSilent(answered.spawn());
     } else if (answered.reply().get() instanceof SpawnProcReply.Refused refused) {
@@ -338,7 +364,7 @@ public final class SystemActor {
     return commit(() -> {});
   }
 
-  private Behavior<Object> onPortAnswered(EffectRunner.PortAnswered answered) {
+  private Behavior<Command> onPortAnswered(PortAnswered answered) {
     answered
         .found()
         .ifPresentOrElse(
@@ -347,7 +373,7 @@ public final class SystemActor {
     return commit(() -> {});
   }
 
-  private Behavior<Object> onReport(HostReport report) {
+  private Behavior<Command> onReport(HostReport report) {
     if (report instanceof HostReport.ProcLoading one) {
       worlds.procLoading(one.proc(), one.start(), one.hostNode(), one.progress(), now());
     } else if (report instanceof HostReport.ProcStarted one) {
@@ -374,7 +400,7 @@ public final class SystemActor {
 
   // Procs
 
-  private Behavior<Object> onJoin(SystemMessage.Join join) {
+  private Behavior<Command> onJoin(SystemMessage.Join join) {
     JoinReply reply =
         worlds.join(
             new JoinRequest(
@@ -391,7 +417,7 @@ public final class SystemActor {
   }
 
   /** Lets each proc join as if it had sent its own request, and answers the host. */
-  private Behavior<Object> onJoinLocal(SystemMessage.JoinLocal join) {
+  private Behavior<Command> onJoinLocal(SystemMessage.JoinLocal join) {
     List<Integer> joined = new ArrayList<>();
     List<Integer> refused = new ArrayList<>();
     List<Refusal> refusals = new ArrayList<>();
@@ -428,7 +454,13 @@ public final class SystemActor {
     return new ProcStarts(join.procs().world(), RankSet.of(ranks), join.procs().start());
   }
 
-  private Behavior<Object> onReportSupervision(SystemMessage.ReportSupervision report) {
+  private Behavior<Command> onResolve(SystemMessage.Resolve request) {
+    return handle(
+        () ->
+            worlds.resolve(request.asker(), request.proc(), effects.addressOf(request.replyTo())));
+  }
+
+  private Behavior<Command> onReportSupervision(SystemMessage.ReportSupervision report) {
     worlds
         .reported(report.state(), now())
         .ifPresent(refusal -> context.getLog().warn("{}", refusal));
@@ -437,34 +469,34 @@ public final class SystemActor {
 
   // Users
 
-  private Behavior<Object> onUpsert(SystemMessage.UpsertWorld upsert) {
+  private Behavior<Command> onUpsert(SystemMessage.UpsertWorld upsert) {
     UpsertWorldReply reply = worlds.upsert(upsert.request(), now());
     return commit(() -> upsert.replyTo().tell(reply));
   }
 
-  private Behavior<Object> onRestart(SystemMessage.RestartRanks request) {
+  private Behavior<Command> onRestart(SystemMessage.RestartRanks request) {
     RestartReply reply =
         worlds.restart(
             request.world(), request.ranks(), request.newestStart(), request.move(), now());
     return commit(() -> request.replyTo().tell(reply));
   }
 
-  private Behavior<Object> onDrain(SystemMessage.DrainHost request) {
+  private Behavior<Command> onDrain(SystemMessage.DrainHost request) {
     DrainReply reply = worlds.drain(request.node(), request.step(), now());
     return commit(() -> request.replyTo().tell(reply));
   }
 
-  private Behavior<Object> onResize(SystemMessage.ResizeWorld request) {
+  private Behavior<Command> onResize(SystemMessage.ResizeWorld request) {
     ResizeReply reply = worlds.resize(request.world(), request.before(), request.size(), now());
     return commit(() -> request.replyTo().tell(reply));
   }
 
-  private Behavior<Object> onSnapshot(SystemMessage.Snapshot request) {
+  private Behavior<Command> onSnapshot(SystemMessage.Snapshot request) {
     List<SystemSnapshot> parts = snapshot(request.filter());
     return commit(() -> parts.forEach(request.replyTo()::tell));
   }
 
-  private Behavior<Object> onSubscribe(SystemMessage.Subscribe subscribe) {
+  private Behavior<Command> onSubscribe(SystemMessage.Subscribe subscribe) {
     List<SystemSnapshot> current = snapshot(subscribe.filter());
     return commit(
         () -> {
@@ -485,19 +517,19 @@ public final class SystemActor {
         previous.epoch().value());
   }
 
-  private Behavior<Object> onSubscriptionExpired(EffectRunner.SubscriptionExpired expired) {
+  private Behavior<Command> onSubscriptionExpired(SubscriptionExpired expired) {
     effects.unsubscribe(expired.subscriber());
     return handle(() -> worlds.ownerLost(effects.addressOf(expired.subscriber()), now()));
   }
 
-  private Behavior<Object> onQuerySupervision(SystemMessage.QuerySupervision query) {
+  private Behavior<Command> onQuerySupervision(SystemMessage.QuerySupervision query) {
     query.replyTo().tell(worlds.supervision(query.world()));
     return Behaviors.same();
   }
 
   // Stops
 
-  private Behavior<Object> onStop(SystemMessage.Stop stop) {
+  private Behavior<Command> onStop(SystemMessage.Stop stop) {
     Consumer<ShutdownReport> caller =
         report -> MessageParts.of(report).forEach(stop.replyTo()::tell);
     List<WorldId> worldIds =
@@ -514,7 +546,7 @@ public final class SystemActor {
         });
   }
 
-  private Behavior<Object> onHostSilent(EffectRunner.HostSilent silent) {
+  private Behavior<Command> onHostSilent(HostSilent silent) {
     context.getLog().warn("system: no answer to {}", silent.stop());
     if (silent.stop() instanceof Effect.StopWorldOnHost stop) {
       worlds.stopSilent(stop);

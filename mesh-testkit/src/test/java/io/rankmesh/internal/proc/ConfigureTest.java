@@ -10,7 +10,6 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.NodeLinks;
-import io.rankmesh.internal.proc.messaging.ProcClient;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ConfigureReply;

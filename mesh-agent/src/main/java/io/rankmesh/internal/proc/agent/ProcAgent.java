@@ -13,16 +13,20 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.japi.function.Function;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.Command.CloseClient;
+import io.rankmesh.internal.proc.Command.NewClient;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcMode;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.Command.CloseClient;
-import io.rankmesh.internal.proc.agent.Command.NewClient;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.Introspection;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.inspection.StackReader;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.OfEpoch;
@@ -58,14 +62,8 @@ import java.util.function.Consumer;
  * actors.
  */
 public final class ProcAgent {
-  /**
-   * Dispatcher of agents. User actors and their children run elsewhere, because they may block
-   * their threads forever.
-   */
-  public static final DispatcherSelector DISPATCHER =
-      DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
-
-  private final ActorContext<Object> context;
+  private final ActorContext<Command> context;
+  private final ActorRef<ProcMessage> self;
   private final ProcSetup setup;
   private final EpochGuard epochs;
   private final Instant startedAt;
@@ -80,22 +78,24 @@ public final class ProcAgent {
   private final Supervisor supervisor;
   private final ProcStop stop;
   private final LocalProc handle;
-  private Optional<ActorRef<Object>> joining = Optional.empty();
+  private Optional<ActorRef<?>> joining = Optional.empty();
   private Epoch newestJoin = new Epoch(0); // of a request to join, or of its reply
 
   private ProcAgent(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      ActorRef<ProcMessage> self,
       ProcSetup setup,
       Epoch known,
       BooleanSupplier mayRun) {
     context.setLoggerName(ProcAgent.class);
     this.context = context;
+    this.self = self;
     this.setup = setup;
     epochs = new EpochGuard(known);
     startedAt = setup.now();
     configuration = new Configuration(setup.proc(), setup.mode());
-    messaging = new ProcMessaging(context.getSystem(), setup, context.getSelf().narrow());
+    messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf());
     int retention = setup.settings().terminatedRetention();
     ledger = new ActorLedger(setup.proc(), retention, events);
     actors = new ActorLifecycle(context, timers, setup, ledger, messaging, mayRun);
@@ -114,7 +114,7 @@ public final class ProcAgent {
             setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
     supervisor = new Supervisor(context, timers, setup, events);
     stop = new ProcStop(context, timers, setup, ledger, actors, epochs, new ArrayList<>());
-    handle = new LocalProc(setup.proc(), context.getSelf().narrow(), actors);
+    handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
   }
 
   /** Returns the behaviour of an agent that knows no control plane yet. */
@@ -123,56 +123,42 @@ public final class ProcAgent {
   }
 
   /**
-   * Returns the behaviour of an agent. Spawn it on {@link #DISPATCHER}.
+   * Returns the behaviour of an agent. Spawn it on {@link ProcSettings#AGENT_DISPATCHER}.
    *
    * @param known newest known epoch of the control plane; commands of older epochs are ignored
    * @param mayRun checked before each message of an actor. Once false it must stay false, and the
    *     caller must {@link #kill} the proc.
    */
   public static Behavior<ProcMessage> create(ProcSetup setup, Epoch known, BooleanSupplier mayRun) {
-    Behavior<Object> behavior =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> new ProcAgent(context, timers, setup, known, mayRun).start()));
-    return behavior.narrow();
+    return Behaviors.setup(
+        outer -> {
+          ActorRef<ProcMessage> self = outer.getSelf();
+          Behavior<Command> agent =
+              Behaviors.setup(
+                  context ->
+                      Behaviors.withTimers(
+                          timers ->
+                              new ProcAgent(context, timers, self, setup, known, mayRun).start()));
+          return Behaviors.transformMessages(
+              ProcMessage.class, agent, cases -> cases.matchAny(Command.Received::new));
+        });
   }
 
   /** Interrupts and stops the actors of a proc in this JVM. The agent stops without a report. */
   public static void kill(ActorRef<ProcMessage> agent) {
-    agent.<Object>unsafeUpcast().tell(new Command.Kill());
+    agent.unsafeUpcast().tell(new Command.Kill());
   }
 
-  private Behavior<Object> start() {
+  private Behavior<Command> start() {
     LocalProcs.get(context.getSystem()).add(handle);
     if (setup.mode() == ProcMode.JOINING) {
       join(epochs.newest());
     }
-    return Behaviors.receive(Object.class)
-        .onMessage(ProcMessage.Stop.class, stop::onStop)
-        .onMessage(ResourceMessage.StopAll.class, stop::onStopAll)
-        .onMessage(ResourceMessage.class, then(requests::onResource))
-        .onMessage(MeshAgentMessage.Gspawn.class, then(requests::onGspawn))
-        .onMessage(MeshAgentMessage.StopActor.class, then(actors::stop))
-        .onMessage(MeshAgentMessage.KeepAlive.class, then(requests::onKeepAlive))
-        .onMessage(Configure.class, then(this::onConfigure))
+    return Behaviors.receive(Command.class)
+        .onMessage(Command.Received.class, received -> onReceived(received.message()))
         .onMessage(
-            MeshAgentMessage.Status.class,
-            then(status -> status.replyTo().tell(configuration.status())))
-        .onMessage(
-            IntrospectMessage.Query.class,
-            then(query -> query.replyTo().tell(introspection.query(query.name(), setup.now()))))
-        .onMessage(
-            ProcMessage.Snapshot.class, then(snapshot -> snapshot.replyTo().tell(snapshot())))
-        .onMessage(
-            IntrospectMessage.Links.class,
-            then(
-                links -> Links.get(context.getSystem()).report().thenAccept(links.replyTo()::tell)))
-        .onMessage(IntrospectMessage.Stacks.class, then(this::onStacks))
-        .onMessage(ActorSupervisionEvent.class, this::onEvent)
-        .onMessage(MailboxAdminMessage.class, this::isObeyed, then(messaging::on))
-        .onMessage(ProcMessage.JoinAgain.class, this::isObeyed, then(this::onJoinAgain))
-        .onMessage(JoinReply.class, this::isObeyed, this::onJoined)
+            Command.JoinReplied.class,
+            replied -> isObeyed(replied.reply()) ? onJoined(replied.reply()) : Behaviors.same())
         .onMessage(Command.Resume.class, then(resume -> resume.task().run()))
         .onMessage(Command.SpawnLocally.class, this::onSpawnLocally)
         .onMessage(NewClient.class, then(this::onNewClient))
@@ -187,7 +173,44 @@ public final class ProcAgent {
         .build();
   }
 
-  private static <M> Function<M, Behavior<Object>> then(Consumer<M> handler) {
+  private Behavior<Command> onReceived(ProcMessage message) {
+    if (message instanceof ProcMessage.Stop request) {
+      return stop.onStop(request);
+    } else if (message instanceof ResourceMessage.StopAll request) {
+      return stop.onStopAll(request);
+    } else if (message instanceof ActorSupervisionEvent event) {
+      return onEvent(event);
+    } else if (message instanceof ResourceMessage request) {
+      requests.onResource(request);
+    } else if (message instanceof MeshAgentMessage.Gspawn request) {
+      requests.onGspawn(request);
+    } else if (message instanceof MeshAgentMessage.StopActor request) {
+      actors.stop(request);
+    } else if (message instanceof MeshAgentMessage.KeepAlive request) {
+      requests.onKeepAlive(request);
+    } else if (message instanceof Configure request) {
+      onConfigure(request);
+    } else if (message instanceof MeshAgentMessage.Status status) {
+      status.replyTo().tell(configuration.status());
+    } else if (message instanceof IntrospectMessage.Query query) {
+      query.replyTo().tell(introspection.query(query.name(), setup.now()));
+    } else if (message instanceof ProcMessage.Snapshot request) {
+      request.replyTo().tell(snapshot());
+    } else if (message instanceof IntrospectMessage.Links request) {
+      Links.get(context.getSystem()).report().thenAccept(request.replyTo()::tell);
+    } else if (message instanceof IntrospectMessage.Stacks request) {
+      onStacks(request);
+    } else if (message instanceof MailboxAdminMessage update && isObeyed(update)) {
+      messaging.on(update);
+    } else if (message instanceof ProcMessage.JoinAgain request && isObeyed(request)) {
+      onJoinAgain(request);
+    } else {
+      return Behaviors.unhandled();
+    }
+    return Behaviors.same();
+  }
+
+  private static <M> Function<M, Behavior<Command>> then(Consumer<M> handler) {
     return message -> {
       handler.accept(message);
       return Behaviors.same();
@@ -221,7 +244,7 @@ public final class ProcAgent {
     joining =
         Optional.of(
             context.spawn(
-                SystemJoin.create(setup, atLeast, context.getSelf()),
+                SystemJoin.create(setup, atLeast, self, context.getSelf()),
                 "join.system-" + atLeast,
                 DispatcherSelector.sameAsParent()));
   }
@@ -237,7 +260,7 @@ public final class ProcAgent {
    * Starts to send messages and to report failures after the proc has joined. After a takeover, the
    * new control plane receives all failures again. Routes are kept.
    */
-  private Behavior<Object> onJoined(JoinReply reply) {
+  private Behavior<Command> onJoined(JoinReply reply) {
     if (reply instanceof JoinReply.Refused refused) {
       if (setup.pid() == ProcessHandle.current().pid()) {
         context.getLog().error("{}", refused.refusal());
@@ -268,7 +291,7 @@ public final class ProcAgent {
     message.replyTo().tell(new ConfigureReply.Configured(message.rank()));
   }
 
-  private Behavior<Object> onSpawnLocally(Command.SpawnLocally<?> spawn) {
+  private Behavior<Command> onSpawnLocally(Command.SpawnLocally<?> spawn) {
     requests.onSpawnLocally(spawn);
     return Behaviors.same();
   }
@@ -310,13 +333,13 @@ public final class ProcAgent {
         introspection.actors(setup.now()));
   }
 
-  private Behavior<Object> onEnded(Terminated signal) {
+  private Behavior<Command> onEnded(Terminated signal) {
     watchers.forget(signal.getRef());
     return actors.onEnded(signal, this::supervise) ? stop.endIfStopped() : stop.end(1);
   }
 
   /** Handles an event that was not caused by the end of an actor of this proc. */
-  private Behavior<Object> onEvent(ActorSupervisionEvent event) {
+  private Behavior<Command> onEvent(ActorSupervisionEvent event) {
     boolean continues = supervise(event);
     if (event.isError()) {
       ledger.reportedFailed(event.actor(), setup.now());
@@ -332,7 +355,7 @@ public final class ProcAgent {
     return supervisor.on(event, configuration) || event.cause() instanceof Cause.Stopped;
   }
 
-  private Behavior<Object> onPostStop() {
+  private Behavior<Command> onPostStop() {
     messaging.close();
     LocalProcs.get(context.getSystem()).remove(handle);
     handle.end();

@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
@@ -27,8 +28,8 @@ import java.util.concurrent.CompletionStage;
  * ends, even if actors are still running.
  */
 record ProcStop(
-    ActorContext<Object> context,
-    TimerScheduler<Object> timers,
+    ActorContext<Command> context,
+    TimerScheduler<Command> timers,
     ProcSetup setup,
     ActorLedger ledger,
     ActorLifecycle actors,
@@ -40,7 +41,7 @@ record ProcStop(
   /** Maximum time to wait for an acknowledgement of the control plane. */
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);
 
-  Behavior<Object> onStop(ProcMessage.Stop stop) {
+  Behavior<Command> onStop(ProcMessage.Stop stop) {
     Optional<String> refusal = refusal(stop);
     if (refusal.isPresent()) {
       context.getLog().warn("{}: Stop is ignored: {}", setup.proc(), refusal.get());
@@ -62,11 +63,11 @@ record ProcStop(
         : Optional.empty();
   }
 
-  Behavior<Object> onStopAll(ResourceMessage.StopAll stop) {
+  Behavior<Command> onStopAll(ResourceMessage.StopAll stop) {
     return begin(setup.settings().stopActorTimeout(), stop.reason());
   }
 
-  private Behavior<Object> begin(Duration stopTimeout, String reason) {
+  private Behavior<Command> begin(Duration stopTimeout, String reason) {
     if (!ledger.isStopping()) {
       context.getLog().debug("{}: stopping: {}", setup.proc(), reason);
       actors.stopAll(reason);
@@ -81,13 +82,13 @@ record ProcStop(
     timers.startSingleTimer(new Command.ProcAbortTimeout(), setup.settings().abortGrace());
   }
 
-  Behavior<Object> kill() {
+  Behavior<Command> kill() {
     actors.running().forEach(actor -> actor.guard().interrupt());
     actors.abandon();
     return Behaviors.stopped();
   }
 
-  Behavior<Object> endIfStopped() {
+  Behavior<Command> endIfStopped() {
     return ledger.isStopped() ? end(0) : Behaviors.same();
   }
 
@@ -95,7 +96,7 @@ record ProcStop(
    * Ends the proc. Actors that are still running end with the process, or when they next yield. The
    * exit code is then 1.
    */
-  Behavior<Object> end(int exitCode) {
+  Behavior<Command> end(int exitCode) {
     if (ledger.aborted().isEmpty()) {
       actors.abortAll(Duration.ZERO);
     }

@@ -2,7 +2,8 @@ package io.rankmesh.internal.proc.agent;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import io.rankmesh.internal.proc.agent.Command.Resume;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.proc.ResourceMessage.StreamState;
 import io.rankmesh.protocol.proc.ResourceMessage.WaitRankStatus;
@@ -17,12 +18,12 @@ import java.util.Set;
  * actors are removed.
  */
 final class ResourceWatchers {
-  private final ActorContext<Object> context;
+  private final ActorContext<Command> context;
   private final ActorLedger ledger;
   private final List<WaitRankStatus> waiting = new ArrayList<>();
   private final Set<StreamState> streams = new LinkedHashSet<>();
 
-  ResourceWatchers(ActorContext<Object> context, ActorLedger ledger) {
+  ResourceWatchers(ActorContext<Command> context, ActorLedger ledger) {
     this.context = context;
     this.ledger = ledger;
     ledger.onChange(this::changed);

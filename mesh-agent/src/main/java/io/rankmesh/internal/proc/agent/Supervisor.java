@@ -8,9 +8,10 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.Command.Resume;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
@@ -34,8 +35,8 @@ final class Supervisor {
   /** Maximum number of failures that are kept, so that another control plane can receive them. */
   private static final int MAX_KEPT = 1000;
 
-  private final ActorContext<Object> context;
-  private final TimerScheduler<Object> timers;
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
   private final ProcSetup setup;
   private final SupervisionEvents events;
   private final Resume report = new Resume(this::report);
@@ -46,8 +47,8 @@ final class Supervisor {
   private Optional<ActorRef<Ack>> ackReceiver = Optional.empty();
 
   Supervisor(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
       ProcSetup setup,
       SupervisionEvents events) {
     this.context = context;
@@ -137,7 +138,7 @@ final class Supervisor {
    */
   private ActorRef<Ack> ackReceiver() {
     if (ackReceiver.isEmpty()) {
-      ActorRef<Object> agent = context.getSelf();
+      ActorRef<Command> agent = context.getSelf();
       int joinsNow = joins;
       Resume acknowledged = new Resume(() -> onAcknowledged(joinsNow));
       Behavior<Ack> behavior =

@@ -5,11 +5,13 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -28,7 +30,8 @@ final class SystemJoin {
   private final TimerScheduler<Object> timers;
   private final ProcSetup setup;
   private final EpochGuard epochs;
-  private final ActorRef<Object> agent;
+  private final ActorRef<ProcMessage> agent;
+  private final ActorRef<Command> parent;
   private Runnable request; // repeated until it is answered
   private boolean hasJoined;
 
@@ -39,12 +42,14 @@ final class SystemJoin {
       TimerScheduler<Object> timers,
       ProcSetup setup,
       Epoch atLeast,
-      ActorRef<Object> agent) {
+      ActorRef<ProcMessage> agent,
+      ActorRef<Command> parent) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.epochs = new EpochGuard(atLeast);
     this.agent = agent;
+    this.parent = parent;
     SystemMessage join =
         new SystemMessage.Join(
             setup.proc(),
@@ -54,7 +59,7 @@ final class SystemJoin {
             setup.pid(),
             setup.labels(),
             ProcLifecycle.MANAGED_BY_SYSTEM,
-            agent.narrow(),
+            agent,
             context.getSelf().narrow());
     this.request = () -> setup.controlPlane().tell(join);
   }
@@ -63,14 +68,16 @@ final class SystemJoin {
    * Returns the behaviour.
    *
    * @param atLeast minimum epoch of a valid reply
-   * @param agent joins, and receives the reply
+   * @param agent the proc's agent, as others address it
+   * @param parent receives the reply
    */
-  static Behavior<Object> create(ProcSetup setup, Epoch atLeast, ActorRef<Object> agent) {
+  static Behavior<Object> create(
+      ProcSetup setup, Epoch atLeast, ActorRef<ProcMessage> agent, ActorRef<Command> parent) {
     return Behaviors.setup(
         context -> {
           context.getSelf().tell(new Ask(setup.settings().joinInterval()));
           return Behaviors.withTimers(
-              timers -> new SystemJoin(context, timers, setup, atLeast, agent).running());
+              timers -> new SystemJoin(context, timers, setup, atLeast, agent, parent).running());
         });
   }
 
@@ -98,7 +105,7 @@ final class SystemJoin {
       context.getLog().warn("{}: a reply to its Join is ignored: {}", setup.proc(), why);
       return Behaviors.same();
     }
-    agent.tell(reply);
+    parent.tell(new Command.JoinReplied(reply));
     if (reply instanceof JoinReply.Refused || setup.host().isEmpty()) {
       return Behaviors.stopped();
     }
@@ -106,7 +113,7 @@ final class SystemJoin {
         new HostMessage.ProcReady(
             new ProcStart(setup.proc(), setup.incarnation().start()),
             reply.epoch(),
-            agent.narrow(),
+            agent,
             context.getSelf().narrow());
     hasJoined = true;
     request = () -> setup.host().get().tell(ready);

@@ -10,8 +10,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.admin.ActorChildren;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.Command.Resume;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
@@ -45,8 +46,8 @@ public final class ActorLifecycle {
 
   private static final String LOGBACK = "ch.qos.logback.classic.LoggerContext";
 
-  private final ActorContext<Object> context;
-  private final TimerScheduler<Object> timers;
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
   private final ProcSetup setup;
   private final ActorLedger ledger;
   private final ProcMessaging messaging;
@@ -88,8 +89,8 @@ public final class ActorLifecycle {
   private record StopRequest(long number, StopActor stop) {}
 
   public ActorLifecycle(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
       ProcSetup setup,
       ActorLedger ledger,
       ProcMessaging messaging,
@@ -152,7 +153,7 @@ public final class ActorLifecycle {
       Class<M> messages,
       Function<Ports, Behavior<M>> behavior,
       Runnable whenBegun) {
-    ActorRef<Object> agent = context.getSelf();
+    ActorRef<Command> agent = context.getSelf();
     return Behaviors.setup(
         child -> {
           messaging.openInbox(actor, messages, child.getSelf()); // before the actor can send

@@ -10,7 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
@@ -48,7 +48,7 @@ public final class LocalDelivery extends Delivery implements DeadLetterSuppressi
               return Behaviors.same();
             });
     ActorRef<SuppressedDeadLetter> returner =
-        system.systemActorOf(behavior, "mesh-unhandled-messages", ProcAgent.DISPATCHER);
+        system.systemActorOf(behavior, "mesh-unhandled-messages", ProcSettings.AGENT_DISPATCHER);
     Adapter.toClassic(system)
         .eventStream()
         .subscribe(Adapter.toClassic(returner), SuppressedDeadLetter.class);

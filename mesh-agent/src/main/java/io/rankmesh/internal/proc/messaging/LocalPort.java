@@ -6,7 +6,6 @@ import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.core.Inbox;
-import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
@@ -27,7 +26,7 @@ final class LocalPort<M> implements LocalReceiver {
   /**
    * Creates a port.
    *
-   * @param guarded whether an {@link ActorGuard} intercepts the messages of the receiver. The guard
+   * @param guarded whether an {@code ActorGuard} intercepts the messages of the receiver. The guard
    *     then checks whether the handling of a message may begin. Otherwise the handling begins when
    *     the port delivers the message.
    */

@@ -9,8 +9,9 @@ import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.Command;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
@@ -50,7 +51,7 @@ public final class ProcMessaging implements LinkedProc {
   private final ProcSetup setup;
   private final PayloadCodec codec;
   private final Links links;
-  private final ActorRef<Command> agent;
+  private final ActorRef<Command> commands;
   private final Map<PortId, LocalPort<?>> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
@@ -58,17 +59,21 @@ public final class ProcMessaging implements LinkedProc {
   private final AtomicInteger dropped = new AtomicInteger();
   private final Router router;
 
-  public ProcMessaging(ActorSystem<?> system, ProcSetup setup, ActorRef<Command> agent) {
+  public ProcMessaging(
+      ActorSystem<?> system,
+      ProcSetup setup,
+      ActorRef<ProcMessage> agent,
+      ActorRef<Command> commands) {
     this.setup = setup;
     this.codec = new PayloadCodec(system);
     this.links = Links.get(system);
-    this.agent = agent;
-    this.router = new Router(system, setup, agent.unsafeUpcast(), this);
+    this.commands = commands;
+    this.router = new Router(system, setup, agent, this);
     Casts.get(system);
     ActorId name = setup.proc().actor(ActorLedger.AGENT, 0);
     owners.add(name);
     // The agent also receives casts, which start an actor on all ranks of a world.
-    open(name.inbox(), ProcMessage.class, agent.unsafeUpcast());
+    open(name.inbox(), ProcMessage.class, agent);
     links.add(this);
   }
 
@@ -79,7 +84,7 @@ public final class ProcMessaging implements LinkedProc {
   public ProcClient newClient(ActorId client, ActorRef<Undeliverable> returned) {
     owners.add(client);
     listen(client, returned);
-    return new ProcClient(client, this, agent);
+    return new Client(client);
   }
 
   public void on(MailboxAdminMessage message) {
@@ -174,7 +179,7 @@ public final class ProcMessaging implements LinkedProc {
     if (listener != null) {
       listener.tell(message);
     } else if (events.incrementAndGet() <= MAX_EVENTS) {
-      agent.tell(new Command.MessageReturned(message));
+      commands.tell(new Command.MessageReturned(message));
     } else {
       events.decrementAndGet();
       dropped.incrementAndGet();
@@ -201,5 +206,16 @@ public final class ProcMessaging implements LinkedProc {
 
   PayloadCodec codec() {
     return codec;
+  }
+
+  private final class Client extends ActorPorts implements ProcClient {
+    Client(ActorId id) {
+      super(id, ProcMessaging.this, Optional::empty);
+    }
+
+    @Override
+    public void close() {
+      commands.tell(new Command.CloseClient(id()));
+    }
   }
 }

@@ -12,8 +12,8 @@ import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.proc.core.Outbox;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.CurrentHeaders;
@@ -100,7 +100,7 @@ public final class Router {
     this.codec = new PayloadCodec(akka);
     this.agent = agent;
     Duration interval = setup.settings().retryInterval();
-    Executor executor = akka.dispatchers().lookup(ProcAgent.DISPATCHER);
+    Executor executor = akka.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER);
     this.scheduleTick =
         () ->
             akka.scheduler()

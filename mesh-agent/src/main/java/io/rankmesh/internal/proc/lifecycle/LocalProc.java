@@ -1,15 +1,15 @@
-package io.rankmesh.internal.proc.agent;
+package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.proc.agent.Command.NewClient;
-import io.rankmesh.internal.proc.agent.Command.SpawnLocally;
-import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.Command.NewClient;
+import io.rankmesh.internal.proc.Command.SpawnLocally;
+import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.EndedActor;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
-import io.rankmesh.internal.proc.messaging.ProcClient;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.ActorId;
@@ -29,14 +29,17 @@ import java.util.function.Function;
  */
 public final class LocalProc {
   private final ProcId id;
-  private final ActorRef<Command> agent;
+  private final ActorRef<ProcMessage> agent;
+  private final ActorRef<Command> commands;
   private final ActorLifecycle actors;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private volatile boolean hasEnded;
 
-  LocalProc(ProcId id, ActorRef<Command> agent, ActorLifecycle actors) {
+  public LocalProc(
+      ProcId id, ActorRef<ProcMessage> agent, ActorRef<Command> commands, ActorLifecycle actors) {
     this.id = id;
     this.agent = agent;
+    this.commands = commands;
     this.actors = actors;
   }
 
@@ -46,7 +49,7 @@ public final class LocalProc {
 
   /** Returns the agent of the proc, {@code proc_agent}. */
   public ActorRef<ProcMessage> agent() {
-    return agent.unsafeUpcast();
+    return agent;
   }
 
   /**
@@ -90,7 +93,7 @@ public final class LocalProc {
     CompletableFuture<T> reply = new CompletableFuture<>();
     pending.add(reply);
     reply.whenComplete((result, failure) -> pending.remove(reply));
-    agent.tell(command.apply(reply));
+    commands.tell(command.apply(reply));
     if (hasEnded) {
       end();
     }
@@ -98,7 +101,7 @@ public final class LocalProc {
   }
 
   /** Fails all pending and later requests, because the agent has ended and does not reply. */
-  void end() {
+  public void end() {
     hasEnded = true;
     IllegalStateException failure = new IllegalStateException(id + ": the proc has ended");
     pending.forEach(reply -> reply.completeExceptionally(failure));

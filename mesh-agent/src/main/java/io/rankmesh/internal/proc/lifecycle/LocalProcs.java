@@ -1,9 +1,8 @@
-package io.rankmesh.internal.proc.agent;
+package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.messaging.LocalDelivery;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -43,11 +42,11 @@ public final class LocalProcs implements Extension {
     return List.copyOf(procs.values());
   }
 
-  void add(LocalProc proc) {
+  public void add(LocalProc proc) {
     procs.put(proc.id(), proc);
   }
 
-  void remove(LocalProc proc) {
+  public void remove(LocalProc proc) {
     procs.remove(proc.id(), proc);
   }
 

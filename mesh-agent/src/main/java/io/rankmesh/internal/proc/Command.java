@@ -1,20 +1,24 @@
-package io.rankmesh.internal.proc.agent;
+package io.rankmesh.internal.proc;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.proc.messaging.ProcClient;
+import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.topology.ActorId;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/**
- * The messages that a proc's agent receives from its own JVM, besides the {@link
- * io.rankmesh.protocol.proc.ProcMessage}s.
- */
+/** All messages that a proc's agent handles. Only {@link Received} can originate in another JVM. */
 public sealed interface Command {
+
+  /** A message of the agent's public protocol. */
+  record Received(ProcMessage message) implements Command {}
+
+  /** The control plane has accepted or refused the proc's request to join. */
+  record JoinReplied(JoinReply reply) implements Command {}
 
   /** Continues a task of the agent after a delay, or after an event on another thread. */
   record Resume(Runnable task) implements Command {}

@@ -1,0 +1,43 @@
+package io.rankmesh.internal.membership;
+
+import akka.actor.ActorSelection;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.protocol.code.CodeMessage;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.system.SystemMessage;
+
+/** The actors that have the same path on every node, so that a node's address identifies them. */
+public final class NodeActors {
+  public static final String RECEPTIONIST = "mesh-receptionist";
+  public static final String CODE_AGENT = "mesh-code";
+  public static final String HOST_AGENT = "mesh-host";
+
+  private NodeActors() {}
+
+  /**
+   * Returns the receptionist of a node, whether or not it exists. It forwards messages of
+   * applications outside the cluster to the control plane, which answers them directly.
+   *
+   * @param node address of the node, {@code akka://mesh@127.0.0.1:25520}
+   */
+  public static ActorRef<SystemMessage> receptionist(ActorSystem<?> system, String node) {
+    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + RECEPTIONIST);
+  }
+
+  /** Returns the receptionist of whichever node runs at this address when a message is sent. */
+  public static ActorSelection receptionists(ActorSystem<?> system, String address) {
+    return system.classicSystem().actorSelection(address + "/system/" + RECEPTIONIST);
+  }
+
+  /** Returns the HostAgent of the node at this address, whether or not it exists. */
+  public static ActorRef<HostMessage> hostAgent(ActorSystem<?> system, String node) {
+    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + HOST_AGENT);
+  }
+
+  /** Returns the CodeAgent of the node at this address, whether or not it exists. */
+  public static ActorRef<CodeMessage> codeAgent(ActorSystem<?> system, String node) {
+    return ActorRefResolver.get(system).resolveActorRef(node + "/system/" + CODE_AGENT);
+  }
+}
