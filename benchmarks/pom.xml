@@ -11,7 +11,7 @@
 
   <artifactId>benchmarks</artifactId>
   <name>Rankmesh :: Benchmarks</name>
-  <description>Measures the mesh beside raw Akka and in large worlds; compiled by every build, run by hand.</description>
+  <description>Measures startup, recovery, messaging and the control plane; compiled by every build, run by scripts/benchmark.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -62,7 +62,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What mesh.jar doesn't bring along: docs/reference/performance.md puts both on the class path. -->
+        <!-- The libraries that are not in the distribution, for scripts/benchmark. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -1,7 +1,5 @@
 /**
- * Benchmarks that compare the mesh with plain Akka, and benchmarks of the control plane in large
- * worlds.
- *
- * <p>They are started by hand. docs/reference/performance.md lists the commands and the results.
+ * The benchmarks behind docs/reference/performance.md, which lists the commands and the results.
+ * {@code scripts/benchmark} runs them.
  */
 package io.rankmesh.benchmarks;

@@ -4,8 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.benchmarks.casts.Way.Crowd;
-import io.rankmesh.benchmarks.local.HostJvms;
+import io.rankmesh.benchmarks.casts.Fanout.Targets;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
@@ -22,11 +21,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures each way to send a message to many members and prints the results as a table. */
+/** Measures each method to send a message to many members and prints the results as a table. */
 @Command(
-    name = "CastBenchmark",
+    name = "casts",
     description =
-        "Compares ways to send a message to all members of an actor mesh and to ask all of them."
+        "Compares methods to send a message to all members of an actor mesh and to ask all of them."
             + " Prints the throughput, the CPU time of the sender's JVM and the network traffic.",
     sortOptions = false)
 public final class CastBenchmark implements Callable<Integer> {
@@ -38,7 +37,7 @@ public final class CastBenchmark implements Callable<Integer> {
       names = "--members",
       paramLabel = "N",
       split = ",",
-      defaultValue = "1000,100000",
+      defaultValue = "1000",
       description = "Number of members (default: ${DEFAULT-VALUE}).")
   private List<Integer> members;
 
@@ -50,12 +49,12 @@ public final class CastBenchmark implements Callable<Integer> {
   private int hosts;
 
   @Option(
-      names = "--ways",
-      paramLabel = "WAY",
+      names = "--fanouts",
+      paramLabel = "FANOUT",
       split = ",",
       defaultValue = "CAST,TELL,TOPIC",
-      description = "Ways to measure (default: ${DEFAULT-VALUE}).")
-  private List<Way> ways;
+      description = "Fan-outs to measure (default: ${DEFAULT-VALUE}).")
+  private List<Fanout> fanouts;
 
   @Option(
       names = "--seconds",
@@ -79,8 +78,8 @@ public final class CastBenchmark implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     out.println(
-        "| members | way | ticks to one, /s | sender CPU, us | wire, B | asked, rounds/s |"
-            + " sender CPU, us a member | wire, B a member |");
+        "| members | fan-out | deliveries/s | sender CPU, µs | wire, B | ask all, ms |"
+            + " sender CPU per member, µs | wire per member, B |");
     out.println("|---:|---|---:|---:|---:|---:|---:|---:|");
     System.setProperty(
         HostJvms.QUEUE, Integer.toString(QUEUE)); // plain Akka drops messages if the queue is full
@@ -94,28 +93,28 @@ public final class CastBenchmark implements Callable<Integer> {
 
   private void measure(HostJvms jvms, int count) throws IOException {
     WorldSpec spec =
-        WorldSpec.named("crowd")
+        WorldSpec.named("casts")
             .shape("slot=" + count)
             .procsPerHost((count + hosts - 1) / hosts)
             .within(PATIENCE);
     World world = get(jvms.mesh().createWorld(spec));
     ActorMesh<Member.Message> mesh =
-        get(world.spawn("member", Member.TYPE, new Member.Params(ways.contains(Way.TOPIC))));
-    Crowd crowd = Crowd.of(jvms.system(), mesh);
-    for (Way way : ways) {
-      awaitAll(way, crowd);
-      Figures ticks = ticks(way, crowd);
-      Figures asks = asks(way, crowd);
+        get(world.spawn("member", Member.TYPE, new Member.Params(fanouts.contains(Fanout.TOPIC))));
+    Targets targets = Targets.of(jvms.system(), mesh);
+    for (Fanout fanout : fanouts) {
+      awaitAll(fanout, targets);
+      Figures ticks = ticks(fanout, targets);
+      Figures asks = asks(fanout, targets);
       out.println(
           String.format(
               Locale.ROOT,
               "| %,d | %s | %,.0f | %.3f | %.1f | %,.2f | %.3f | %.1f |",
               count,
-              way,
+              fanout,
               ticks.perSecond() * count,
               ticks.cpuMicros() / count,
               ticks.wireBytes() / count,
-              asks.perSecond(),
+              1000 / asks.perSecond(),
               asks.cpuMicros() / count,
               asks.wireBytes() / count));
     }
@@ -125,34 +124,34 @@ public final class CastBenchmark implements Callable<Integer> {
   /**
    * Waits until a message reaches all members. A topic finds its subscribers only after a while.
    */
-  private static void awaitAll(Way way, Crowd crowd) {
+  private static void awaitAll(Fanout fanout, Targets targets) {
     long counted;
     do {
-      way.tick(crowd, 0);
-      counted = way.count(crowd).completeOnTimeout(0L, PATIENCE_S, TimeUnit.SECONDS).join();
-    } while (counted < crowd.members().size());
+      fanout.tick(targets, 0);
+      counted = fanout.count(targets).completeOnTimeout(0L, PATIENCE_S, TimeUnit.SECONDS).join();
+    } while (counted < targets.members().size());
   }
 
-  private Figures ticks(Way way, Crowd crowd) throws IOException {
+  private Figures ticks(Fanout fanout, Targets targets) throws IOException {
     Duration time = Duration.ofSeconds(seconds);
-    way.tickFor(crowd, time);
+    fanout.tickFor(targets, time);
     Figures before = Figures.now();
-    long sent = way.tickFor(crowd, time);
+    long sent = fanout.tickFor(targets, time);
     return Figures.now().since(before, sent);
   }
 
-  private Figures asks(Way way, Crowd crowd) throws IOException {
-    askFor(way, crowd);
+  private Figures asks(Fanout fanout, Targets targets) throws IOException {
+    askFor(fanout, targets);
     Figures before = Figures.now();
-    long asked = askFor(way, crowd);
+    long asked = askFor(fanout, targets);
     return Figures.now().since(before, asked);
   }
 
-  private long askFor(Way way, Crowd crowd) {
+  private long askFor(Fanout fanout, Targets targets) {
     long until = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
     long asked = 0;
     while (System.nanoTime() < until) {
-      way.count(crowd).join();
+      fanout.count(targets).join();
       asked++;
     }
     return asked;

@@ -32,7 +32,7 @@ public final class BinarySerializer extends SerializerWithStringManifest
     if (message instanceof Numbered numbered) {
       buffer.putInt(numbered.sender());
       buffer.putLong(numbered.number());
-      buffer.put((byte) (numbered.answer() ? 1 : 0));
+      buffer.put((byte) (numbered.reply() ? 1 : 0));
       buffer.putInt(numbered.filler().length);
       buffer.put(numbered.filler());
     } else if (message instanceof Credit credit) {
@@ -70,9 +70,9 @@ public final class BinarySerializer extends SerializerWithStringManifest
   private static Numbered numbered(ByteBuffer buffer) {
     int sender = buffer.getInt();
     long number = buffer.getLong();
-    boolean answer = buffer.get() != 0;
+    boolean reply = buffer.get() != 0;
     byte[] filler = new byte[buffer.getInt()];
     buffer.get(filler);
-    return new Numbered(sender, number, answer, filler);
+    return new Numbered(sender, number, reply, filler);
   }
 }

@@ -17,7 +17,7 @@ record Column(String title, String format, boolean isCompared, ToDoubleFunction<
           alone("receiver's", "%.2f", run -> run.receiving().cpuMicrosPerMessage()),
           compared("both", "%.2f", Run::cpuMicros));
 
-  static final List<Column> GARBAGE =
+  static final List<Column> ALLOCATIONS =
       List.of(
           alone("sender's, B", "%,.0f", run -> run.sending().bytesPerMessage()),
           alone("receiver's", "%,.0f", run -> run.receiving().bytesPerMessage()),

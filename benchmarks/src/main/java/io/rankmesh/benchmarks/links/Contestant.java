@@ -2,7 +2,7 @@ package io.rankmesh.benchmarks.links;
 
 import java.util.Optional;
 
-/** The compared ways to send records. */
+/** The compared methods to send records. */
 enum Contestant {
   RAW_CBOR("raw Akka, CBOR", Payload.CBOR, RawLink::open),
   RAW_BINARY("raw Akka, binary", Payload.BINARY, RawLink::open),

@@ -19,11 +19,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Measures each way to send records between two JVMs and prints the results as tables. */
+/** Measures each method to send records between two JVMs and prints the results as tables. */
 @Command(
-    name = "LinkBenchmark",
+    name = "links",
     description =
-        "Compares ways to send records between two JVMs on this machine. Prints the throughput, the"
+        "Compares methods to send records between two JVMs on this machine. Prints the throughput, the"
             + " round-trip times, the CPU time and the allocated memory.",
     sortOptions = false)
 public final class LinkBenchmark implements Callable<Integer> {
@@ -45,10 +45,10 @@ public final class LinkBenchmark implements Callable<Integer> {
 
   @Option(
       names = "--contestants",
-      paramLabel = "WAY",
+      paramLabel = "METHOD",
       split = ",",
       description =
-          "Ways to measure in addition to RAW_CBOR (default: all of ${COMPLETION-CANDIDATES}).")
+          "Methods to measure in addition to RAW_CBOR (default: all of ${COMPLETION-CANDIDATES}).")
   private Set<Contestant> contestants = EnumSet.allOf(Contestant.class);
 
   @Option(
@@ -95,7 +95,7 @@ public final class LinkBenchmark implements Callable<Integer> {
     }
     out.println(results.table(Column.THROUGHPUT) + "\n");
     out.println(results.table(Column.ROUND_TRIPS) + "\n");
-    out.println(results.table(Column.GARBAGE) + "\n");
+    out.println(results.table(Column.ALLOCATIONS) + "\n");
     out.println(results.payloads());
     out.println(machine());
     return 0;

@@ -24,7 +24,7 @@ final class LinkJvm implements AutoCloseable {
 
   private final Process process;
   private final Writer commands;
-  private final BufferedReader answers;
+  private final BufferedReader replies;
   private final String address;
 
   /**
@@ -40,9 +40,9 @@ final class LinkJvm implements AutoCloseable {
     this.process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     this.commands = process.outputWriter(StandardCharsets.UTF_8);
-    this.answers =
+    this.replies =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    this.address = answer();
+    this.address = reply();
   }
 
   String address() {
@@ -56,7 +56,7 @@ final class LinkJvm implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return answer();
+    return reply();
   }
 
   Usage usage() {
@@ -67,7 +67,7 @@ final class LinkJvm implements AutoCloseable {
   void goOnFor(Duration time) {
     try {
       process.onExit().get(time.toMillis(), TimeUnit.MILLISECONDS);
-      throw new IllegalStateException("a JVM ended with " + process.exitValue());
+      throw new IllegalStateException("a JVM exited with " + process.exitValue());
     } catch (TimeoutException e) {
       // The JVM is still running, as expected.
     } catch (ExecutionException | InterruptedException e) {
@@ -75,25 +75,25 @@ final class LinkJvm implements AutoCloseable {
     }
   }
 
-  private String answer() {
+  private String reply() {
     try {
-      return CompletableFuture.supplyAsync(this::nextAnswer).get(PATIENCE_S, TimeUnit.SECONDS);
+      return CompletableFuture.supplyAsync(this::nextReply).get(PATIENCE_S, TimeUnit.SECONDS);
     } catch (ExecutionException | InterruptedException | TimeoutException e) {
       process.destroyForcibly();
-      throw new IllegalStateException("no answer from JVM " + process.pid(), e);
+      throw new IllegalStateException("no reply from JVM " + process.pid(), e);
     }
   }
 
-  private String nextAnswer() {
+  private String nextReply() {
     try {
-      String line = answers.readLine();
-      while (line != null && !line.startsWith(LinkNode.ANSWER)) {
-        line = answers.readLine();
+      String line = replies.readLine();
+      while (line != null && !line.startsWith(LinkNode.REPLY)) {
+        line = replies.readLine();
       }
       if (line == null) {
-        throw new IllegalStateException("JVM " + process.pid() + " ended");
+        throw new IllegalStateException("JVM " + process.pid() + " exited");
       }
-      return line.substring(LinkNode.ANSWER.length());
+      return line.substring(LinkNode.REPLY.length());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -103,7 +103,7 @@ final class LinkJvm implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (commands;
-        answers) {
+        replies) {
       commands.close();
       if (!process.waitFor(END_S, TimeUnit.SECONDS)) {
         process.destroyForcibly().waitFor();

@@ -7,10 +7,10 @@ sealed interface LinkMessage {
    *
    * @param sender index of the sender, starting at 0
    * @param number sequence number of the record, starting at 0
-   * @param answer true if the receiver sends the record back through the measured link
+   * @param reply true if the receiver sends the record back through the measured link
    * @param filler random bytes that determine the size of the record
    */
-  record Numbered(int sender, long number, boolean answer, byte[] filler) implements LinkMessage {}
+  record Numbered(int sender, long number, boolean reply, byte[] filler) implements LinkMessage {}
 
   /** Confirms to a sender that a number of records has arrived. Always sent by plain Akka. */
   record Credit(int count) implements LinkMessage {}
@@ -18,10 +18,10 @@ sealed interface LinkMessage {
   /**
    * Registers a sender with the receiver, which replies with {@link Welcome}.
    *
-   * @param answers link address for answers
+   * @param replies link address for replies
    * @param credits the actor that receives {@link Credit} and {@link Welcome}
    */
-  record Hello(int sender, String answers, String credits) implements LinkMessage {}
+  record Hello(int sender, String replies, String credits) implements LinkMessage {}
 
   /** Tells a sender the link address for its records. */
   record Welcome(String records) implements LinkMessage {}
@@ -34,7 +34,7 @@ sealed interface LinkMessage {
    */
   record Granted(int peer, Outlet outlet, int count) implements LinkMessage {}
 
-  /** Tells a sender to start or to stop sending at the maximum rate, without answers. */
+  /** Tells a sender to start or to stop sending at the maximum rate, without replies. */
   record Flood(boolean on) implements LinkMessage {}
 
   /**
@@ -43,6 +43,6 @@ sealed interface LinkMessage {
    */
   record Paced(Pace pace) implements LinkMessage {}
 
-  /** Tells a sender to send an additional number of records and to request answers. */
+  /** Tells a sender to send an additional number of records and to request replies. */
   record Due(long count) implements LinkMessage {}
 }

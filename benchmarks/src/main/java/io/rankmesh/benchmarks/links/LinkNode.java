@@ -12,15 +12,15 @@ import java.util.concurrent.Executors;
 /**
  * One of the two JVMs of a measurement. Its arguments are the contestant, the size of a record, the
  * number of senders and, in the sending JVM, the address of the receiving JVM. It prints its
- * address. Then it executes each line of standard input as a command and prints an answer that
- * starts with {@value #ANSWER}. It exits when standard input ends.
+ * address. Then it executes each line of standard input as a command and prints a reply that starts
+ * with {@value #REPLY}. It exits when standard input is closed.
  */
 public final class LinkNode {
-  static final String ANSWER = "> ";
+  static final String REPLY = "> ";
 
   private LinkNode() {}
 
-  /** Runs the node until standard input ends. */
+  /** Runs the node until standard input is closed. */
   public static void main(String[] args) {
     try {
       run(args);
@@ -36,31 +36,31 @@ public final class LinkNode {
     Optional<String> peer = args.length > 3 ? Optional.of(args[3]) : Optional.empty();
     Link link = Contestant.valueOf(args[0]).open(peer);
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    out.println(ANSWER + link.system().address());
+    out.println(REPLY + link.system().address());
     link.awaitReady();
-    answerAll(peer.isEmpty() ? new ReceiverSide(link, sent) : new SenderSide(link, sent), out);
+    replyToAll(peer.isEmpty() ? new ReceiverSide(link, sent) : new SenderSide(link, sent), out);
   }
 
   /**
    * Executes the commands in a separate thread, so that this thread detects the end of the parent
    * process at any time.
    */
-  private static void answerAll(Side side, PrintStream out) {
+  private static void replyToAll(Side side, PrintStream out) {
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       ExecutorService worker = Executors.newSingleThreadExecutor();
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         String[] words = line.split(" ");
-        worker.execute(() -> answer(side, words, out));
+        worker.execute(() -> reply(side, words, out));
       }
     } catch (IOException e) {
       // The pipe is broken. This is treated as the end of the parent process.
     }
   }
 
-  private static void answer(Side side, String[] words, PrintStream out) {
+  private static void reply(Side side, String[] words, PrintStream out) {
     try {
-      out.println(ANSWER + side.answer(words));
+      out.println(REPLY + side.reply(words));
     } catch (Exception e) {
       e.printStackTrace();
       Runtime.getRuntime().halt(1);

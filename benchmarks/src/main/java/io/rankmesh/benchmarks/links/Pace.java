@@ -26,7 +26,7 @@ record Pace(long startNanos, long intervalNanos, int senders, AtomicHistogram ro
     return since < 0 ? 0 : since / intervalNanos + 1;
   }
 
-  void answered(int sender, long number) {
+  void replied(int sender, long number) {
     roundTrips.recordValue(Math.min(LONGEST_NANOS, System.nanoTime() - intended(sender, number)));
   }
 

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the records of all senders and sends a record back if the sender expects an answer. */
+/** Counts the records of all senders and sends a record back if the sender expects a reply. */
 final class Receiver {
   private final ActorContext<LinkMessage> context;
   private final Link link;
@@ -25,12 +25,12 @@ final class Receiver {
   /** The receiver's state of a sender. */
   private static final class Peer {
     private final ActorRef<LinkMessage> credits;
-    private final Outbox answers;
+    private final Outbox replies;
     private int uncredited;
 
-    Peer(ActorRef<LinkMessage> credits, Outbox answers) {
+    Peer(ActorRef<LinkMessage> credits, Outbox replies) {
       this.credits = credits;
-      this.answers = answers;
+      this.replies = replies;
     }
   }
 
@@ -56,8 +56,8 @@ final class Receiver {
   private Behavior<LinkMessage> onNumbered(Numbered message) {
     received.increment();
     Peer peer = peers.get(message.sender());
-    if (message.answer()) {
-      peer.answers.add(message);
+    if (message.reply()) {
+      peer.replies.add(message);
     } else if (!link.hasFlowControl() && ++peer.uncredited == sent.creditEvery()) {
       peer.credits.tell(new Credit(peer.uncredited));
       peer.uncredited = 0;
@@ -66,7 +66,7 @@ final class Receiver {
   }
 
   private Behavior<LinkMessage> onGranted(Granted granted) {
-    peers.get(granted.peer()).answers.grant(granted);
+    peers.get(granted.peer()).replies.grant(granted);
     return Behaviors.same();
   }
 
@@ -74,7 +74,7 @@ final class Receiver {
     ActorRef<LinkMessage> credits =
         ActorRefResolver.get(context.getSystem()).resolveActorRef(hello.credits());
     peers.put(hello.sender(), new Peer(credits, new Outbox(link)));
-    link.connect(context, hello.sender(), hello.answers());
+    link.connect(context, hello.sender(), hello.replies());
     credits.tell(new Welcome(link.listen(context)));
     return Behaviors.same();
   }

@@ -22,7 +22,7 @@ final class ReceiverSide implements Side {
   }
 
   @Override
-  public String answer(String... words) {
+  public String reply(String... words) {
     return switch (words[0]) {
       case CONTACT -> contact;
       case USAGE -> meter.now(received.sum()).toString();

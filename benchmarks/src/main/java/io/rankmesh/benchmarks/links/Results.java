@@ -41,7 +41,7 @@ final class Results {
     lines.add(
         columns.stream()
             .map(Results::head)
-            .collect(Collectors.joining("", "| records | way |", "")));
+            .collect(Collectors.joining("", "| records | method |", "")));
     lines.add(
         "|---|---|"
             + "---:|"
@@ -58,7 +58,7 @@ final class Results {
   /** Returns a table with the cost of serialization. */
   String payloads() {
     List<String> lines = new ArrayList<>();
-    lines.add("| payload alone | serialized, B | garbage, B |\n|---|---:|---:|");
+    lines.add("| payload alone | serialized, B | allocated, B |\n|---|---:|---:|");
     for (Payload payload : Payload.values()) {
       runs.keySet().stream()
           .collect(Collectors.groupingBy(Case::bytes, LinkedHashMap::new, Collectors.toList()))

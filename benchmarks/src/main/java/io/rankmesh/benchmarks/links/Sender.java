@@ -31,7 +31,7 @@ final class Sender {
   private long paced;
 
   /** Counters that all senders of this JVM share. */
-  record Counters(LongAdder connected, LongAdder answered) {
+  record Counters(LongAdder connected, LongAdder replied) {
     Counters() {
       this(new LongAdder(), new LongAdder());
     }
@@ -69,7 +69,7 @@ final class Sender {
 
   private Behavior<LinkMessage> running() {
     return Behaviors.receive(LinkMessage.class)
-        .onMessage(Numbered.class, this::onAnswer)
+        .onMessage(Numbered.class, this::onReply)
         .onMessage(Granted.class, this::onGranted)
         .onMessage(Due.class, this::onDue)
         .onMessage(Credit.class, this::onCredit)
@@ -96,10 +96,10 @@ final class Sender {
     return more(credit.count());
   }
 
-  /** Handles an answer, which is also a confirmation. */
-  private Behavior<LinkMessage> onAnswer(Numbered answer) {
-    pace.answered(index, answer.number());
-    counters.answered.increment();
+  /** Handles a reply, which is also a confirmation. */
+  private Behavior<LinkMessage> onReply(Numbered reply) {
+    pace.replied(index, reply.number());
+    counters.replied.increment();
     return more(link.hasFlowControl() ? 0 : 1);
   }
 

@@ -64,7 +64,7 @@ final class SenderSide implements Side {
   }
 
   @Override
-  public String answer(String... words) throws Exception {
+  public String reply(String... words) throws Exception {
     return switch (words[0]) {
       case CONNECT -> connect(words[1]);
       case FLOOD -> flood(true);
@@ -103,11 +103,11 @@ final class SenderSide implements Side {
     return RoundTrips.of(run(interval, measureMs));
   }
 
-  /** Tells the senders to send their messages at the scheduled times and waits for all answers. */
+  /** Tells the senders to send their messages at the scheduled times and waits for all replies. */
   private AtomicHistogram run(long intervalNanos, long forMs) throws TimeoutException {
     Pace pace = Pace.startingNow(intervalNanos, sent.senders());
     long each = Math.max(1, TimeUnit.MILLISECONDS.toNanos(forMs) / intervalNanos);
-    counters.answered().reset();
+    counters.replied().reset();
     senders.forEach(sender -> sender.tell(new Paced(pace)));
     long[] requested = new long[senders.size()];
     long all = each * senders.size();
@@ -123,7 +123,7 @@ final class SenderSide implements Side {
       }
       LockSupport.parkNanos(intervalNanos / senders.size());
     }
-    await(counters.answered(), all, "messages were answered");
+    await(counters.replied(), all, "messages were echoed");
     return pace.roundTrips();
   }
 

@@ -4,9 +4,9 @@ package io.rankmesh.benchmarks.links;
 @FunctionalInterface
 interface Side {
   /**
-   * Executes a command and returns its answer. Blocks until the command is completed.
+   * Executes a command and returns its reply. Blocks until the command is completed.
    *
    * @param words a command and its arguments
    */
-  String answer(String... words) throws Exception;
+  String reply(String... words) throws Exception;
 }

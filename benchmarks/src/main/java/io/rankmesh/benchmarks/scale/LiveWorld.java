@@ -25,7 +25,7 @@ import java.util.Set;
 
 /**
  * A control plane's core with one world. The messages of a {@link Fleet} make the world LIVE and
- * end it. Each step checks its result, so that a benchmark can't measure a step without effect.
+ * evict it. Each step checks its result, so that a benchmark can't measure a step without effect.
  */
 final class LiveWorld {
   private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");

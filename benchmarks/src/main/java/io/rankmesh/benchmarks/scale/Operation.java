@@ -29,11 +29,6 @@ record Operation(String name, String unit, Goal goal, Measurement measurement) {
             Goal.flat(),
             new JmhMeasurement(HealthBenchmark.class, "healthChange")),
         new Operation(
-            "the same by naive sweep",
-            "µs",
-            Goal.none(),
-            new JmhMeasurement(SweepBenchmark.class, "naiveSweep")),
-        new Operation(
             "host loss",
             "µs",
             Goal.flat(),

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 
 /** Runs all benchmarks of this package and prints the results as a table. */
 @Command(
-    name = "ScaleBenchmark",
+    name = "scale",
     description =
         "Measures the control plane's core in worlds with many procs and prints a table."
             + " A missed goal is not an error.",

@@ -37,11 +37,11 @@ class LinkTest {
       Side receiver = new ReceiverSide(receiving, SENT);
       Side sender = new SenderSide(sending, SENT);
 
-      sender.answer(SenderSide.CONNECT, receiver.answer(ReceiverSide.CONTACT));
-      sender.answer(SenderSide.FLOOD);
+      sender.reply(SenderSide.CONNECT, receiver.reply(ReceiverSide.CONTACT));
+      sender.reply(SenderSide.FLOOD);
       awaitMoreThan(2L * SENT.senders() * SENT.window(), receiver);
-      sender.answer(SenderSide.QUIET);
-      String roundTrips = sender.answer(SenderSide.PACE, "1000", "50", "100");
+      sender.reply(SenderSide.QUIET);
+      String roundTrips = sender.reply(SenderSide.PACE, "1000", "50", "100");
 
       assertThat(RoundTrips.parse(roundTrips).p50Micros()).isPositive();
     }
@@ -62,7 +62,7 @@ class LinkTest {
         "more than " + messages + " messages",
         () -> {
           try {
-            return Usage.parse(receiver.answer(ReceiverSide.USAGE)).messages() > messages;
+            return Usage.parse(receiver.reply(ReceiverSide.USAGE)).messages() > messages;
           } catch (Exception e) {
             throw new AssertionError(e);
           }

@@ -30,7 +30,7 @@ class PaceTest {
   void measuresLatencyFromTheScheduledTime() {
     Pace late = new Pace(System.nanoTime() - 9_000_000_000L, 1_000_000_000, 1, roundTrips);
 
-    late.answered(0, 4);
+    late.replied(0, 4);
 
     assertThat(roundTrips.getMaxValue()).isGreaterThanOrEqualTo(5_000_000_000L);
   }

@@ -1,4 +1,4 @@
-package io.rankmesh.benchmarks.local;
+package io.rankmesh.benchmarks.casts;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
@@ -11,23 +11,21 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.Main;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * A mesh with the control plane in this JVM and each host in a separate JVM. All nodes use the
  * loopback address.
  */
-public final class HostJvms implements AutoCloseable {
+final class HostJvms implements AutoCloseable {
   /**
    * The setting for the size of Artery's outbound queue, which drops messages when it is full. The
    * hosts use the same value as this JVM.
    */
-  public static final String QUEUE = "akka.remote.artery.advanced.outbound-message-queue-size";
+  static final String QUEUE = "akka.remote.artery.advanced.outbound-message-queue-size";
 
   private final ActorSystem<Void> system;
   private final List<Process> hosts = new ArrayList<>();
@@ -42,7 +40,7 @@ public final class HostJvms implements AutoCloseable {
   }
 
   /** Starts the hosts and waits until the control plane has registered them. */
-  public static HostJvms start(int count) throws IOException {
+  static HostJvms start(int count) throws IOException {
     HostJvms jvms = new HostJvms();
     for (int i = 0; i < count; i++) {
       jvms.hosts.add(jvms.host());
@@ -53,20 +51,13 @@ public final class HostJvms implements AutoCloseable {
     return jvms;
   }
 
-  public Mesh mesh() {
+  Mesh mesh() {
     return mesh;
   }
 
   /** Returns the control plane's ActorSystem. */
-  public ActorSystem<?> system() {
+  ActorSystem<?> system() {
     return system;
-  }
-
-  /** Returns the CPU time that this JVM and the hosts have used. */
-  public Duration cpuTime() {
-    return Stream.concat(Stream.of(ProcessHandle.current()), hosts.stream().map(Process::toHandle))
-        .map(process -> process.info().totalCpuDuration().orElseThrow())
-        .reduce(Duration.ZERO, Duration::plus);
   }
 
   private Process host() throws IOException {

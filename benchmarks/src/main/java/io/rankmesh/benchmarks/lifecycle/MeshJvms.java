@@ -1,13 +1,11 @@
-package io.rankmesh.benchmarks.faults;
+package io.rankmesh.benchmarks.lifecycle;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
-import io.rankmesh.TlsKeys;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.cli.Main;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -15,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,42 +28,31 @@ import java.util.stream.Stream;
  * use the loopback address.
  */
 final class MeshJvms implements AutoCloseable {
-  /**
-   * The first entry of this JVM's class path. It is a jar, so that hosts can create a class-data
-   * archive for their procs.
-   */
-  private static final String PROGRAMS =
-      System.getProperty("java.class.path").split(File.pathSeparator)[0];
-
   private static final long REQUEST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** Answers after the end of the old node, of which the first may be late ones. */
-  private static final int ANSWERS = 20;
+  /** Replies to await after the old node has exited. The first may still be from that node. */
+  private static final int REPLIES = 20;
 
   private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The stores of the control plane nodes, and the log of all nodes. */
   private final Path state = Files.createTempDirectory("mesh-benchmark");
 
-  private final List<String> options;
   private final List<String> seeds = new ArrayList<>();
   private final List<SystemNode> systems = new ArrayList<>();
   private final List<Process> hosts = new ArrayList<>();
   private final ActorSystem<Void> client;
   private final Mesh mesh;
 
-  /** A control plane node, which keeps its port when it is started again. */
+  /** A control plane node, which keeps its port when it is restarted. */
   private record SystemNode(int port, Process process) {}
 
   /**
    * Starts a majority of the control plane nodes together, and then one node after another. Of
    * nodes that come up together, the one with the lowest port is the oldest, and runs the control
    * plane.
-   *
-   * @param options JVM options of all nodes
    */
-  MeshJvms(int systemCount, int hostCount, List<String> options) throws IOException {
-    this.options = options;
+  MeshJvms(int systemCount, int hostCount) throws IOException {
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < systemCount; i++) {
       ports.add(freePort());
@@ -96,13 +84,13 @@ final class MeshJvms implements AutoCloseable {
 
   /** Starts additional hosts and waits until the control plane has registered them. */
   void addHosts(int count) throws IOException {
-    int known = idle();
+    int known = idleHosts();
     for (int i = 0; i < count; i++) {
       Process host = program("host");
       hosts.add(host);
       awaitUp(host);
     }
-    while (idle() < known + count) {
+    while (idleHosts() < known + count) {
       LockSupport.parkNanos(POLL_NS);
     }
   }
@@ -112,80 +100,71 @@ final class MeshJvms implements AutoCloseable {
   }
 
   private Process startSystem(int port) throws IOException {
-    Process process = program("system", "--port", String.valueOf(port));
+    Process process =
+        program("system", "--port", String.valueOf(port), "--store", state + "/" + port);
     systems.add(new SystemNode(port, process));
     return process;
   }
 
   /**
-   * Ends the oldest node, which runs the control plane, and measures the time until another node
-   * answers. Then starts the node again, as the youngest one.
+   * Signals the oldest node, which runs the control plane, and measures the time until another node
+   * replies. Then restarts the node, as the youngest one.
    *
    * @param signal name of the signal, such as KILL or TERM
-   * @return time from the signal to the first answer of the next control plane, in nanoseconds
+   * @return time from the signal to the first reply of the next control plane
    */
-  long moveControlPlane(String signal) throws Exception {
+  Duration forceTakeover(String signal) throws Exception {
     SystemNode oldest = systems.remove(0);
-    List<Long> answers = new CopyOnWriteArrayList<>(List.of(System.nanoTime()));
+    List<Long> replies = new CopyOnWriteArrayList<>(List.of(System.nanoTime()));
     new ProcessBuilder("kill", "-" + signal, String.valueOf(oldest.process().pid())).start();
     while (oldest.process().isAlive()) {
-      request(answers);
+      request(replies);
     }
-    int before = answers.size();
-    while (answers.size() < before + ANSWERS) {
-      request(answers);
+    int before = replies.size();
+    while (replies.size() < before + REPLIES) {
+      request(replies);
     }
     addSystem(oldest.port());
-    return endOfLongestPause(answers) - answers.get(0);
+    return Duration.ofNanos(endOfLongestGap(replies) - replies.get(0));
   }
 
   /** The client repeats a pending request less often than this method is called. */
-  private void request(List<Long> answers) {
-    mesh.snapshot(SnapshotFilter.all()).thenAccept(answer -> answers.add(System.nanoTime()));
+  private void request(List<Long> replies) {
+    mesh.snapshot(SnapshotFilter.all()).thenAccept(reply -> replies.add(System.nanoTime()));
     LockSupport.parkNanos(REQUEST_NS);
   }
 
-  /** The old control plane answers until it has ended, and then there is no answer for a while. */
-  private static long endOfLongestPause(List<Long> answers) {
-    return IntStream.range(1, answers.size())
+  /** The takeover is the longest gap between two replies. */
+  private static long endOfLongestGap(List<Long> replies) {
+    return IntStream.range(1, replies.size())
         .boxed()
-        .max(Comparator.comparing(i -> answers.get(i) - answers.get(i - 1)))
-        .map(answers::get)
+        .max(Comparator.comparing(i -> replies.get(i) - replies.get(i - 1)))
+        .map(replies::get)
         .orElseThrow();
   }
 
-  private int idle() {
-    return mesh.snapshot(SnapshotFilter.all()).toCompletableFuture().join().idleHosts().size();
-  }
-
-  /** The programs have their own state directory, but need the keys of this JVM. */
-  private static String keys() {
-    String keys = System.getProperty("mesh.tls", "auto");
-    return keys.equals("auto") ? TlsKeys.ofUser().directory().toString() : keys;
+  int idleHosts() {
+    return mesh.snapshot(SnapshotFilter.all()).join().idleHosts().size();
   }
 
   private Process program(String name, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of("java", "-Xmx128m", "-Dmesh.log=WARN"));
-    command.add("-Dmesh.tls=" + keys());
-    command.addAll(options);
-    command.addAll(List.of("-cp", PROGRAMS, Main.class.getName()));
-    command.add(name);
+    List<String> command = new ArrayList<>(List.of("./mesh", name));
     command.addAll(List.of(arguments));
     seeds.forEach(seed -> command.addAll(List.of("--seed", seed)));
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectOutput(Redirect.PIPE)
-            .redirectError(Redirect.appendTo(state.resolve("log").toFile()));
-    builder.environment().put("XDG_STATE_HOME", state.toString());
-    return builder.start();
+    return new ProcessBuilder(command)
+        .redirectError(Redirect.appendTo(state.resolve("log").toFile()))
+        .start();
   }
 
   /** Waits until the program prints that it is up. */
-  private static void awaitUp(Process process) throws IOException {
+  private void awaitUp(Process process) throws IOException {
     var lines = process.inputReader();
     String line = lines.readLine();
     while (line != null && !line.contains(" is up at ")) {
       line = lines.readLine();
+    }
+    if (line == null) {
+      throw new IOException("a node exited before it was up; see " + state.resolve("log"));
     }
   }
 
@@ -197,22 +176,18 @@ final class MeshJvms implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    mesh.admin()
-        .shutdown()
-        .toCompletableFuture()
-        .orTimeout(30, TimeUnit.SECONDS)
-        .exceptionally(e -> null)
-        .join();
+    mesh.admin().shutdown().orTimeout(30, TimeUnit.SECONDS).exceptionally(e -> null).join();
+
     client.terminate();
     Stream.concat(systems.stream().map(SystemNode::process), hosts.stream())
-        .filter(process -> !ended(process))
+        .filter(process -> !awaitExit(process))
         .forEach(Process::destroyForcibly);
     try (Stream<Path> files = Files.walk(state)) {
       files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
     }
   }
 
-  private static boolean ended(Process process) {
+  private static boolean awaitExit(Process process) {
     try {
       return process.waitFor(10, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

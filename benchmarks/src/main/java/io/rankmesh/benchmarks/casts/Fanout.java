@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** A way to send a message to all members and to sum up their counts. */
-enum Way {
-  /** A cast of the mesh. Each node combines the answers of its members. */
+/** A method to send a message to all members and to add up their counts. */
+enum Fanout {
+  /** A cast of the mesh. Each node combines the replies of its members. */
   CAST {
     @Override
-    void tick(Crowd crowd, long number) {
-      crowd.mesh().cast(new Member.Tick(number));
+    void tick(Targets targets, long number) {
+      targets.mesh().cast(new Member.Tick(number));
     }
 
     @Override
-    CompletableFuture<Long> count(Crowd crowd) {
-      return crowd
+    CompletableFuture<Long> count(Targets targets) {
+      return targets
           .mesh()
           .ask(Long.class, Member.Count::new)
           .within(PATIENCE)
@@ -33,30 +33,32 @@ enum Way {
           .toCompletableFuture();
     }
   },
-  /** A {@code tell} to each member. One actor sums up the answers. */
+  /** A {@code tell} to each member. One actor adds up the replies. */
   TELL {
     @Override
-    void tick(Crowd crowd, long number) {
+    void tick(Targets targets, long number) {
       Member.Tick tick = new Member.Tick(number);
-      crowd.members().forEach(member -> member.tell(tick));
+      targets.members().forEach(member -> member.tell(tick));
     }
 
     @Override
-    CompletableFuture<Long> count(Crowd crowd) {
+    CompletableFuture<Long> count(Targets targets) {
       return sum(
-          crowd, replyTo -> crowd.members().forEach(one -> one.tell(new Member.Count(replyTo))));
+          targets,
+          replyTo -> targets.members().forEach(one -> one.tell(new Member.Count(replyTo))));
     }
   },
-  /** A message to a topic to which all members are subscribed. One actor sums up the answers. */
+  /** A message to a topic to which all members are subscribed. One actor adds up the replies. */
   TOPIC {
     @Override
-    void tick(Crowd crowd, long number) {
-      Topics.of(crowd.system()).publish(new Member.Tick(number));
+    void tick(Targets targets, long number) {
+      Topics.of(targets.system()).publish(new Member.Tick(number));
     }
 
     @Override
-    CompletableFuture<Long> count(Crowd crowd) {
-      return sum(crowd, replyTo -> Topics.of(crowd.system()).publish(new Member.Count(replyTo)));
+    CompletableFuture<Long> count(Targets targets) {
+      return sum(
+          targets, replyTo -> Topics.of(targets.system()).publish(new Member.Count(replyTo)));
     }
   };
 
@@ -65,13 +67,13 @@ enum Way {
   /** Messages in a burst, to all members together. */
   private static final int BURST = 200_000;
 
-  /** The members in the forms that the different ways need. */
-  record Crowd(
+  /** The members in the forms that the different methods need. */
+  record Targets(
       ActorSystem<?> system,
       ActorMesh<Member.Message> mesh,
       List<ActorRef<Member.Message>> members) {
-    static Crowd of(ActorSystem<?> system, ActorMesh<Member.Message> mesh) {
-      return new Crowd(
+    static Targets of(ActorSystem<?> system, ActorMesh<Member.Message> mesh) {
+      return new Targets(
           system, mesh, IntStream.range(0, mesh.size()).mapToObj(mesh::member).toList());
     }
   }
@@ -80,16 +82,16 @@ enum Way {
    * Sends ticks for this time, and returns their number. They are sent in bursts, and all members
    * have counted a burst before the next one starts.
    */
-  long tickFor(Crowd crowd, Duration time) {
-    int size = crowd.members().size();
+  long tickFor(Targets targets, Duration time) {
+    int size = targets.members().size();
     int burst = Math.max(1, BURST / size);
     long until = System.nanoTime() + time.toNanos();
     long sent = 0;
     while (System.nanoTime() < until) {
       for (int i = 0; i < burst; i++) {
-        tick(crowd, sent++);
+        tick(targets, sent++);
       }
-      long counted = count(crowd).join();
+      long counted = count(targets).join();
       if (counted != (long) burst * size) {
         throw new IllegalStateException(
             this + ": counted " + counted + " of " + burst + " ticks to each");
@@ -104,20 +106,20 @@ enum Way {
   }
 
   /** Sends a tick to all members. */
-  abstract void tick(Crowd crowd, long number);
+  abstract void tick(Targets targets, long number);
 
   /** Returns the number of ticks that all members have counted since the last call. */
-  abstract CompletableFuture<Long> count(Crowd crowd);
+  abstract CompletableFuture<Long> count(Targets targets);
 
-  private static CompletableFuture<Long> sum(Crowd crowd, Asks asks) {
+  private static CompletableFuture<Long> sum(Targets targets, Asks asks) {
     CompletableFuture<Long> total = new CompletableFuture<>();
     Behavior<Long> adder =
         Behaviors.setup(
             context -> {
               asks.send(context.getSelf());
-              return add(0, crowd.members().size(), total);
+              return add(0, targets.members().size(), total);
             });
-    crowd.system().systemActorOf(adder, "adder-" + System.nanoTime(), Props.empty());
+    targets.system().systemActorOf(adder, "adder-" + System.nanoTime(), Props.empty());
     return total;
   }
 
