@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The failures of one world since it was last LIVE (FA-3). Equal failures share an entry, so that
- * the size does not depend on the number of ranks. Not thread-safe.
+ * The failures of one world since it was last LIVE. Equal failures share an entry, so that the size
+ * does not depend on the number of ranks. Not thread-safe.
  */
 public final class FailureHistory {
   /** Maximum number of different failures, so that the record of the world fits into a message. */

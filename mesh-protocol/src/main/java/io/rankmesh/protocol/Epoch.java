@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * The term of the control plane that sent a command. The epoch grows with every take-over.
  *
  * <p>Hosts and procs reject an epoch that is older than the newest one they have seen. A control
- * plane that was paused and replaced therefore can't issue commands when it resumes (SA-19).
+ * plane that was paused and replaced therefore can't issue commands when it resumes.
  */
 public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)

@@ -4,7 +4,7 @@ import java.util.Comparator;
 
 /**
  * Orders the records of one world. A control plane numbers its records; those of a newer control
- * plane are newer (SA-19).
+ * plane are newer.
  *
  * @param epoch epoch of the control plane that has written the record
  * @param revision grows with each record of this control plane

@@ -16,8 +16,8 @@ import java.util.List;
 
 /**
  * Forwards the messages of an attached application to the control plane, through one of several
- * nodes (AM-8). Changes to the next node if one does not answer. Messages may be lost meanwhile;
- * requests are repeated.
+ * nodes. Changes to the next node if one does not answer. Messages may be lost meanwhile; requests
+ * are repeated.
  *
  * <p>Akka drops all messages to a node that has ended, even after it was started again, until the
  * node has answered an {@link ActorSelection}.

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * restarts the timeout for the next one. Cancelling the result ends the repetitions.
  *
  * <p>While no part arrives, the request is repeated. The control plane may move to another node at
- * any time, and then the request or the rest of the answer is lost (SA-19).
+ * any time, and then the request or the rest of the answer is lost.
  */
 final class ReplyAssembler<T> {
   private final ActorContext<Command> context;

@@ -1,7 +1,7 @@
 package io.rankmesh.protocol.host;
 
 /**
- * One incarnation of a cluster node. Another node may come up at the same address later (SA-21).
+ * One incarnation of a cluster node. Another node may come up at the same address later.
  *
  * @param address such as {@code akka://mesh@127.0.0.1:25520}
  * @param uid the unique id of its actor system

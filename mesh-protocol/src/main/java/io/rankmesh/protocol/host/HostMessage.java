@@ -31,7 +31,7 @@ public sealed interface HostMessage extends MeshSerializable {
    * in the cluster, and repeats it until it receives a {@link HostNode}.
    *
    * <p>The host does not answer a message with an older epoch. When a host first sees a newer
-   * epoch, in this message or in any other command, it makes its joined procs join again (SA-19).
+   * epoch, in this message or in any other command, it makes its joined procs join again.
    *
    * @param executionId identifies this run of the system; the host remembers it for {@link
    *     ReadRecords}
@@ -40,8 +40,8 @@ public sealed interface HostMessage extends MeshSerializable {
       implements HostMessage, OfEpoch {}
 
   /**
-   * Gives the host a copy of the record of a world, in case the control plane loses its own records
-   * (SA-19). The control plane sends this message to a few hosts of the world after each change of
+   * Gives the host a copy of the record of a world, in case the control plane loses its own
+   * records. The control plane sends this message to a few hosts of the world after each change of
    * the record, and repeats it at intervals. Not answered. If it is lost, the host has an older
    * copy or none until the next one. The host ignores a copy that is older than its own.
    *
@@ -128,7 +128,7 @@ public sealed interface HostMessage extends MeshSerializable {
    * Notifies the host that a proc has joined the mesh. The proc's agent sends this message and
    * repeats it until it receives an {@link Ack}. The host acknowledges unknown procs too, and
    * ignores them. If the proc has joined a control plane that was replaced since, the host makes it
-   * join again (SA-19).
+   * join again.
    *
    * @param epoch epoch of the control plane that the proc has joined
    */

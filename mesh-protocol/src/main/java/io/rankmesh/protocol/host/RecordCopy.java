@@ -5,7 +5,7 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.WorldId;
 
 /**
- * A copy of the record of a world, which a host keeps for the control plane (SA-19).
+ * A copy of the record of a world, which a host keeps for the control plane.
  *
  * @param content the record, which only the control plane reads
  */

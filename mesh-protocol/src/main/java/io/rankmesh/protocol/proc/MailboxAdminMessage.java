@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Messages with which the control plane updates a proc's address book. The proc ignores messages
- * with an older epoch (SA-19).
+ * with an older epoch.
  */
 public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
   /**

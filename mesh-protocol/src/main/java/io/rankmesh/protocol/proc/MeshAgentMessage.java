@@ -58,7 +58,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * @param expiresAfter lifetime of the actor unless {@link KeepAlive} extends it, measured on the
    *     receiver's clock from the start of the actor. Empty when the actor runs until it is
    *     stopped.
-   * @param headers headers that the actor starts with (RT-1)
+   * @param headers headers that the actor starts with
    * @param owner token of the owner; empty if the actor has no owner
    */
   record Gspawn(

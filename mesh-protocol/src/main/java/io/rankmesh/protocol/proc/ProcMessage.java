@@ -27,7 +27,7 @@ public sealed interface ProcMessage extends MeshSerializable
    * <p>The agent answers with {@link ProcStopResult} when all actors have stopped or {@code
    * timeout} has expired. Then the proc ends. A repetition is answered together with the first
    * message. A message with an older epoch or for another incarnation is ignored and answered
-   * immediately (SA-19, SA-21).
+   * immediately.
    *
    * @param timeout how long the actors may take to stop; then they are aborted
    */

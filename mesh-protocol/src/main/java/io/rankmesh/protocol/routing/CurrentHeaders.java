@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /**
  * The headers of the message that a thread handles. Each message that the thread sends by name or
  * by cast meanwhile has the same headers, so that a trace id reaches all messages that follow from
- * the first one (RT-1).
+ * the first one.
  */
 public final class CurrentHeaders {
   private static final ThreadLocal<Labels> CURRENT = ThreadLocal.withInitial(Labels::none);

@@ -7,8 +7,7 @@ import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.ProcId;
 
 /**
- * Answer to Join. The proc ignores an answer whose epoch is older than the newest one it has seen
- * (SA-19).
+ * Answer to Join. The proc ignores an answer whose epoch is older than the newest one it has seen.
  */
 public sealed interface JoinReply extends MeshSerializable, OfEpoch {
   /** The proc is registered. Commands carry this epoch or a later one. */

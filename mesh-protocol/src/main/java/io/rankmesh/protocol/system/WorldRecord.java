@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The persistent state of a world, from which a new control plane recovers after a take-over
- * (SA-19). It does not contain what hosts and procs know themselves; they report that again.
+ * The persistent state of a world, from which a new control plane recovers after a take-over. It
+ * does not contain what hosts and procs know themselves; they report that again.
  *
  * <p>A majority of the control plane's nodes stores a record before the control plane acts on it or
  * reports it to anyone.

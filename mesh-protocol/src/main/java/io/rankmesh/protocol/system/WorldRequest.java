@@ -72,7 +72,7 @@ public record WorldRequest(
 
   /**
    * Returns the ranks of one host in ascending order: with N procs per host, host H gets [H·N,
-   * (H+1)·N) ∩ [0, size) (SH-4). Hosts beyond the last needed one get no ranks and stay spare.
+   * (H+1)·N) ∩ [0, size). Hosts beyond the last needed one get no ranks and stay spare.
    */
   public IntStream ranksOf(int hostRank) {
     long first = (long) hostRank * procsPerHost;
