@@ -191,7 +191,7 @@ class ResizedWorldsTest {
     assertThatThrownBy(() -> get(world.resize("gpu", 4)))
         .hasMessageContaining("world fixed: it has no dimension gpu; only");
     assertThatThrownBy(() -> get(world.resize("host", 0)))
-        .hasMessageContaining("must be >= 1, was 0; stop the world to end all its ranks");
+        .hasMessageContaining("must be >= 1, was 0; stop the world to remove all its ranks");
     assertThatThrownBy(() -> get(world.resize("host", 1)))
         .hasMessageContaining(
             "world fixed: it already has the shape host=1,slot=2; choose another size");
@@ -213,7 +213,7 @@ class ResizedWorldsTest {
 
     assertThatThrownBy(() -> get(six))
         .hasMessageContaining(
-            "world contested: its shape is host=2,slot=2 by now, not host=6,slot=2, because of"
+            "world contested: its shape is now host=2,slot=2, not host=6,slot=2, because of"
                 + " another request; try again");
     assertThat(snapshot(two).shape()).isEqualTo(two.shape());
     get(two.stop());

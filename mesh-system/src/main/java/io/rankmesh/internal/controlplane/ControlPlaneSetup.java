@@ -8,10 +8,10 @@ import java.util.function.Consumer;
  *
  * @param store loads the state of the previous control plane and stores the state for the next one
  * @param clock the source of time for deadlines
- * @param onEnd called once when everything is stopped and the system has ended
+ * @param onEnd called once when the whole mesh has stopped
  * @param onFailure called once with the reason if this control plane can't act: another one has
- *     taken over, or the stored state is of another mesh. The node must then end, so that only one
- *     control plane is left.
+ *     taken over, or the stored state belongs to another mesh. The node must then terminate, so
+ *     that only one control plane is left.
  */
 public record ControlPlaneSetup(
     WorldStore store,

@@ -36,13 +36,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import scala.reflect.ClassTag;
 
-/**
- * Runs the effects that the core has decided on, and returns the answers to {@link SystemActor}.
- */
+/** Runs the effects that the core has decided on, and passes the replies to {@link SystemActor}. */
 final class EffectRunner {
   private static final String REASON = "requested by the control plane";
 
-  /** Events of ranks from this one on are logged at DEBUG, to keep the log short. */
+  /** Events of this rank and higher ones are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
   private final ActorContext<Command> context;
@@ -107,7 +105,7 @@ final class EffectRunner {
     return resolver.resolveActorRef(agent.reference());
   }
 
-  /** Returns whether everything has stopped, so that the control plane must end. */
+  /** Returns whether everything has stopped, so that the control plane must terminate. */
   boolean hasEnded() {
     return hasEnded;
   }
@@ -118,7 +116,7 @@ final class EffectRunner {
       try {
         run(effect);
       } catch (RuntimeException e) {
-        context.getLog().error("system: {} has failed", effect, e);
+        context.getLog().error("system: {} failed", effect, e);
       }
     }
   }
@@ -162,7 +160,7 @@ final class EffectRunner {
     } else if (effect instanceof Effect.DownNode down) {
       setup.membership().down(down.node());
     } else if (effect instanceof Effect.EndSystem) {
-      context.getLog().info("system: everything has stopped; the control plane ends");
+      context.getLog().info("system: everything has stopped; the control plane is shutting down");
       hasEnded = true;
     }
   }
@@ -237,7 +235,7 @@ final class EffectRunner {
 
   /**
    * Remembers the world of the request, because a host can stop several worlds at once and its
-   * answer does not name the world.
+   * reply does not name the world.
    */
   private void stopOnHost(Effect stop, HostNode host, Optional<WorldId> world, Duration timeout) {
     ask(

@@ -19,6 +19,6 @@ public interface Membership {
   /** Returns the nodes of the control plane and the hosts, in the order of their addresses. */
   List<NodeVersion> nodes();
 
-  /** Downs a node whose process has ended, without waiting for failure detection. */
+  /** Downs a node whose process has exited, without waiting for failure detection. */
   void down(ClusterNode node);
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * Splits messages that grow with the size of a world, so that each part fits into one Artery
  * message (256 KiB unless the application has configured another maximum).
  *
- * <p>Each list in a message is cut into runs. A part has at most one run of each list.
+ * <p>Each list in a message is split into chunks. A part has at most one chunk of each list.
  */
 final class MessageParts {
   /**
@@ -36,7 +36,7 @@ final class MessageParts {
 
   private MessageParts() {}
 
-  /** Splits a notification about the end of a world by its nodes. */
+  /** Splits the notification that a world has stopped by the world's nodes. */
   static List<Unbind> of(Unbind whole) {
     List<List<Long>> ended = runs(List.copyOf(whole.ended()), PART / 2);
     List<List<Long>> removed = runs(List.copyOf(whole.removed()), PART / 2);
@@ -133,7 +133,9 @@ final class MessageParts {
     return new SystemSnapshot(List.of(part), List.of(), executionId, epoch, false);
   }
 
-  /** Cuts a list into at least one run. A run has at most the given length, or one entry. */
+  /**
+   * Splits a list into one or more chunks. A chunk has at most the given length, or a single entry.
+   */
   private static <T> List<List<T>> runs(List<T> entries, int most) {
     return entries.isEmpty()
         ? List.of(entries)

@@ -68,8 +68,8 @@ import java.util.function.Consumer;
  * <p>This actor makes no decisions: it passes each input to {@link Worlds}. {@link DurableCommits}
  * stores the changes, then runs the effects with {@link EffectRunner} and sends the reply.
  *
- * <p>The actor begins by loading the state that the previous control plane has stored. Messages
- * wait until then. Requests of users wait until hosts and procs have reported, too.
+ * <p>The actor begins by loading the state that the previous control plane has stored. Messages are
+ * stashed until then. User requests also wait until hosts and procs have reported.
  */
 public final class SystemActor {
   private final ActorContext<Command> context;
@@ -255,12 +255,14 @@ public final class SystemActor {
 
   /**
    * Stops handling messages on failure, because another control plane has probably taken over. The
-   * usual reason is that the cluster has removed this node, and the node does not know yet.
+   * usual reason is that the cluster has removed this node, and the node has not noticed yet.
    */
   private Behavior<Command> onStored(Stored stored) {
     if (stored.error().isPresent()) {
       String error = stored.error().get().toString();
-      context.getLog().error("system: {}; this control plane and its node end", error);
+      context
+          .getLog()
+          .error("system: {}; this control plane and its node are shutting down", error);
       setup.onFailure().accept(stored.error().get());
       return Behaviors.ignore();
     }
@@ -272,14 +274,14 @@ public final class SystemActor {
   private Behavior<Command> next() {
     if (isRestoring && worlds.isRestored()) {
       isRestoring = false;
-      context.getLog().info("system: take-over complete");
+      context.getLog().info("system: takeover complete");
       waiting.forEach(context.getSelf()::tell);
       waiting.clear();
     }
     return effects.hasEnded() ? Behaviors.stopped(setup.onEnd()::run) : Behaviors.same();
   }
 
-  // Take-over
+  // Takeover
 
   /**
    * Returns whether the request needs the restored state. All other messages help to restore it.
@@ -304,7 +306,7 @@ public final class SystemActor {
 
   private Behavior<Command> onRestoreTimeOver() {
     if (isRestoring) {
-      context.getLog().warn("system: not all hosts and procs have reported after the take-over");
+      context.getLog().warn("system: not all hosts and procs have reported after the takeover");
       worlds.restoreTimeOver(now());
     }
     return commit(() -> {});
@@ -331,7 +333,7 @@ public final class SystemActor {
   }
 
   /**
-   * Repeated until the host answers, because a node can be up before its HostAgent has started, and
+   * Repeated until the host replies, because a node can be up before its HostAgent has started, and
    * because a request can be lost.
    */
   private Behavior<Command> onGreet(Greet greet) {

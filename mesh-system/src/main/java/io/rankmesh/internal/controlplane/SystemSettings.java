@@ -10,11 +10,11 @@ import java.time.Duration;
  *
  * @param limits timeouts and limits for worlds and procs
  * @param greetingInterval interval between requests to a new host to announce itself
- * @param spawnAnswer how long a host may take to answer a start request before it is repeated
- * @param restoreTime how long a control plane that has moved waits for procs to join again
+ * @param spawnAnswer how long a host may take to reply to a start request before it is resent
+ * @param restoreTime how long the control plane waits for procs to rejoin after a failover
  * @param subscriptionLease how long a subscription lasts without renewal
- * @param waitingRequests how many messages wait while the control plane loads the stored state, or
- *     until hosts and procs have reported
+ * @param waitingRequests how many messages are stashed while the control plane loads the stored
+ *     state, or until hosts and procs have reported
  */
 public record SystemSettings(
     Limits limits,

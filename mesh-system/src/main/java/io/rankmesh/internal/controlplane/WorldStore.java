@@ -17,7 +17,7 @@ public interface WorldStore {
    * The state that a new control plane starts with.
    *
    * @param epoch larger than the epoch of every earlier control plane
-   * @param executionId identifies this run of the system; unchanged when the control plane moves
+   * @param executionId identifies this run of the system; unchanged by a failover
    */
   record StoredState(Epoch epoch, String executionId, List<WorldRecord> worlds) {
     public StoredState {
@@ -47,23 +47,22 @@ public interface WorldStore {
   }
 
   /**
-   * The stored state belongs to another mesh than the procs that are running. A control plane must
-   * not act on it.
+   * The stored state and the running procs belong to different meshes. A control plane must not act
+   * on it.
    */
   final class OtherSystem extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /**
      * @param place the directory of the stored state
-     * @param stored the run of the system that has stored the state
-     * @param running the run of the system whose procs are running
+     * @param stored the execution ID in the stored state
+     * @param running the execution ID of the running procs
      */
     public OtherSystem(String place, String stored, String running) {
       super(
           "its store %s belongs to run %s of another mesh, but the hosts run procs of run %s;"
                   .formatted(place, stored, running)
-              + " give it the store of this mesh, or an empty one to take the worlds over from the"
-              + " hosts");
+              + " use the store of this mesh, or an empty one to recover the worlds from the hosts");
     }
   }
 }

@@ -3,7 +3,7 @@
  *
  * <p>Actors here receive messages, pass them to {@link
  * io.rankmesh.internal.controlplane.core.Worlds} for a decision and run the resulting effects.
- * Nothing here depends on Akka Cluster; {@link io.rankmesh.internal.controlplane.Membership}
- * abstracts from it.
+ * Nothing here depends on Akka Cluster; {@link io.rankmesh.internal.controlplane.Membership} hides
+ * it.
  */
 package io.rankmesh.internal.controlplane;

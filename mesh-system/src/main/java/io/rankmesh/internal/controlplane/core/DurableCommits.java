@@ -28,7 +28,7 @@ public final class DurableCommits {
   private record Batch(List<Effect> effects, Runnable reply) {}
 
   /**
-   * @param store starts to store the records; {@link #saved} must be called when they are stored
+   * @param store starts storing the records; {@link #saved} must be called when they are stored
    * @param run runs effects, in order
    */
   public DurableCommits(

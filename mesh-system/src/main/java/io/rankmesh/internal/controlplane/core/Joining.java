@@ -20,10 +20,10 @@ import java.util.Optional;
 
 /**
  * Registers procs that join: their address, their supervision, and their rank in the world. Refuses
- * procs whose time or place has passed.
+ * procs that are outdated or no longer belong to their world.
  */
 record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions evictions) {
-  private static final String END = "end this proc";
+  private static final String END = "stop this proc";
 
   JoinReply join(JoinRequest request, Instant now) {
     Optional<Refusal> refusal = refusal(request);
@@ -93,7 +93,7 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
     ProcId proc = request.proc();
     WorldId world = proc.world();
     if (world.isHostWorld() || world.equals(WorldId.SYSTEM)) {
-      return refuse(proc, "its world is reserved", "join under another world's name");
+      return refuse(proc, "its world is reserved", "join under another world name");
     }
     if (state.isRemoved(request.member())) {
       return refuse(proc, "its node " + request.node() + " was removed from the cluster", END);
@@ -107,8 +107,8 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
   }
 
   /**
-   * Returns whether the proc belongs to a world that was being stopped when the control plane
-   * moved. The proc may join so that it can be requested to stop again.
+   * Returns whether the proc belongs to a world that was stopping at the time of the failover. The
+   * proc may join so that the stop request can be resent to it.
    */
   private boolean isStoppedAgain(JoinRequest request) {
     WorldId world = request.proc().world();
@@ -137,20 +137,20 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
       return refuse(proc, "procs of world user are detached", "join with lifecycle DETACHED");
     }
     if (start <= state.endedStart(proc.world())) {
-      return refuse(proc, "the world it was started for has ended", END);
+      return refuse(proc, "the world it was started for has stopped", END);
     }
     Optional<WorldState> world = state.world(proc.world());
     if (world
         .filter(w -> w.request().isPresent() && !w.shape().contains(proc.rank()))
         .isPresent()) {
-      return refuse(proc, "its world has only ranks of shape " + world.get().shape(), END);
+      return refuse(proc, "its rank is outside the world's shape " + world.get().shape(), END);
     }
     Optional<ProcSlot> slot = world.flatMap(w -> w.slot(proc));
     if (isOlder(request) || slot.filter(s -> start < s.start()).isPresent()) {
       return replaced(proc);
     }
     return slot.filter(s -> s.isLost() && start == s.start())
-        .flatMap(lost -> refuse(proc, lost.stage().doing(), "start it again"));
+        .flatMap(lost -> refuse(proc, lost.stage().doing(), "restart it"));
   }
 
   private boolean isOlder(JoinRequest request) {

@@ -41,8 +41,8 @@ record Supervision(
   private static final long UNKNOWN_PID = 0;
 
   /**
-   * Restarts the eviction deadline of a world that waits for the proc, because the restart of the
-   * proc makes progress.
+   * Resets the eviction deadline of a world that waits for the proc, because the proc's restart is
+   * making progress.
    */
   void procLoading(ProcId proc, long start, String hostNode, String progress, Instant now) {
     Optional<ProcSlot> waiting =
@@ -62,7 +62,7 @@ record Supervision(
         .ifPresent(started -> state.world(proc.world()).orElseThrow().put(started));
   }
 
-  /** A proc counts as unreachable while its process does not answer, or its host is unreachable. */
+  /** A proc counts as unreachable while its process is unresponsive or its host is unreachable. */
   void procAnswers(ProcId proc, long start, boolean isAnswering, Instant now) {
     Optional<JoinRequest> joined = slot(proc, start).flatMap(ProcSlot::joined);
     boolean isReachable =
@@ -78,8 +78,8 @@ record Supervision(
   }
 
   /**
-   * Handles the end of a process. Each start ends once. The end of an older start changes nothing
-   * but the failures of its world.
+   * Handles the exit of a process, once per start. The exit of an older start is only added to the
+   * failures of its world.
    */
   void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
     ProcHealth health =
@@ -93,8 +93,8 @@ record Supervision(
 
   /**
    * Records the failure of an older start. When all ranks are restarted together, the first report
-   * may be that of a rank that has failed because of another. The end of a process that its host
-   * has replaced is no failure, and has no time.
+   * may come from a rank that failed because of another. The exit of a process that its host has
+   * replaced is not a failure, and has no timestamp.
    */
   private void endedBeforeRestart(ProcId proc, long start, ProcExit exit, Instant now) {
     Optional<WorldState> world =
@@ -116,8 +116,8 @@ record Supervision(
   }
 
   /**
-   * Returns the request with which a program joins whose process has ended before its agent could
-   * join, so that its rank is reported as that of any other program.
+   * Returns a join request on behalf of a program that exited before its agent could join, so that
+   * its rank is reported like that of any other program.
    */
   Optional<JoinRequest> lateJoin(ProcId proc, long start) {
     return isProgram(proc) ? slot(proc, start).flatMap(ProcSlot::lateJoin) : Optional.empty();
@@ -174,7 +174,7 @@ record Supervision(
     }
   }
 
-  /** Handles a report of the cluster on a node, which applies to all procs on the node. */
+  /** Handles a cluster event about a node, which applies to all procs on the node. */
   void nodeReported(ClusterNode node, ProcHealth health, Instant now) {
     List<ProcSupervisionState> changed = state.ledger().updateNode(node, health);
     if (SupervisionLedger.isFinal(health)) {
@@ -195,7 +195,7 @@ record Supervision(
       return ignored(proc, "the proc is not supervised", "it must join first");
     }
     if (!known.get().incarnation().equals(report.incarnation())) {
-      return ignored(proc, "the report is of another incarnation", "nothing to do");
+      return ignored(proc, "the report is from another incarnation", "nothing to do");
     }
     Optional<ProcSupervisionState> after = state.ledger().update(report);
     if (after.isPresent()) {
@@ -253,8 +253,8 @@ record Supervision(
   }
 
   /**
-   * Records the failure of a rank, unless it was stopped on request. A removed node has failed when
-   * it stopped to respond.
+   * Records the failure of a rank, unless it was stopped on request. A removed node counts as
+   * failed from the time it stopped responding.
    */
   private static void failed(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     if (!(health instanceof ProcHealth.Completed) && !world.restarts().isRequested(slot)) {
@@ -279,7 +279,7 @@ record Supervision(
     }
     if (world.restarts().isRequested(slot)) {
       if (health instanceof ProcHealth.Expired && !isHostRemoved(slot)) {
-        return; // the process has left the cluster; its host reports its end
+        return; // the process has left the cluster; its host reports its exit
       }
       if (world.hasRankOf(slot)) {
         restarts.stopped(world, slot);
@@ -311,9 +311,9 @@ record Supervision(
   }
 
   /**
-   * Checks a proc that another one could not reach. That report alone is no evidence that the proc
+   * Checks a proc that another one could not reach. That report alone is not evidence that the proc
    * is lost: the sender's link may be broken, or the proc slow. The request to start the proc is
-   * therefore repeated. Its host starts nothing twice, but reports again if the process has ended.
+   * therefore resent. Its host ignores the duplicate, but reports again if the process has exited.
    */
   void check(ProcId proc) {
     Optional<WorldState> world = state.world(proc.world()).filter(w -> !state.isStopping(w.id()));

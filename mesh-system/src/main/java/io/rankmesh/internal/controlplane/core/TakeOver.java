@@ -41,8 +41,8 @@ import java.util.function.Function;
 /**
  * Stores the state of each world for the next control plane, and restores it there.
  *
- * <p>Worlds, hosts and deadlines are restored from the records. Requests to hosts are repeated,
- * which starts no proc twice. Procs join again.
+ * <p>Worlds, hosts and deadlines are restored from the records. Requests to hosts are resent, which
+ * is safe because they are idempotent. Procs rejoin.
  */
 final class TakeOver {
   /** Maximum number of different states in one record, so that the record fits into a message. */
@@ -52,7 +52,7 @@ final class TakeOver {
       new ProcHealth.ConnectionFailure("it was lost together with many others");
 
   private static final ProcHealth SILENT =
-      new ProcHealth.ConnectionFailure("it has not joined since the control plane moved");
+      new ProcHealth.ConnectionFailure("it has not rejoined since the control plane failover");
 
   private final MeshState state;
   private final RankPlacement placement;
@@ -143,8 +143,8 @@ final class TakeOver {
   }
 
   /**
-   * Returns the lost ranks by the way they were lost. Only the newest start of a rank counts. One
-   * that is ended on request has not ended until its host reports it.
+   * Groups the lost ranks by how they were lost. Only the newest start of a rank counts. A rank
+   * that is being stopped on request does not count until its host reports the exit.
    */
   private List<WorldRecord.Lost> lost(WorldState world) {
     Map<ProcHealth, List<Integer>> ranks = new LinkedHashMap<>();
@@ -238,8 +238,8 @@ final class TakeOver {
   }
 
   /**
-   * Returns when the world is evicted. The deadline continues, but at least half of the timeout is
-   * left: nobody could replace lost ranks while there was no control plane.
+   * Returns when the world will be evicted. The deadline carries over, but at least half of the
+   * timeout remains, because lost ranks could not be replaced while there was no control plane.
    */
   private Optional<Instant> evictionAt(WorldRecord.Created record, Instant now) {
     Instant least = now.plus(state.limits().worldEviction().dividedBy(2));
@@ -311,7 +311,7 @@ final class TakeOver {
 
   /**
    * Returns whether the nodes of the cluster are known, every host has reported and every proc has
-   * joined again, or the time for it has expired.
+   * rejoined, or the restore timeout has expired.
    */
   boolean isOver() {
     isOver |=
@@ -332,7 +332,7 @@ final class TakeOver {
 
   /**
    * Confirms that a recorded host is still running as the same incarnation. The first confirmation
-   * repeats the requests to the host.
+   * resends the requests to the host.
    *
    * @return whether this is the first confirmation
    */
@@ -350,7 +350,7 @@ final class TakeOver {
   }
 
   /**
-   * Repeats the requests to a host that is reachable again, because messages in both directions may
+   * Resends the requests to a host that is reachable again, because messages in both directions may
    * have been lost. A host that has not announced itself yet gets the requests when it does.
    */
   void reachable(ClusterNode node) {
@@ -359,7 +359,7 @@ final class TakeOver {
     }
   }
 
-  /** The host executes no request twice, and reports the state of its procs again. */
+  /** The host ignores duplicate requests, and reports the state of its procs again. */
   private void repeatRequests(HostNode host) {
     for (WorldState world : state.worlds()) {
       if (world.hosts().isOn(host.node()) && world.request().isPresent()) {
@@ -375,7 +375,7 @@ final class TakeOver {
   }
 
   /**
-   * Ends the restoration. Procs that have not joined again count as unreachable, and the eviction
+   * Completes the restoration. Procs that have not rejoined count as unreachable, and the eviction
    * deadline of their worlds starts.
    */
   void timeOver(Instant now) {

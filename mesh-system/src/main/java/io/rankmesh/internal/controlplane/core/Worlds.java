@@ -95,8 +95,8 @@ public final class Worlds {
   // Results
 
   /**
-   * Returns the effects since the last call, in order. Ranks that wait for a host are started first
-   * if an input has made one available.
+   * Returns the effects since the last call, in order. First starts the ranks that wait for a host,
+   * if one has become available.
    */
   public List<Effect> takeEffects(Instant now) {
     if (takeOver.isClusterKnown()) {
@@ -117,7 +117,7 @@ public final class Worlds {
     return takeOver.takeRecords(now);
   }
 
-  // Take-over
+  // Takeover
 
   /** Restores the state that the previous control plane has stored. Must be the first call. */
   public void restore(List<WorldRecord> records, Instant now) {
@@ -125,14 +125,14 @@ public final class Worlds {
   }
 
   /**
-   * Returns whether all hosts and procs of the previous control plane have reported, or the time
-   * for it has expired.
+   * Returns whether all hosts and procs of the previous control plane have reported, or the restore
+   * timeout has expired.
    */
   public boolean isRestored() {
     return takeOver.isOver();
   }
 
-  /** Ends the restoration. Procs that have not reported by now count as unreachable. */
+  /** Completes the restoration. Procs that have not reported by now count as unreachable. */
   public void restoreTimeOver(Instant now) {
     takeOver.timeOver(now);
   }
@@ -145,7 +145,7 @@ public final class Worlds {
   }
 
   /**
-   * Sets the present members of the cluster. Removes all other hosts before anything starts on
+   * Sets the current members of the cluster. Removes all other hosts before anything starts on
    * them.
    */
   public void nodesPresent(Set<ClusterNode> present, Instant now) {
@@ -191,7 +191,7 @@ public final class Worlds {
   }
 
   /**
-   * Handles a node that is reachable again. Requests to its host are repeated because messages in
+   * Handles a node that is reachable again. Requests to its host are resent because messages in
    * both directions may have been lost.
    */
   public void nodeReachable(ClusterNode node, Instant now) {
@@ -205,7 +205,7 @@ public final class Worlds {
 
   /**
    * Handles a node that was removed from the cluster: its procs are lost. A host on the node is
-   * forgotten, and the processes that the host started end with it.
+   * forgotten, and the processes that the host started are terminated with it.
    */
   public void nodeRemoved(ClusterNode node, Instant now) {
     ProcHealth gone = new ProcHealth.Expired(true);
@@ -250,17 +250,17 @@ public final class Worlds {
     supervision.spawnRefused(spawn.procs(), refusal, now);
   }
 
-  /** Handles a request to start procs that the host did not answer in time. */
+  /** Handles a request to start procs that has timed out. */
   public void spawnSilent(Effect.SpawnProcs spawn) {
     placement.spawnSilent(spawn);
   }
 
-  /** Starts the programs of a world, which have waited for a port of the first host. */
+  /** Starts the programs of a world, which have waited for a port on the first host. */
   public void portFound(Effect.FindPort request, int port) {
     placement.portFound(request, port);
   }
 
-  /** Handles a request for a port that the host did not answer in time. */
+  /** Handles a request for a port that has timed out. */
   public void portSilent(Effect.FindPort request) {
     placement.portSilent(request);
   }
@@ -275,12 +275,12 @@ public final class Worlds {
     supervision.procStarted(proc, start, hostNode, pid);
   }
 
-  /** Handles a report on whether the process of a proc answers its host. */
+  /** Handles a report on whether the process of a proc responds to its host's heartbeats. */
   public void procAnswers(ProcId proc, long start, boolean isAnswering, Instant now) {
     supervision.procAnswers(proc, start, isAnswering, now);
   }
 
-  /** Handles the end of a proc's process. */
+  /** Handles the exit of a proc's process. */
   public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
     supervision.lateJoin(proc, start).ifPresent(request -> joining.join(request, now));
     supervision.procExited(proc, start, exit, now);
@@ -309,7 +309,7 @@ public final class Worlds {
     return requests.restart(world, ranks, newestStart, move, now);
   }
 
-  /** Handles a request to end procs that the host did not answer in time. */
+  /** Handles a request to terminate procs that has timed out. */
   public void endSilent(Effect.TerminateProcs end) {
     requests.silent(end);
   }
@@ -317,7 +317,7 @@ public final class Worlds {
   /**
    * Changes the size of a world's outermost dimension, and returns the progress.
    *
-   * @param before the shape that the user knows
+   * @param before the shape that the caller last saw
    */
   public ResizeReply resize(WorldId world, Shape before, int size, Instant now) {
     return resizes.resize(world, before, size, now);
@@ -330,7 +330,7 @@ public final class Worlds {
 
   // Messages
 
-  /** Resolves the address of a proc and sends the answer to {@code replyTo}. */
+  /** Resolves the address of a proc and sends the reply to {@code replyTo}. */
   public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
     routing.resolve(asker, proc, replyTo);
   }
@@ -356,16 +356,16 @@ public final class Worlds {
     return shutdowns.stop(scope, procTimeout, caller, now);
   }
 
-  /** Handles the answer of a proc that was requested to stop. */
+  /** Handles a proc's reply to a stop request. */
   public void procStopped(ProcStopResult result) {
     shutdowns.procAnswered(result);
   }
 
   /**
-   * Handles the answer of a host to a stop request.
+   * Handles a host's reply to a stop request.
    *
-   * @param world the world whose procs the host was requested to stop; empty if the host itself was
-   *     requested to stop
+   * @param world the world whose procs the host was asked to stop; empty if the host itself was
+   *     asked to stop
    */
   public void hostStopped(Optional<WorldId> world, HostStopResult result, Instant now) {
     shutdowns.hostAnswered(world, result);
@@ -378,19 +378,19 @@ public final class Worlds {
     }
   }
 
-  /** Handles a request to stop a world's procs that the host did not answer in time. */
+  /** Handles a request to stop a world's procs that has timed out. */
   public void stopSilent(Effect.StopWorldOnHost stop) {
     shutdowns.hostSilent(stop);
   }
 
-  /** Handles a request to end a host that the host did not answer in time. */
+  /** Handles a request to stop a host that has timed out. */
   public void stopSilent(Effect.StopHost stop) {
     shutdowns.hostSilent(stop);
   }
 
   /**
-   * Handles a deadline of {@link Effect.StartDeadline} that has expired. After a take-over, it
-   * waits until hosts and procs have reported and received their requests again.
+   * Handles a deadline of {@link Effect.StartDeadline} that has expired. After a takeover, it is
+   * postponed until hosts and procs have reported and received their requests again.
    */
   public void deadlineOver(Deadline deadline, Instant now) {
     if (!takeOver.isOver()) {
@@ -405,8 +405,8 @@ public final class Worlds {
   }
 
   /**
-   * Handles a subscription to world events that has expired. The worlds that its subscriber owns
-   * end. After a take-over, the subscriber has time until hosts and procs have reported.
+   * Handles an expired subscription to world events, and evicts the worlds that the subscriber
+   * owns. After a takeover, this is postponed until hosts and procs have reported.
    */
   public void ownerLost(ProcAddress subscriber, Instant now) {
     if (takeOver.isOver()) {

@@ -12,7 +12,7 @@
  *   <li>which world is accepted, which host runs which ranks, and where a lost rank is restarted:
  *       RankPlacement
  *   <li>which procs may join: Joining
- *   <li>what the end of a process, a node or an actor means: Supervision
+ *   <li>what the loss of a process, a node or an actor means: Supervision
  *   <li>whether a world is LIVE, and when it is evicted: Evictions
  *   <li>how worlds and the system stop: Shutdowns
  *   <li>who is notified of addresses: Routing

@@ -120,7 +120,7 @@ class HostArrivalTest {
   @DisplayName("ID-4: a host for a reserved world is refused and adds no world")
   void aHostForAReservedWorldIsRefused(String world) {
     assertThat(scene.arrives(dedicatedHost("h0", new WorldId(world), 0)).orElseThrow().reason())
-        .isEqualTo("no world may be called " + world);
+        .isEqualTo("the world name " + world + " is reserved");
     assertThat(scene.snapshots()).isEmpty();
   }
 

@@ -112,7 +112,7 @@ class HostDrainTest {
             DrainReply.Refused.class,
             refused ->
                 assertThat(refused.refusal().reason())
-                    .isEqualTo("eval[0] can't move because its world restarts no lost ranks"));
+                    .isEqualTo("eval[0] can't move because its world does not restart lost ranks"));
     scene.stop(EVAL);
     scene.removed("r");
     assertThat(scene.drain("q", Step.BEGIN))

@@ -102,7 +102,7 @@ class JoiningTest {
     scene.join(PROC, 6);
 
     assertThat(refused(request(PROC, 5, "old")))
-        .isEqualTo("proc train[0]: a newer start has replaced it; end this proc");
+        .isEqualTo("proc train[0]: a newer start has replaced it; stop this proc");
     assertThat(scene.worlds.lookup(PROC)).contains(address(PROC, 6));
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
   }
@@ -135,7 +135,7 @@ class JoiningTest {
   void aRankOutsideTheShapeIsRefused() {
     scene.create(TRAIN, 2, 1);
 
-    assertThat(refused(request(TRAIN.proc(2), 5, "n"))).contains("only ranks of shape d0=2");
+    assertThat(refused(request(TRAIN.proc(2), 5, "n"))).contains("outside the world's shape d0=2");
     assertThat(scene.worlds.lookup(TRAIN.proc(2))).isEmpty();
   }
 

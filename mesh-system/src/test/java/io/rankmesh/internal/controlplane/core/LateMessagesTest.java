@@ -70,7 +70,7 @@ class LateMessagesTest {
             refused ->
                 assertThat(refused.refusal().toString())
                     .isEqualTo(
-                        "proc train[0]: the world it was started for has ended; end this proc"));
+                        "proc train[0]: the world it was started for has stopped; stop this proc"));
     assertThat(scene.snapshots()).isEmpty();
     scene.create(TRAIN, 2, 2);
     assertThat(scene.join(FIRST, start)).isInstanceOf(JoinReply.Refused.class);

@@ -191,7 +191,8 @@ class ManagingProcTest {
         .containsExactly(
             new WorldEvent.Evicted(
                 DRIVER.world(),
-                List.of("its creator at akka://driver@10.0.0.9:1 has ended or can't be reached")));
+                List.of(
+                    "its creator at akka://driver@10.0.0.9:1 has terminated or is unreachable")));
   }
 
   @Test

@@ -73,7 +73,7 @@ class MovedControlPlaneTest {
                 assertThat(evicted.causes())
                     .containsExactly(
                         "proc train[1] exited with code 137",
-                        "proc train[1] has not joined again since it exited with code 137:"
+                        "proc train[1] has not rejoined since it exited with code 137:"
                             + " scheduled on q, no process reported yet"));
   }
 

@@ -256,9 +256,13 @@ class RequestedRestartTest {
 
     assertThat(scene.spawned()).isEmpty();
     assertThat(scene.deadlines()).hasSize(1);
-    assertThat(scene.restart(TRAIN, Optional.empty(), 2)).asString().contains("may still run");
+    assertThat(scene.restart(TRAIN, Optional.empty(), 2))
+        .asString()
+        .contains("may still be running");
     scene.movesControlPlane();
-    assertThat(scene.restart(TRAIN, Optional.empty(), 3)).asString().contains("may still run");
+    assertThat(scene.restart(TRAIN, Optional.empty(), 3))
+        .asString()
+        .contains("may still be running");
   }
 
   @Test

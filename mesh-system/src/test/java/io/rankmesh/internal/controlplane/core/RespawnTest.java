@@ -163,7 +163,7 @@ class RespawnTest {
                     .startsWith("proc train[3] exited with code 1")
                     .last()
                     .asString()
-                    .contains("proc train[3] has exceeded its restart limit: it ended 3 times")
+                    .contains("proc train[3] has exceeded its restart limit: it died 3 times")
                     .contains("code 1")
                     .contains("code 2")
                     .contains("code 3"));

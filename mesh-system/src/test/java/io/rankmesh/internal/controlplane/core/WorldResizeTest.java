@@ -388,7 +388,7 @@ class WorldResizeTest {
     assertThat(scene.ended()).hasSize(1);
     assertThat(refusal(scene.worlds.resize(TRAIN, four, 6, scene.now)))
         .isEqualTo(
-            "world train: its shape is d0=2 by now, not d0=4, because of another request;"
+            "world train: its shape is now d0=2, not d0=4, because of another request;"
                 + " try again");
   }
 
@@ -400,7 +400,7 @@ class WorldResizeTest {
     scene.resize(TRAIN, 4);
 
     assertThat(refusal(scene.worlds.resize(TRAIN, six, 6, scene.now)))
-        .startsWith("world train: its shape is d0=4 by now, not d0=6");
+        .startsWith("world train: its shape is now d0=4, not d0=6");
     assertThat(scene.snapshot(TRAIN).shape()).isEqualTo(Shape.of(4));
   }
 
@@ -452,7 +452,7 @@ class WorldResizeTest {
     assertThat(refusal(scene.resize(TRAIN, 0)))
         .isEqualTo(
             "world train: size of dimension d0 must be >= 1, was 0; "
-                + "stop the world to end all its ranks");
+                + "stop the world to remove all its ranks");
     assertThat(scene.worlds.resize(Scene.EVAL, Shape.of(1), 2, scene.now))
         .isEqualTo(
             new ResizeReply.Refused(

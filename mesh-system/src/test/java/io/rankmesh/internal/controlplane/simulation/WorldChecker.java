@@ -190,7 +190,7 @@ final class WorldChecker {
       mesh.seen.add("evicted while calm");
       int times = limits.maxRestarts() + 1;
       String reported =
-          " has exceeded its restart limit: it ended " + times + " times: exited with code 1";
+          " has exceeded its restart limit: it died " + times + " times: exited with code 1";
       check(
           !history.hadUsedUpItsRestarts(times)
               || causes.stream().anyMatch(c -> c.endsWith(reported)),

@@ -27,7 +27,7 @@ public final class Causes {
    */
   private static final int MOST_LINES = 20;
 
-  /** Maximum characters of a reason. Snapshots contain one reason per proc. */
+  /** Maximum length of a reason, in characters. Snapshots contain one reason per proc. */
   private static final int MOST_CHARACTERS = 300;
 
   private Causes() {}
@@ -43,7 +43,7 @@ public final class Causes {
         world.evictionAt());
   }
 
-  /** Returns the failures in text, then the ranks that were given up or have not joined again. */
+  /** Describes the failures, followed by the ranks that were abandoned or have not rejoined. */
   static List<String> of(WorldState world, Collection<ProcSupervisionState> unhealthy) {
     List<String> causes = new ArrayList<>(problems(world).lines());
     causes.addAll(world.restarts().givenUp(world));
@@ -51,7 +51,7 @@ public final class Causes {
     return first(MOST_LINES + 1, causes);
   }
 
-  /** Returns the first lines of a long list, and the number of the others. */
+  /** Returns the first lines of a long list, followed by the number of omitted lines. */
   public static List<String> first(int most, List<String> lines) {
     if (lines.size() <= most) {
       return lines;
@@ -91,7 +91,7 @@ public final class Causes {
     return new FailedActor(event.actor(), error(event), event.occurredAt());
   }
 
-  /** Returns the actors that failed last, oldest first, each with its last failure. */
+  /** Returns the actors that failed most recently, oldest first, each with its last failure. */
   static List<FailedActor> lastFailures(ProcSupervisionState state) {
     Map<ActorId, FailedActor> last = new LinkedHashMap<>();
     for (ActorSupervisionEvent event : state.failedActors()) {

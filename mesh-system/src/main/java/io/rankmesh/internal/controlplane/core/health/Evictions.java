@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 public record Evictions(MeshState state, Shutdowns shutdowns) {
   /**
    * Updates the status of a world after a change, unless the world is being stopped. The eviction
-   * deadline starts when a proc is lost, and is cancelled when no proc is lost any more.
+   * deadline starts when a proc is lost, and is cancelled when all lost procs have been replaced.
    *
    * <p>A failed actor makes its world unhealthy but does not start the deadline. The other procs
-   * continue, and the owner of the actor decides what to do. Detached procs may end at any time, so
-   * their world is not evicted. Nor is a world of programs, unless they restart jointly: the others
-   * continue to their end.
+   * continue, and the owner of the actor decides what to do. Detached procs may exit at any time,
+   * so their world is not evicted. Nor is a world of programs, unless they restart jointly: the
+   * other programs run to completion.
    */
   public void review(WorldState world, Instant now) {
     if (state.isStopping(world.id())) {
@@ -83,7 +83,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
 
   /**
    * Evicts a world whose deadline has expired: stops its remaining procs and removes it. A world
-   * whose programs have ended is only removed.
+   * whose programs have exited is only removed.
    */
   public void deadlineExpired(WorldId id, Instant now) {
     Optional<WorldState> expired = state.world(id).filter(world -> world.evictionAt().isPresent());
@@ -97,14 +97,17 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     }
   }
 
-  /** The ranks of an unreachable host may still run, so the world has had no chance to recover. */
+  /**
+   * The ranks of an unreachable host may still be running, so the world has had no chance to
+   * recover.
+   */
   private boolean waitsForLease(WorldState world) {
     return canRecover(world)
         && world.hosts().byRank().values().stream()
             .anyMatch(host -> state.ledger().isUnreachable(host.clusterNode()));
   }
 
-  /** Gives a world the whole timeout to replace the ranks of a host that it has waited for. */
+  /** Gives a world the full timeout to replace the ranks of a host that it has waited for. */
   public void hostGone(WorldState world, Instant now) {
     if (world.evictionAt().isPresent() && waitsForLease(world)) {
       startDeadline(world, state.limits().worldEviction(), now);
@@ -118,11 +121,11 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
         && !state.isStopping(world.id());
   }
 
-  /** Evicts the worlds of an owner that has ended or can't be reached. */
+  /** Evicts the worlds of an owner that has terminated or is unreachable. */
   public void ownerLost(ProcAddress subscriber, Instant now) {
     for (WorldState world : state.worlds()) {
       if (world.owner().equals(Optional.of(subscriber)) && !state.isStopping(world.id())) {
-        String cause = "its creator at " + subscriber.node() + " has ended or can't be reached";
+        String cause = "its creator at " + subscriber.node() + " has terminated or is unreachable";
         shutdowns.evict(world, List.of(cause), now);
       }
     }

@@ -19,10 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Drains hosts: they get no new ranks, their ranks move to other hosts, then they end.
+ * Drains hosts: a draining host gets no new ranks, its ranks move to other hosts, and then it shuts
+ * down.
  *
- * <p>The state is only the list of drained hosts. The next step follows from where ranks run, also
- * after the control plane has moved.
+ * <p>The only state is the list of draining hosts. The next step follows from where ranks are
+ * running, so a drain survives a failover.
  */
 public final class HostDrains {
   private final MeshState state;
@@ -65,7 +66,7 @@ public final class HostDrains {
         return refused(
             host.get().node(),
             String.join("; ", obstacles),
-            "start another host, or stop the ranks by force");
+            "start another host, or force the drain to stop the ranks");
       }
     }
     if (step != Step.OBSERVE) {
@@ -81,7 +82,7 @@ public final class HostDrains {
 
   private DrainReply cancel(HostNode host, Instant now) {
     if (shutdowns.isEnding(host)) {
-      return refused(host.node(), "it has no ranks any more and ends", "start it again");
+      return refused(host.node(), "it is drained and already shutting down", "restart it");
     }
     state.cancelDrain(host);
     placement.hostUsable(host.clusterNode(), now);
@@ -89,19 +90,23 @@ public final class HostDrains {
   }
 
   /**
-   * Continues the drains, one host at a time. Call this method after every input, because any can
-   * end a rank or make room for one.
+   * Continues the drains, one host at a time. Call this method after every input, because any input
+   * can stop a rank or make room for one.
    */
   public void advance(Instant now) {
     for (Map.Entry<HostNode, Boolean> drain : List.copyOf(state.drains().entrySet())) {
-      if (state.isEnding() || isUnderWay(drain.getKey(), drain.getValue(), now)) {
+      if (state.isEnding() || advance(drain.getKey(), drain.getValue(), now)) {
         return;
       }
     }
   }
 
-  /** Returns whether the next host must wait, because ranks of this one move or it ends. */
-  private boolean isUnderWay(HostNode host, boolean isForced, Instant now) {
+  /**
+   * Takes the next step of one drain: moves ranks away, or shuts down the host once it is empty.
+   *
+   * @return whether the next host must wait, because ranks are moving or this host is shutting down
+   */
+  private boolean advance(HostNode host, boolean isForced, Instant now) {
     if (shutdowns.isEnding(host) || isMoving()) {
       return true;
     }
@@ -124,7 +129,7 @@ public final class HostDrains {
       waits |= joined.size() < entry.getValue().size();
     }
     if (!moves && (running.isEmpty() || isForced && !waits)) {
-      running.forEach((world, slots) -> end(world, slots, now));
+      running.forEach((world, slots) -> forceStop(world, slots, now));
       shutdowns.endHost(host, state.limits().procStop());
       return true;
     }
@@ -132,7 +137,7 @@ public final class HostDrains {
   }
 
   /** Stops ranks that can't move. They wait for another host if their world restarts lost ranks. */
-  private void end(WorldState world, List<ProcSlot> slots, Instant now) {
+  private void forceStop(WorldState world, List<ProcSlot> slots, Instant now) {
     if (restartsLost(world)) {
       requests.move(world, slots, Map.of(), now);
     } else {
@@ -140,13 +145,16 @@ public final class HostDrains {
     }
   }
 
-  /** Returns whether ranks move. A drained host ends only when its ranks run elsewhere. */
+  /**
+   * Returns whether any ranks are moving. A host shuts down only after its ranks are running
+   * elsewhere.
+   */
   private boolean isMoving() {
     return state.worlds().stream()
         .anyMatch(world -> world.restarts().isRequestUnderWay() && !state.isStopping(world.id()));
   }
 
-  /** Returns the ranks that run or start on the host. */
+  /** Returns the ranks that are running or starting on the host. */
   private Map<WorldState, List<ProcSlot>> running(HostNode host) {
     Map<WorldState, List<ProcSlot>> running = new LinkedHashMap<>();
     for (WorldState world : state.worlds()) {
@@ -163,7 +171,7 @@ public final class HostDrains {
     return running;
   }
 
-  /** Returns where ranks can move. Only worlds that restart lost ranks expect that. */
+  /** Returns where ranks can move. Only worlds that restart lost ranks are prepared for a move. */
   private Map<ProcSlot, HostNode> targets(WorldState world, List<ProcSlot> slots) {
     return restartsLost(world) ? requests.targets(world, slots, Optional.empty()) : Map.of();
   }
@@ -185,7 +193,7 @@ public final class HostDrains {
                 obstacles.add(
                     restartsLost(world)
                         ? "no other host has room for " + some
-                        : some + " can't move because its world restarts no lost ranks");
+                        : some + " can't move because its world does not restart lost ranks");
               }
             });
     return Causes.first(DrainReply.Draining.MAX_LINES, obstacles);

@@ -57,7 +57,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
     return new UpsertWorldReply.Accepted(world.id());
   }
 
-  /** Returns whether the caller repeats a request because it did not receive the answer. */
+  /** Returns whether the caller repeats a request because it did not receive the reply. */
   private static boolean isRepeated(WorldRequest request, WorldState world) {
     return world.request().filter(known -> known.id().equals(request.id())).isPresent();
   }
@@ -100,7 +100,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
                     "use a shape that holds every joined rank"));
   }
 
-  /** Returns why no host could run its ranks, if that is the case. */
+  /** Returns a refusal if a host would get more ranks than it may run. */
   Optional<Refusal> tooManyOnOneHost(WorldRequest request) {
     int mostOnOneHost = Math.min(request.procsPerHost(), request.shape().size());
     boolean local = request.environment() instanceof Environment.Local;
@@ -118,7 +118,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
   }
 
   private static Refusal stopping(WorldId world) {
-    return new Refusal("world " + world, "it is being stopped", "try again when it has ended");
+    return new Refusal("world " + world, "it is being stopped", "try again when it has stopped");
   }
 
   // Hosts
@@ -149,7 +149,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
       return Optional.of(
           new Refusal(
               subject,
-              "no world may be called " + id.serves(),
+              "the world name " + id.serves() + " is reserved",
               "start it as a host of another world"));
     }
     if (state.isStopping(id.serves())) {
@@ -167,8 +167,8 @@ public record RankPlacement(MeshState state, Evictions evictions) {
   }
 
   /**
-   * Offers a host to the worlds that need more hosts, because it is reachable again or has answered
-   * after a take-over. The previous control plane may not have reached it.
+   * Offers a host to the worlds that need more hosts, because it is reachable again or has replied
+   * after a takeover. The previous control plane may not have reached it.
    */
   public void hostUsable(ClusterNode node, Instant now) {
     state.hosts().on(node).filter(state.hosts()::isForAnyWorld).ifPresent(host -> offer(host, now));
@@ -206,7 +206,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
     }
   }
 
-  /** Gives the host rank to a spare host. Returns false if there is none. */
+  /** Assigns the host rank to a spare host. Returns false if there is none. */
   boolean useSpareHost(WorldState world, int hostRank, Instant now) {
     Optional<HostNode> spare = state.hosts().spareFor(world);
     spare.ifPresent(host -> use(host, world, hostRank, now));
@@ -237,8 +237,8 @@ public record RankPlacement(MeshState state, Evictions evictions) {
   }
 
   /**
-   * Requests the host to start these procs. It starts no proc twice. Programs start as soon as
-   * there is a port at which they can find each other.
+   * Asks the host to start these procs. The request is idempotent. Programs start as soon as there
+   * is a port at which they can find each other.
    */
   public void spawn(WorldState world, HostNode host, ProcStarts starts) {
     WorldRequest request = world.request().orElseThrow();
@@ -284,7 +284,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
         .filter(world -> world.firstHost().equals(Optional.of(request.host())));
   }
 
-  /** Repeats a start request that the host did not answer, if any of its procs is still awaited. */
+  /** Resends a start request that has timed out, if any of its procs is still awaited. */
   public void spawnSilent(Effect.SpawnProcs spawn) {
     state
         .world(spawn.procs().world())

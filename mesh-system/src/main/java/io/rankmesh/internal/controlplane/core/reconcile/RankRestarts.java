@@ -27,21 +27,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Starts ranks that wait for a host: lost ones, those that were stopped to start again, and new
- * ones.
+ * Starts ranks that wait for a host: lost ones, ones that were stopped for a restart, and new ones.
  */
 public record RankRestarts(MeshState state, RankPlacement placement) {
-  /**
-   * The guard of a lost host kills its programs within 4 s. Procs with the mesh's own JVM end at
-   * once.
-   */
+  /** The guard of a lost host kills its programs within 4 s. JVM procs exit immediately. */
   private static final Duration PROGRAMS_END = Duration.ofSeconds(5);
 
-  // Ends of ranks
+  // Ranks that have exited
 
   /**
    * Schedules the restart of a rank whose newest start was lost, if its world is configured for it.
-   * If the old process may still run, its host ends that process.
+   * If the old process may still be running, its host terminates it.
    */
   public void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     if (!state.isStopping(world.id())
@@ -53,7 +49,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
   }
 
   /**
-   * Handles the end of a rank that is restarted on request. Its new host is used from now on. A
+   * Handles the exit of a rank that is restarted on request. Its new host is used from now on. A
    * host without any other rank of the world is released.
    */
   public void stopped(WorldState world, ProcSlot slot) {
@@ -73,7 +69,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
     state.changed(world);
   }
 
-  /** Handles the end of a rank that its world no longer has, and releases its host. */
+  /** Handles the exit of a rank that was removed from its world, and releases its host. */
   public void removed(WorldState world, ProcSlot slot) {
     int rank = slot.proc().rank().value();
     int before = world.hostRankOf(rank);
@@ -95,7 +91,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
     world.removeEmptyHost(hostRank).ifPresent(state.hosts()::release);
   }
 
-  /** Returns whether the newest start of the rank has ended. */
+  /** Returns whether the newest start of the rank has terminated. */
   boolean hasEnded(ProcSlot slot) {
     return slot.isLost()
         || slot.hasCompleted()
@@ -119,7 +115,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
         && slot.host().filter(host -> !state.isRemoved(host.clusterNode())).isEmpty();
   }
 
-  /** Requests the hosts to end these ranks in order. */
+  /** Asks the hosts to stop these ranks gracefully. */
   void end(Collection<ProcSlot> slots) {
     Map<HostNode, List<ProcStart>> byHost = new LinkedHashMap<>();
     slots.forEach(
@@ -144,7 +140,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
       return Optional.of(new Refusal(subject, "it is being stopped", "create it again"));
     }
     return world.get().status().isOver()
-        ? Optional.of(new Refusal(subject, "its programs have ended", "create it again"))
+        ? Optional.of(new Refusal(subject, "its programs have exited", "create it again"))
         : Optional.empty();
   }
 
@@ -216,7 +212,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
         });
   }
 
-  /** Returns the ranks whose newest start was requested from a host and has not ended. */
+  /** Returns the ranks whose newest start was requested from a host and has not terminated. */
   List<ProcSlot> running(WorldState world) {
     return world.slots().stream()
         .filter(slot -> slot.host().isPresent() && !slot.isStopped() && !hasEnded(slot))

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /**
  * Restarts ranks on request, on their hosts or on others.
  *
- * <p>Their host ends the old procs and reports it. Only then do the ranks start again, as lost ones
- * do ({@link RankRestarts#startWaiting}).
+ * <p>Their host stops the old procs and reports their exit. Only then are the ranks restarted, in
+ * the same way as lost ones ({@link RankRestarts#startWaiting}).
  */
 public record RequestedRestarts(
     MeshState state, RankPlacement placement, RankRestarts restarts, Evictions evictions) {
@@ -53,8 +53,9 @@ public record RequestedRestarts(
       if (slot.filter(its -> restarts.mayStillRun(world, its)).isPresent()) {
         return refused(
             world,
-            id.proc(rank) + " was lost with its host and may still run, because it has no lease",
-            "stop the world and create it again; ranks of worlds with respawn have a lease");
+            id.proc(rank)
+                + " was lost with its host and may still be running, because it has no lease",
+            "stop the world and create it again; only ranks of worlds with respawn have a lease");
       }
       if (slot.filter(its -> isRestarted(world, its, newestStart)).isEmpty()) {
         Optional<String> obstacle = obstacle(slot, move.isPresent(), wanted);
@@ -109,34 +110,36 @@ public record RequestedRestarts(
     return all.stream().limit(MOST_LISTED).collect(Collectors.joining(", ")) + more;
   }
 
-  /** Returns whether a restart of the rank is under way, or was complete after the request. */
+  /** Returns whether a restart of the rank is in progress, or has completed after the request. */
   private boolean isRestarted(WorldState world, ProcSlot slot, long newestStart) {
     return slot.isStopped()
         || world.restarts().isRequested(slot)
         || slot.start() > newestStart && !restarts.hasEnded(slot);
   }
 
-  /** Returns why a rank can't be restarted now. A rank that has ended can, but it can't move. */
+  /**
+   * Returns why a rank can't be restarted now. A terminated rank can be restarted, but not moved.
+   */
   private Optional<String> obstacle(
       Optional<ProcSlot> slot, boolean moves, Optional<HostNode> wanted) {
     if (slot.isEmpty()) {
-      return Optional.of("waits for a host");
+      return Optional.of("is waiting for a host");
     }
     if (slot.get().host().isEmpty()) {
       return Optional.of("was not started by a host");
     }
     if (restarts.hasEnded(slot.get())) {
-      return moves ? Optional.of("has ended and can only be restarted") : Optional.empty();
+      return moves ? Optional.of("has terminated and can only be restarted") : Optional.empty();
     }
     if (wanted.isPresent() && slot.get().host().equals(wanted)) {
       return Optional.of("already runs on this host");
     }
     return slot.get().joined().isPresent()
         ? Optional.empty()
-        : Optional.of("does not run yet: " + slot.get().stage().doing());
+        : Optional.of("is not running yet: " + slot.get().stage().doing());
   }
 
-  /** Returns the ranks, or all that run if the world restarts jointly. */
+  /** Returns the ranks, or all running ranks if the world restarts jointly. */
   private List<ProcSlot> withJointRanks(WorldState world, List<ProcSlot> chosen) {
     return world.restartsJointly() && !chosen.isEmpty()
         ? world.slots().stream()
@@ -203,14 +206,14 @@ public record RequestedRestarts(
 
   /**
    * Moves ranks to these hosts. A rank without a target waits for the next host with room. A world
-   * that restarts jointly restarts all ranks that run.
+   * that restarts jointly restarts all running ranks.
    */
   void move(
       WorldState world, Collection<ProcSlot> slots, Map<ProcSlot, HostNode> targets, Instant now) {
     begin(world, withJointRanks(world, List.copyOf(slots)), targets, now);
   }
 
-  /** Begins the restart of ranks that run or have ended. Those with a target move there. */
+  /** Begins the restart of running or terminated ranks. Those with a target move there. */
   private void begin(
       WorldState world, List<ProcSlot> slots, Map<ProcSlot, HostNode> targets, Instant now) {
     List<ProcSlot> running = new ArrayList<>();
@@ -240,7 +243,7 @@ public record RequestedRestarts(
     return next;
   }
 
-  /** Repeats a request that the host did not answer, for the procs that have not ended. */
+  /** Resends a request that has timed out, for the procs that have not exited. */
   public void silent(Effect.TerminateProcs end) {
     if (state.hosts().contains(end.host())) {
       state
@@ -249,7 +252,7 @@ public record RequestedRestarts(
     }
   }
 
-  /** Repeats the requests to a host whose earlier messages may have been lost. */
+  /** Resends the requests to a host whose earlier messages may have been lost. */
   public void endAgain(WorldState world, HostNode host) {
     endAgain(world, host, RankSet.of(world.restarts().requested().keySet()));
   }

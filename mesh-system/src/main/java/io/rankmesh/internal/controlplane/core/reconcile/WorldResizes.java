@@ -35,21 +35,23 @@ import java.util.stream.IntStream;
  * Adds ranks to worlds or removes them, at the end of the outermost dimension.
  *
  * <p>Ranks are numbered in row-major order, so that all others keep their numbers and hosts. New
- * ranks start as restarted ones do ({@link RankRestarts#startWaiting}). Removed ranks end as those
- * that restart on request, but do not start again because the shape no longer contains them.
+ * ranks start like restarted ones ({@link RankRestarts#startWaiting}). Removed ranks stop as in a
+ * manual restart, but are not restarted because the shape no longer contains them.
  */
 public record WorldResizes(
     MeshState state, RankPlacement placement, RankRestarts restarts, Evictions evictions) {
   /** Maximum number of lines that a refusal lists. */
   private static final int MOST_LISTED = 3;
 
-  /** Changes the size of a world unless it has the requested one, and returns the progress. */
+  /**
+   * Changes the size of a world unless it has the requested size already, and returns the progress.
+   */
   public ResizeReply resize(WorldId id, Shape before, int size, Instant now) {
     Shape after;
     try {
       after = before.withOutermostSize(size);
     } catch (IllegalArgumentException | IllegalStateException e) {
-      String next = size < 1 ? "stop the world to end all its ranks" : "choose a smaller size";
+      String next = size < 1 ? "stop the world to remove all its ranks" : "choose a smaller size";
       return refused(id, e.getMessage(), next);
     }
     Optional<Refusal> unavailable = restarts.refusal(id);
@@ -62,7 +64,7 @@ public record WorldResizes(
       if (!current.equals(before)) {
         return refused(
             id,
-            "its shape is %s by now, not %s, because of another request".formatted(current, before),
+            "its shape is now %s, not %s, because of another request".formatted(current, before),
             "try again");
       }
       Optional<Refusal> refusal = underWay(world, after).or(() -> refusal(world, after));
@@ -88,7 +90,7 @@ public record WorldResizes(
 
   /**
    * Returns why the size can't change now, if that is the case. Ranks can be removed while others
-   * wait or start, so that a growth without enough hosts can be undone.
+   * are waiting or starting, so that a scale-up without enough hosts can be undone.
    */
   private Optional<Refusal> underWay(WorldState world, Shape after) {
     boolean isSmaller = after.size() < world.shape().size();
@@ -123,7 +125,7 @@ public record WorldResizes(
                             new Refusal(
                                 "world " + world.id(),
                                 slot.proc() + " was not started by a host",
-                                "end this proc first")));
+                                "stop this proc first")));
   }
 
   /** Adds the ranks from {@code first} on. */
@@ -156,9 +158,9 @@ public record WorldResizes(
   }
 
   /**
-   * Selects hosts for new ranks. They get the host that their number determines. If that is not
-   * there or has no room, because ranks have moved, they get other hosts of the world with room,
-   * and new ones only then.
+   * Selects hosts for new ranks. Each rank prefers the host that its number determines. If that
+   * host is missing or full because ranks have moved, the rank goes to another host of the world
+   * with room, and only as a last resort to a new host.
    */
   private void place(WorldState world, SortedSet<Integer> ranks) {
     HostLoads loads = new HostLoads(world.request().orElseThrow().procsPerHost());
@@ -189,7 +191,7 @@ public record WorldResizes(
     }
   }
 
-  /** Lets ranks run where there is room. The others share a new host. */
+  /** Places ranks on hosts with room. The remaining ranks share a new host. */
   private static void spread(WorldState world, int hostRank, List<Integer> ranks, HostLoads loads) {
     List<Integer> others = new ArrayList<>(ranks);
     while (!others.isEmpty() && loads.open().isPresent()) {
@@ -212,7 +214,7 @@ public record WorldResizes(
     private final NavigableSet<Integer> open = new TreeSet<>();
 
     /**
-     * @param most how many ranks a host may have
+     * @param most the maximum number of ranks per host
      */
     HostLoads(int most) {
       this.most = most;
@@ -226,7 +228,7 @@ public record WorldResizes(
       }
     }
 
-    /** Lets a host get no more ranks. */
+    /** Marks the host as full. */
     void close(int hostRank) {
       add(hostRank, most);
     }
@@ -249,7 +251,9 @@ public record WorldResizes(
     }
   }
 
-  /** Ends the ranks that are no longer in the shape, and all others of a joint world. */
+  /**
+   * Stops the ranks that are no longer in the shape, and all others if the world restarts jointly.
+   */
   private void shrink(WorldState world) {
     List<ProcSlot> leaving = world.leaving();
     boolean wereStarted = leaving.stream().anyMatch(slot -> !slot.isStopped());
@@ -273,7 +277,9 @@ public record WorldResizes(
         hasFailed ? Causes.first(most, evictions.causes(world)) : List.of());
   }
 
-  /** Returns a line for each rank that still starts or ends, or for several adjacent ones. */
+  /**
+   * Returns a line for each rank that is still starting or stopping, or for several adjacent ones.
+   */
   private List<String> remaining(WorldState world) {
     List<String> remaining = new ArrayList<>();
     long missing =
@@ -286,9 +292,9 @@ public record WorldResizes(
     world.leaving().forEach(slot -> remaining.add(slot.proc() + ": is being stopped"));
     for (ProcSlot slot : world.slots()) {
       if (world.restarts().isRequested(slot)) {
-        remaining.add(slot.proc() + ": is being stopped, then starts again");
+        remaining.add(slot.proc() + ": is stopping for a restart");
       } else if (slot.joined().isPresent() && isRestarted(world, slot)) {
-        remaining.add(slot.proc() + ": has ended and starts again");
+        remaining.add(slot.proc() + ": has stopped and is restarting");
       }
     }
     Snapshots.pending(world, world.slots()).stream()
@@ -306,12 +312,12 @@ public record WorldResizes(
     return restarts.hasEnded(slot) && world.restarts().isWaiting(slot);
   }
 
-  /** Returns whether the rank has ended and is not restarted. */
+  /** Returns whether the rank has terminated and will not be restarted. */
   private boolean isFinal(WorldState world, ProcSlot slot) {
     return restarts.hasEnded(slot) && !world.restarts().isWaiting(slot);
   }
 
-  /** Returns whether the rank has failed. How a program ends after its start is its own result. */
+  /** Returns whether the rank has failed. A program's later exit does not fail the resize. */
   private boolean hasFailed(WorldState world, ProcSlot slot) {
     boolean hadJoined = !(slot.stage() instanceof ProcSlot.Lost lost) || lost.hadJoined();
     return isFinal(world, slot)

@@ -25,7 +25,9 @@ import java.util.stream.Collectors;
 
 /** Sends the addresses of procs to other procs, and notifies them of changes. */
 public record Routing(MeshState state) {
-  /** Answers a request for the address of a proc, and notifies the asker of later changes. */
+  /**
+   * Replies to a request for the address of a proc, and notifies the requester of later changes.
+   */
   public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
     Optional<JoinRequest> known = state.addresses().find(proc);
     if (known.isEmpty() || state.ledger().isGone(proc)) {
@@ -45,8 +47,8 @@ public record Routing(MeshState state) {
   }
 
   /**
-   * Handles procs that have ended together, and notifies the procs that know their addresses. If a
-   * world is being stopped, they receive one notification at its end instead.
+   * Handles procs that have terminated together, and notifies the procs that know their addresses.
+   * If a world is being stopped, they receive one notification when it has stopped instead.
    */
   public void ended(List<ProcSupervisionState> gone) {
     gone.forEach(last -> state.addresses().forgetSubscriber(last.proc()));
@@ -57,7 +59,7 @@ public record Routing(MeshState state) {
     }
   }
 
-  /** Handles the end of the detached procs on a node that is gone. */
+  /** Handles the loss of the detached procs on a node that is gone. */
   public void detachedEnded(ClusterNode node) {
     for (ProcId proc : state.addresses().detachedOn(node)) {
       state.addresses().forgetSubscriber(proc);
@@ -66,7 +68,7 @@ public record Routing(MeshState state) {
     }
   }
 
-  /** Notifies the procs that know addresses in a world that ends. */
+  /** Notifies the procs that know addresses in a world that is being removed. */
   public void ends(WorldState world) {
     unbind(
         state.addresses().subscribersOf(world.id()),
@@ -94,7 +96,7 @@ public record Routing(MeshState state) {
         .collect(Collectors.toSet());
   }
 
-  /** Returns whether the host has reported the end of a process that no other proc shared. */
+  /** Returns whether the host has reported the exit of a process that no other proc shared. */
   private boolean hasProcessEnded(ProcSupervisionState proc) {
     boolean ownProcess =
         state
@@ -113,8 +115,8 @@ public record Routing(MeshState state) {
   }
 
   /**
-   * Returns whether the asker is notified of address changes. Clients keep no addresses, and procs
-   * that are unknown or gone can't be notified.
+   * Returns whether the requester is notified of address changes. Clients keep no addresses, and
+   * procs that are unknown or gone can't be notified.
    */
   private boolean isSubscriber(ProcId asker) {
     return !asker.world().equals(WorldId.USER)

@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 /**
  * Stops worlds or the whole system.
  *
- * <p>Each proc and host is requested to stop once. While the whole system stops, the state has a
- * shutdown of the world {@code system}, which waits for all hosts and ends last.
+ * <p>Each proc and host is asked to stop once. While the whole system stops, the state has a
+ * shutdown of the world {@code system}, which waits for all hosts and completes last.
  */
 public final class Shutdowns {
   private final MeshState state;
@@ -44,7 +44,10 @@ public final class Shutdowns {
   private final Set<ClusterNode> endingHosts = new HashSet<>();
   private final List<Waiter> waiters = new ArrayList<>();
 
-  /** A caller that waits for the outcome. It is answered once, when its last world has ended. */
+  /**
+   * A caller that waits for the outcome. It gets one reply, when the last of its worlds has
+   * stopped.
+   */
   private record Waiter(
       Consumer<ShutdownReport> caller, Set<WorldId> remaining, List<ShutdownReport> parts) {}
 
@@ -131,7 +134,7 @@ public final class Shutdowns {
     }
   }
 
-  /** Requests the procs to stop, or their host if they run in its JVM. */
+  /** Asks the procs to stop, or their host if they run in its JVM. */
   private void stopProcs(WorldState world, WorldShutdown shutdown) {
     Map<HostNode, List<ProcStart>> insideHosts = new LinkedHashMap<>();
     for (ProcSlot slot : world.allSlots()) {
@@ -186,8 +189,8 @@ public final class Shutdowns {
   }
 
   /**
-   * Requests the host to end its procs of the world. The host itself also ends if the whole system
-   * stops, or if the host was started for this world and the world was not evicted.
+   * Asks the host to stop its procs of the world. The host itself also shuts down if the whole
+   * system stops, or if the host was started for this world and the world was not evicted.
    */
   private void stopOnHost(HostNode host, WorldId world, Ending ending) {
     boolean endsWithTheWorld = host.dedicated().isPresent() && ending.evictedFor().isEmpty();
@@ -198,14 +201,14 @@ public final class Shutdowns {
     }
   }
 
-  /** Requests the host to end itself, only once per host. */
+  /** Asks the host to shut down, at most once per host. */
   public void endHost(HostNode host, Duration timeout) {
     if (endingHosts.add(host.clusterNode())) {
       state.emit(new Effect.StopHost(host, timeout));
     }
   }
 
-  /** Returns whether the host was requested to end. */
+  /** Returns whether the host was asked to shut down. */
   public boolean isEnding(HostNode host) {
     return endingHosts.contains(host.clusterNode());
   }
@@ -217,10 +220,10 @@ public final class Shutdowns {
     endHost(host, state.limits().procStop());
   }
 
-  // Repetitions
+  // Resending
 
   /**
-   * Continues a stop that was in progress when the control plane moved. Which hosts and procs were
+   * Continues a stop that was in progress at the time of the failover. Which hosts and procs were
    * already notified is unknown, so all are notified again when they report.
    */
   public void restore(WorldId id, Ending ending, Instant now) {
@@ -234,19 +237,19 @@ public final class Shutdowns {
             });
   }
 
-  /** Repeats the stop request to a host that has reported. */
+  /** Resends the stop request to a host that has reported. */
   public void repeatToHost(WorldId world, HostNode host) {
     WorldShutdown shutdown =
         state.shutdown(world).or(() -> state.shutdown(WorldId.SYSTEM)).orElseThrow();
     stopOnHost(host, world, shutdown.ending());
   }
 
-  /** Repeats the stop request to a proc that has joined again. */
+  /** Resends the stop request to a proc that has rejoined. */
   public void repeatToProc(JoinRequest request) {
     stopProc(state.shutdown(request.proc().world()).orElseThrow(), request);
   }
 
-  /** Repeats the request to end a host that did not answer, until the host is gone. */
+  /** Resends a shutdown request that has timed out, until the host is gone. */
   public void hostSilent(Effect.StopHost stop) {
     if (state.hosts().contains(stop.host()) && endingHosts.contains(stop.host().clusterNode())) {
       state.emit(stop);
@@ -254,8 +257,8 @@ public final class Shutdowns {
   }
 
   /**
-   * Repeats a stop request that the host did not answer. The repetition ends when the host is gone
-   * or a new world has the same name.
+   * Resends a stop request that has timed out, until the host is gone or a new world has the same
+   * name.
    */
   public void hostSilent(Effect.StopWorldOnHost stop) {
     boolean isNewWorld = state.world(stop.world()).isPresent() && !state.isStopping(stop.world());
@@ -264,7 +267,7 @@ public final class Shutdowns {
     }
   }
 
-  // Answers
+  // Replies
 
   public void procAnswered(ProcStopResult result) {
     progress(result.proc().world(), shutdown -> shutdown.procAnswered(result));
@@ -275,8 +278,8 @@ public final class Shutdowns {
   }
 
   /**
-   * Handles the answer of a host. If {@code world} is empty, the host itself has ended, and the
-   * answer counts for all worlds.
+   * Handles a host's reply. If {@code world} is empty, the host itself has shut down, and the reply
+   * counts for all worlds.
    */
   public void hostAnswered(Optional<WorldId> world, HostStopResult result) {
     if (world.isPresent()) {
@@ -286,9 +289,7 @@ public final class Shutdowns {
     }
   }
 
-  /**
-   * Stops waiting for a removed node. A new host on the same node will be requested to stop, too.
-   */
+  /** Stops waiting for a removed node. A new host on the same node will be asked to stop, too. */
   public void nodeGone(ClusterNode node) {
     endingHosts.remove(node);
     progressAll(shutdown -> shutdown.nodeGone(node));
@@ -305,11 +306,12 @@ public final class Shutdowns {
     all.forEach(shutdown -> finishIfComplete(shutdown.world()));
   }
 
-  // The end
+  // Completion
 
   /**
-   * Ends the stop of a world when its grace period has expired, even if answers are missing. The
-   * period is extended as long as processes end: many JVMs on few CPUs take longer.
+   * Completes the stop of a world when its grace period has expired, even if replies are missing.
+   * The period is extended as long as processes keep exiting, because many JVMs on few CPUs take
+   * longer.
    */
   public void graceOver(WorldId world, Instant now) {
     Instant extended =

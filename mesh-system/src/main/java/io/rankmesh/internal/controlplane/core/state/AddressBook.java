@@ -43,14 +43,14 @@ public final class AddressBook {
     return List.copyOf(subscribers.get(proc));
   }
 
-  /** Returns the proc as it has joined. */
+  /** Returns the request with which the proc joined. */
   public Optional<JoinRequest> find(ProcId proc) {
     return Optional.ofNullable(worlds.getOrDefault(proc.world(), Map.of()).get(proc));
   }
 
   /**
-   * Returns the detached procs on a node. They are not supervised, so that only the removal of
-   * their node reveals their end.
+   * Returns the detached procs on a node. They are not supervised, so only the removal of their
+   * node reveals that they are gone.
    */
   public List<ProcId> detachedOn(ClusterNode node) {
     return List.copyOf(detached.get(node));

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /** An action that the core has decided on; {@code EffectRunner} runs it. */
 public sealed interface Effect {
-  /** Requests the host to start these procs and awaits its answer. */
+  /** Asks the host to start these procs and awaits its reply. */
   record SpawnProcs(
       HostNode host,
       ProcStarts procs,
@@ -33,17 +33,17 @@ public sealed interface Effect {
       boolean isLeased)
       implements Effect {}
 
-  /** Requests a free port of the host for the programs of this world. */
+  /** Asks the host for a free port for the programs of this world. */
   record FindPort(HostNode host, WorldId world) implements Effect {}
 
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
 
-  /** Requests the host to end procs that start again, or whose ranks were removed. */
+  /** Asks the host to terminate procs that are being restarted, or whose ranks were removed. */
   record TerminateProcs(HostNode host, ProcStarts procs) implements Effect {}
 
   /**
-   * Requests the proc to stop.
+   * Asks the proc to stop.
    *
    * @param host the host of a JVM proc that has no cluster node of its own
    */
@@ -55,13 +55,13 @@ public sealed interface Effect {
       Duration timeout)
       implements Effect {}
 
-  /** Requests the host to stop procs inside its JVM. */
+  /** Asks the host to stop procs inside its JVM. */
   record StopLocalProcs(HostNode host, ProcStarts procs, Duration timeout) implements Effect {}
 
-  /** Requests the host to end its procs of this world. */
+  /** Asks the host to stop its procs of this world. */
   record StopWorldOnHost(HostNode host, WorldId world, Duration timeout) implements Effect {}
 
-  /** Requests the host to end all its procs, then itself. */
+  /** Asks the host to stop all its procs and then shut down. */
   record StopHost(HostNode host, Duration timeout) implements Effect {}
 
   /** Calls {@link Worlds#deadlineOver} after the given time. */
@@ -76,7 +76,7 @@ public sealed interface Effect {
    */
   record AwaitOwner(ProcAddress subscriber) implements Effect {}
 
-  /** Answers a caller that has waited for the outcome of a stop. */
+  /** Replies to a caller that has waited for the outcome of a stop. */
   record Answer(Consumer<ShutdownReport> caller, ShutdownReport report) implements Effect {}
 
   /** Sends the event to the subscribers whose filter matches the labels of its world. */
@@ -85,10 +85,10 @@ public sealed interface Effect {
   /** Sends a change of the address book to procs. */
   record NotifyProcs(List<ProcAddress> recipients, MailboxAdminMessage message) implements Effect {}
 
-  /** Downs a node whose process has ended, without waiting for the failure detector. */
+  /** Downs a node whose process has exited, without waiting for the failure detector. */
   record DownNode(ClusterNode node) implements Effect {}
 
-  /** Ends the control plane after everything has stopped. */
+  /** Terminates the control plane after everything has stopped. */
   record EndSystem() implements Effect {}
 
   /** A deadline with one timer, which can be cancelled. */
@@ -103,7 +103,7 @@ public sealed interface Effect {
     /** The time at which a world is evicted because it has not recovered. */
     record Eviction(WorldId world) implements Deadline {}
 
-    /** The time at which the programs of a lost host have certainly ended. */
+    /** The time by which the programs of a lost host are guaranteed to have been killed. */
     record ProgramsEnd(WorldId world) implements Deadline {}
   }
 }

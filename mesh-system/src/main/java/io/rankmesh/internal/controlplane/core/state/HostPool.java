@@ -77,7 +77,7 @@ public final class HostPool {
     enlist(entry);
   }
 
-  /** Removes the host of a node that is gone, or one that was requested to end. */
+  /** Removes the host of a node that is gone, or one that was asked to shut down. */
   public void remove(String node) {
     Entry entry = byNode.remove(node);
     if (entry != null) {
@@ -132,7 +132,7 @@ public final class HostPool {
   /** Returns a text that names some hosts, for errors about an unknown one. */
   public String description() {
     return byNode.isEmpty()
-        ? "no host runs"
+        ? "no hosts are running"
         : all().stream()
             .limit(MOST_LISTED)
             .map(HostNode::node)
@@ -179,8 +179,8 @@ public final class HostPool {
   }
 
   /**
-   * Releases a host after a world has ended. Does nothing if a newer host runs on the node, because
-   * the world did not use that one.
+   * Releases a host after a world has stopped. Does nothing if a newer host runs on the node,
+   * because the world did not use that one.
    */
   public void release(HostNode host) {
     if (contains(host)) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 /**
  * The request of a proc to join. It also describes the proc after it has joined.
  *
- * @param member the cluster member that the proc depends on: the proc's own node or, if that is no
- *     member, the node of its host
+ * @param member the cluster member that the proc depends on: the proc's own node or, if that is not
+ *     a member, the node of its host
  */
 public record JoinRequest(
     ProcId proc,

@@ -11,10 +11,10 @@ import java.time.Duration;
  * @param worldEviction how long a world may be unhealthy because of its procs
  * @param procStop the default stop timeout of procs. It applies to evicted worlds, and to all procs
  *     when the proc that manages the system is lost.
- * @param retry interval at which an expired deadline is checked again after a take-over, until
- *     hosts and procs have reported
+ * @param retry interval at which an expired deadline is checked again after a takeover, until hosts
+ *     and procs have reported
  * @param processesPerHost how many procs of a world a host may run as separate processes
- * @param worldRetention how long a world is kept after all its programs have ended
+ * @param worldRetention how long a world is kept after all its programs have exited
  */
 public record Limits(
     Duration stopGrace,

@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * returns them.
  */
 public final class MeshState {
-  /** Maximum number of removed nodes and of ended worlds that are remembered. */
+  /** Maximum number of removed nodes and of stopped worlds that are remembered. */
   private static final int REMEMBERED = 1_000;
 
   private final Epoch epoch;
@@ -179,7 +179,7 @@ public final class MeshState {
 
   // Hosts that are being drained
 
-  /** Returns the hosts that are being drained, with whether ranks that can't move are stopped. */
+  /** Returns the hosts that are being drained, each with whether its drain is forced. */
   public Map<HostNode, Boolean> drains() {
     return Collections.unmodifiableMap(drains);
   }
@@ -191,7 +191,7 @@ public final class MeshState {
     }
   }
 
-  /** Ends the drain of a host. Does nothing if it is not being drained. */
+  /** Cancels the drain of a host. Does nothing if it is not being drained. */
   public void cancelDrain(HostNode host) {
     if (drains.remove(host) != null) {
       changed.add(WorldId.SYSTEM);
@@ -201,7 +201,7 @@ public final class MeshState {
     }
   }
 
-  // Incarnations. Late messages from removed nodes and ended worlds are ignored.
+  // Incarnations. Late messages from removed nodes and stopped worlds are ignored.
 
   public void removed(ClusterNode node) {
     removedNodes.put(node, true);
@@ -211,13 +211,13 @@ public final class MeshState {
     return removedNodes.containsKey(node);
   }
 
-  /** Records that a world has ended, with the newest start number of its procs. */
+  /** Records that a world has stopped, with the newest start number of its procs. */
   public void ended(WorldId world, long newestStart) {
     endedWorlds.merge(world, newestStart, Math::max);
     startUsed(newestStart);
   }
 
-  /** Returns the newest start number of the ended worlds with this name, or -1. */
+  /** Returns the newest start number of the stopped worlds with this name, or -1. */
   public long endedStart(WorldId world) {
     return endedWorlds.getOrDefault(world, -1L);
   }

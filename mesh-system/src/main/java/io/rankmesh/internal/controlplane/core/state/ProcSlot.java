@@ -17,7 +17,7 @@ import java.util.Optional;
  * The state of one rank: where it was scheduled, whether its process runs, and who joined.
  *
  * @param start number of the newest start; joins and reports of older starts are ignored
- * @param host the host that was requested to start the rank; empty for a proc that joined by itself
+ * @param host the host that was asked to start the rank; empty for a proc that joined by itself
  */
 public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage stage) {
   /** Start number of a new rank that has not been started yet. */
@@ -31,7 +31,7 @@ public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage s
     String doing();
   }
 
-  /** A host was requested to start the rank. */
+  /** A host was asked to start the rank. */
   public record Scheduled(String hostNode, String doing) implements Stage {
     public Scheduled(String hostNode) {
       this(hostNode, "scheduled on " + hostNode + ", no process reported yet");
@@ -62,7 +62,7 @@ public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage s
     }
   }
 
-  /** The program of the rank had completed before the control plane moved. */
+  /** The program of the rank had completed before the failover. */
   public record Completed() implements Stage {
     @Override
     public String doing() {
@@ -74,12 +74,12 @@ public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage s
   public record Assumed() implements Stage {
     @Override
     public String doing() {
-      return "has not joined since the control plane moved";
+      return "has not rejoined since the control plane failover";
     }
   }
 
   /**
-   * The proc ended before it joined this control plane.
+   * The proc was lost before it joined this control plane.
    *
    * @param hadJoined whether it had joined the previous control plane
    */
@@ -117,7 +117,7 @@ public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage s
     return stage instanceof Completed;
   }
 
-  /** Returns the request with which a started program joins if its agent can't. */
+  /** Returns the request to join on behalf of a started program whose agent can't. */
   public Optional<JoinRequest> lateJoin() {
     return host.filter(its -> stage instanceof Started)
         .map(

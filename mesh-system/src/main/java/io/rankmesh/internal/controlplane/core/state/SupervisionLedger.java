@@ -29,8 +29,8 @@ public final class SupervisionLedger {
 
   /**
    * Maximum number of failures that are kept per proc, because an actor may fail and be replaced
-   * for as long as its proc runs. More than one report contains, so that a repeated report is
-   * recognized.
+   * for as long as its proc runs. The limit exceeds the size of one report, so that a repeated
+   * report is recognized.
    */
   public static final int MAX_FAILURES = 100;
 
@@ -79,7 +79,7 @@ public final class SupervisionLedger {
 
   /**
    * Records the report of a proc's agent: the health of the proc, and the actors that failed since
-   * the last report. Only the cluster can find an unreachable proc alive again.
+   * the last report. Only a cluster event can mark an unreachable proc as alive again.
    *
    * @return the new state if it has changed
    */
@@ -112,12 +112,12 @@ public final class SupervisionLedger {
     return entry(proc).map(Entry::state);
   }
 
-  /** Returns whether the proc can never answer again because it ended or its node was removed. */
+  /** Returns whether the proc is gone for good, because it has exited or its node was removed. */
   public boolean isGone(ProcId proc) {
     return state(proc).filter(state -> isFinal(state.health())).isPresent();
   }
 
-  /** Returns whether the system must end with this proc. */
+  /** Returns whether the system must stop when this proc is lost. */
   public boolean managesSystem(ProcId proc) {
     return entry(proc)
         .filter(e -> e.join().lifecycle() == ProcLifecycle.MANAGING_SYSTEM)
@@ -129,14 +129,14 @@ public final class SupervisionLedger {
     return worlds.containsKey(world) ? worlds.get(world).unhealthy.values() : List.of();
   }
 
-  /** Returns the answer to a supervision query. */
+  /** Returns the reply to a supervision query. */
   public WorldSupervisionReply query(WorldId world) {
     return worlds.containsKey(world)
         ? new WorldSupervisionReply.Supervised(world, List.copyOf(unhealthy(world)))
         : new WorldSupervisionReply.NotSupervised(world);
   }
 
-  /** Ends the supervision of a proc that was stopped to start again. */
+  /** Stops supervising a proc that was stopped for a restart. */
   public void remove(ProcId proc) {
     entry(proc)
         .ifPresent(
@@ -189,14 +189,14 @@ public final class SupervisionLedger {
   /**
    * Returns the health after the report {@code reported}. The more severe state wins, and the
    * earlier one if both are equally severe. The exit of a process outranks the removal of its node
-   * because the exit is more precise. The only way back is from temporarily unreachable to alive.
+   * because the exit is more precise. The only recovery is from temporarily unreachable to alive.
    */
   public static ProcHealth after(ProcHealth known, ProcHealth reported) {
     boolean comesBack = isUnreachable(known) && reported instanceof ProcHealth.Alive;
     return comesBack || rank(reported) > rank(known) ? reported : known;
   }
 
-  /** Returns whether the proc has ended, as opposed to being unreachable. */
+  /** Returns whether the proc is gone for good, as opposed to being unreachable. */
   public static boolean isFinal(ProcHealth health) {
     return rank(health) >= GONE;
   }

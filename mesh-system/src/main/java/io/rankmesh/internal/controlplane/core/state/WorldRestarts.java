@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks the ranks of one world that were lost and have not joined since, and those that are
- * restarted on request. A requested restart is no loss: it counts against no limit.
+ * Tracks the ranks of one world that were lost and have not rejoined, and those that are restarted
+ * on request. Manual restarts do not count toward the restart limit.
  */
 public final class WorldRestarts {
   private final Map<Integer, Long> lostStarts = new HashMap<>();
@@ -36,13 +36,13 @@ public final class WorldRestarts {
   private boolean isHeld;
 
   /**
-   * A requested restart of a rank whose newest start has not ended yet.
+   * A requested restart of a rank whose newest start has not terminated yet.
    *
    * @param hostRank the host rank to which it moves; empty if it stays
    */
   public record Requested(long start, Optional<Integer> hostRank) {}
 
-  /** Returns whether any rank was lost or is missing, and has not joined since. */
+  /** Returns whether any rank was lost or is missing, and has not rejoined. */
   public boolean isUnderWay() {
     return !lostStarts.isEmpty() || !missing.isEmpty();
   }
@@ -62,8 +62,8 @@ public final class WorldRestarts {
   }
 
   /**
-   * Returns whether ranks can be restarted now. Ranks that restart jointly wait for each other's
-   * end.
+   * Returns whether ranks can be restarted now. Ranks that restart jointly wait for each other to
+   * terminate.
    */
   public boolean isReady(WorldState world) {
     return isWaiting() && !isHeld && (requested.isEmpty() || !world.restartsJointly());
@@ -71,17 +71,17 @@ public final class WorldRestarts {
 
   // Requested restarts
 
-  /** Restarts the rank when its newest start has ended. */
+  /** Restarts the rank when its newest start has terminated. */
   public void request(ProcSlot slot, Optional<Integer> hostRank) {
     requested.put(slot.proc().rank().value(), new Requested(slot.start(), hostRank));
   }
 
-  /** Returns the ranks whose requested restart waits for the end of their newest start. */
+  /** Returns the ranks whose requested restart waits for their newest start to terminate. */
   public SortedMap<Integer, Requested> requested() {
     return Collections.unmodifiableSortedMap(requested);
   }
 
-  /** Returns whether ranks end or start because of a request. */
+  /** Returns whether ranks are stopping or starting because of a request. */
   public boolean isRequestUnderWay() {
     return !requested.isEmpty() || !starting.isEmpty();
   }
@@ -91,7 +91,7 @@ public final class WorldRestarts {
     return restart != null && restart.start() == slot.start();
   }
 
-  /** Records that a rank waits to start on request, with a new restart limit. */
+  /** Records that a rank waits to start on request, and resets its restart count. */
   public void stopped(int rank) {
     remove(rank);
     stopped.add(rank);
@@ -124,23 +124,21 @@ public final class WorldRestarts {
     this.isHeld = isHeld;
   }
 
-  /**
-   * Marks a rank that has not joined since the control plane moved. The rank may still be running.
-   */
+  /** Marks a rank that has not rejoined since the failover. The rank may still be running. */
   public void missing(int rank) {
     missing.add(rank);
   }
 
-  /** Records that a rank no longer starts because of a request, since it has ended. */
+  /** Clears the requested start of a rank, because that start has terminated. */
   void ended(int rank) {
     starting.remove(rank);
   }
 
   /**
-   * Records that a rank has ended or counts as ended. The rank then waits for a restart, or is
-   * given up if it has exceeded the restart limit.
+   * Records that a rank has died or is presumed dead. The rank then waits for a restart, or is
+   * abandoned if it has exceeded the restart limit.
    *
-   * @return false if the end of this start was already recorded
+   * @return false if the death of this start was already recorded
    */
   public boolean died(ProcSlot slot, String reason, Respawn limits, Instant now) {
     int rank = slot.proc().rank().value();
@@ -169,7 +167,7 @@ public final class WorldRestarts {
     }
   }
 
-  /** Returns how many ends since {@code from} count toward the limit of a rank. */
+  /** Returns how many deaths since {@code from} count toward the limit of a rank. */
   private long ends(int rank, Respawn limits, Instant from) {
     // Ranks that are lost at the same time, such as those of a host, cause one joint restart.
     List<Death> counted = limits.isJoint() ? deaths() : deaths.getOrDefault(rank, List.of());
@@ -178,8 +176,8 @@ public final class WorldRestarts {
   }
 
   /**
-   * Returns the restarts of a rank in the window before its last end, or those of the world if all
-   * ranks are restarted together.
+   * Returns the restarts of a rank in the window before its last death, or those of the world if
+   * all ranks are restarted together.
    */
   public Optional<WorldProblems.Restarts> used(WorldState world, int rank) {
     List<Death> counted = world.restartsJointly() ? deaths() : deaths.getOrDefault(rank, List.of());
@@ -194,7 +192,7 @@ public final class WorldRestarts {
             Math.min(ends, limits.maxRestarts()), limits.maxRestarts(), limits.window()));
   }
 
-  /** Records that the rank has joined again. */
+  /** Records that the rank has rejoined. */
   void joined(int rank) {
     lostStarts.remove(rank);
     missing.remove(rank);
@@ -236,7 +234,7 @@ public final class WorldRestarts {
     before.forEach(d -> deaths.computeIfAbsent(d.rank(), r -> new ArrayList<>()).add(d));
   }
 
-  /** Returns why ranks were given up: one line for each, or one for ranks that restart jointly. */
+  /** Returns why ranks were abandoned: one line for each, or one for ranks that restart jointly. */
   public List<String> givenUp(WorldState world) {
     if (hasGivenUp() && world.restartsJointly()) {
       String ends =
@@ -250,7 +248,7 @@ public final class WorldRestarts {
         .map(
             rank -> {
               List<Death> all = deaths.get(rank);
-              return "proc %s has exceeded its restart limit: it ended %s times: %s"
+              return "proc %s has exceeded its restart limit: it died %s times: %s"
                   .formatted(
                       world.id().proc(rank),
                       all.size(),
@@ -273,10 +271,10 @@ public final class WorldRestarts {
       Optional<ProcSlot> slot = world.slot(world.id().proc(rank)).filter(s -> !s.isLost());
       if (slot.isPresent() && !explained.contains(rank) && !givenUp.contains(rank)) {
         lines.add(
-            "proc %s has not joined %s%s: %s"
+            "proc %s has not %s%s: %s"
                 .formatted(
                     slot.get().proc(),
-                    slot.get().start() == ProcSlot.NEVER ? "yet" : "again",
+                    slot.get().start() == ProcSlot.NEVER ? "joined yet" : "rejoined",
                     lastDeath(rank).map(death -> " since it " + death.reason()).orElse(""),
                     slot.get().stage().doing()));
       }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** One world that is being stopped: which procs and hosts were notified, and their answers. */
+/** One world that is being stopped: which procs and hosts were notified, and their replies. */
 public final class WorldShutdown {
   private final WorldId world;
   private final Ending ending;
@@ -82,7 +82,7 @@ public final class WorldShutdown {
     awaitedHosts.put(node.address(), node);
   }
 
-  /** Handles the answer of a proc. Answers of other incarnations are ignored. */
+  /** Handles a proc's reply. Replies from other incarnations are ignored. */
   public void procAnswered(ProcStopResult result) {
     if (!result.incarnation().equals(requested.get(result.proc()))) {
       return;
@@ -94,12 +94,12 @@ public final class WorldShutdown {
     awaitedProcs.remove(result.proc());
   }
 
-  /** Returns when the last process has ended; long ago if none has. */
+  /** Returns when the last process exited, or a time in the distant past if none has. */
   public Instant lastEnd() {
     return lastEnd;
   }
 
-  /** Stops waiting for a proc whose process has ended and can't answer any more. */
+  /** Stops waiting for a proc whose process has exited and can no longer reply. */
   public void procEnded(ProcId proc, long start, Instant now) {
     lastEnd = now;
     if (requested.containsKey(proc) && requested.get(proc).start() == start) {

@@ -46,7 +46,7 @@ public final class WorldState {
   private int assumed;
   private int completed;
 
-  /** The ranks whose newest start has ended, and those of them whose program has completed. */
+  /** The ranks whose newest start has terminated, and those of them whose program has completed. */
   private final BitSet endedRanks = new BitSet();
 
   private final BitSet completedRanks = new BitSet();
@@ -82,7 +82,7 @@ public final class WorldState {
   }
 
   /**
-   * Returns whether each rank runs on its own, so that the others continue when one has ended for
+   * Returns whether each rank runs on its own, so that the others continue when one has exited for
    * good.
    */
   public boolean hasIndependentRanks() {
@@ -115,7 +115,7 @@ public final class WorldState {
     rendezvous = where;
   }
 
-  /** Records that the newest start of a rank has ended. */
+  /** Records that the newest start of a rank has terminated. */
   public void ended(int rank, ProcHealth health) {
     endedRanks.set(rank);
     restarts.ended(rank);
@@ -127,12 +127,12 @@ public final class WorldState {
     return RankSet.of(completedRanks.stream());
   }
 
-  /** Returns whether the whole system ends with this world. */
+  /** Returns whether the whole system stops with this world. */
   public boolean managesSystem() {
     return request.filter(r -> r.lifecycle() == ProcLifecycle.MANAGING_SYSTEM).isPresent();
   }
 
-  /** Returns the subscriber without which the world ends. */
+  /** Returns the subscriber that owns the world. The world is evicted when its owner is lost. */
   public Optional<ProcAddress> owner() {
     return request.flatMap(WorldRequest::owner);
   }
@@ -166,7 +166,7 @@ public final class WorldState {
     return List.copyOf(slots.values());
   }
 
-  /** Returns the ranks that are being stopped because the world has become smaller. */
+  /** Returns the ranks that are being stopped because the world has shrunk. */
   public List<ProcSlot> leaving() {
     return request.isEmpty() ? List.of() : List.copyOf(slots.tailMap(size()).values());
   }
@@ -216,7 +216,7 @@ public final class WorldState {
     restarts.stopped(rank);
   }
 
-  /** Removes a rank that was {@link #leaving} and has ended. */
+  /** Removes a rank that was {@link #leaving} and has terminated. */
   public void remove(ProcSlot slot) {
     int rank = slot.proc().rank().value();
     slots.remove(rank);
@@ -250,7 +250,7 @@ public final class WorldState {
     return new ProcStarts(id, ranks, startNumber);
   }
 
-  /** Starts ranks again. Rank 0 then has no standard input, because the input can't be repeated. */
+  /** Restarts ranks. Rank 0 then has no standard input, because the input can't be replayed. */
   public ProcStarts restart(RankSet ranks, int hostRank, long startNumber) {
     if (ranks.contains(0)) {
       request = request.map(WorldRequest::withoutInput);
@@ -264,7 +264,7 @@ public final class WorldState {
     return moved.getOrDefault(rank, rank / request.orElseThrow().procsPerHost());
   }
 
-  /** Lets later starts of a rank run on the host with this host rank. */
+  /** Assigns later starts of a rank to the host with this host rank. */
   public void move(int rank, int hostRank) {
     hosts.scheduled(hostRankOf(rank)); // it is not offered to new hosts when it has no ranks
     moved.put(rank, hostRank);
@@ -329,8 +329,8 @@ public final class WorldState {
   }
 
   /**
-   * Returns the slots that this host was requested to start, except for procs that have joined from
-   * the host's own JVM, and ranks that were stopped on request. They are all lost with the host.
+   * Returns the slots that this host was asked to start, except for procs that have joined from the
+   * host's own JVM, and ranks that were stopped on request. They are all lost with the host.
    */
   public List<ProcSlot> startedBy(HostNode host) {
     return !hosts.isOn(host.node())
@@ -392,9 +392,7 @@ public final class WorldState {
     return failures;
   }
 
-  /**
-   * Returns whether a rank that joined under the previous control plane has not joined again yet.
-   */
+  /** Returns whether a rank that joined under the previous control plane has not rejoined yet. */
   public boolean hasAssumed() {
     return assumed > 0;
   }
@@ -418,7 +416,7 @@ public final class WorldState {
 
   /**
    * Sets the status to LIVE if all procs have joined and none is unhealthy, else to UNHEALTHY. If
-   * all programs have ended and none is restarted, the world is COMPLETED or FAILED.
+   * all programs have exited and none is restarted, the world is COMPLETED or FAILED.
    *
    * @return whether the status has changed
    */
@@ -459,7 +457,7 @@ public final class WorldState {
     evictionAt = at;
   }
 
-  /** Counts only the ranks of the shape, which decide on the status. */
+  /** Counts only the ranks of the shape, which determine the status. */
   private void count(ProcSlot slot, int by) {
     if (!hasRankOf(slot)) {
       return;
