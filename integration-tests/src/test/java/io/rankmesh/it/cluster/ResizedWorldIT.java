@@ -132,7 +132,7 @@ class ResizedWorldIT {
           first.awaitExit();
           grows.send(Signal.KILL);
         }
-        host.stderr().awaitLine("waits for the control plane");
+        host.stderr().awaitLine("is waiting for the control plane");
         try (Program next = Program.mesh("system", port, store);
             Program other = Program.mesh("host", "--seed", seed)) {
           RunningMesh.addressOf("system", next);

@@ -50,7 +50,7 @@ class RestartedControlPlaneIT {
 
         first.send(Signal.KILL);
         first.awaitExit();
-        host.stderr().awaitLine("waits for the control plane");
+        host.stderr().awaitLine("is waiting for the control plane");
 
         String store = directory.resolve(nextStore).toString();
         try (Program next = Program.mesh("system", "--port", port(seed), "--store", store)) {
@@ -78,7 +78,7 @@ class RestartedControlPlaneIT {
         RunningMesh.addressOf("host", host);
         first.send(Signal.KILL);
         first.awaitExit();
-        host.stderr().awaitLine("waits for the control plane");
+        host.stderr().awaitLine("is waiting for the control plane");
       }
       try (Program next = Program.mesh("system", "--port=" + ReservedPorts.next(), store)) {
         RunningMesh.addressOf("system", next);

@@ -60,16 +60,16 @@ final class CastFailures {
         cast.id(), cast.sender(), cast.world(), cast.actor(), some, cast.messageTo(first));
   }
 
-  /** Returns the answers to a question that these members cannot receive, by the caster's rank. */
-  SortedMap<Integer, Object> answers() {
-    SortedMap<Integer, Object> answers = new TreeMap<>();
-    reasons.forEach((rank, why) -> answers.put(cast.position(rank), failure(cast, rank, why)));
-    return answers;
+  /** Returns the replies to an ask that these members cannot receive, by the caster's rank. */
+  SortedMap<Integer, Object> replies() {
+    SortedMap<Integer, Object> replies = new TreeMap<>();
+    reasons.forEach((rank, why) -> replies.put(cast.position(rank), failure(cast, rank, why)));
+    return replies;
   }
 
-  /** Returns the failure for a member that cannot receive the question. */
+  /** Returns the failure for a member that cannot receive the ask. */
   static Failure failure(CastEnvelope cast, int rank, UndeliverableReason why) {
-    String cause = cast.member(rank) + ": the question could not be delivered: " + why;
+    String cause = cast.member(rank) + ": the request could not be delivered: " + why;
     return new Failure(FailureKind.UNDELIVERABLE, cause);
   }
 }

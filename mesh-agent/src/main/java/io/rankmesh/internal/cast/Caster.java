@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * Sends casts from this node. Thread-safe; no method blocks. Each member receives the casts and
- * messages that one thread sends with casters of the same node in the order of sending.
+ * Sends casts from this node. Thread-safe; no method blocks. Casts and messages that one thread
+ * sends with casters of the same node reach each member in the order in which they were sent.
  */
 public record Caster(Casts casts, ActorId id) implements AutoCloseable {
   /** Maximum size of the messages that are sent to one node together. */
@@ -30,48 +30,51 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
    * Sends a message to every member of the group. Each member handles the message once, or it is
    * returned for that member.
    *
-   * @throws IllegalArgumentException if no serializer is bound for the message; names its class.
-   *     Nothing is sent in this case
+   * @throws IllegalArgumentException if no serializer is bound for the message's class; nothing is
+   *     sent in this case
    */
   public void cast(Group group, Object message) {
     cast(group, message, Optional.empty());
   }
 
   /**
-   * Asks every member of the group the same question.
+   * Sends the same request to every member of the group.
    *
    * @throws IllegalArgumentException as {@link #cast}, or if the message has no such slot
    */
-  public void ask(Group group, Object message, CastAsk question) {
-    cast(group, message, Optional.of(question));
+  public void ask(Group group, Object message, CastAsk ask) {
+    cast(group, message, Optional.of(ask));
   }
 
-  /** Sends every member its own message, created from its rank in the world. Throws as cast. */
+  /**
+   * Sends every member its own message, created from its rank in the world. Throws like {@link
+   * #cast}.
+   */
   public void scatter(Group group, IntFunction<?> messageOf) {
     scatter(group, messageOf, Optional.empty());
   }
 
-  /** Asks every member its own question. Throws as {@link #ask}. */
-  public void askEach(Group group, IntFunction<?> messageOf, CastAsk question) {
-    scatter(group, messageOf, Optional.of(question));
+  /** Sends every member its own request. Throws like {@link #ask}. */
+  public void askEach(Group group, IntFunction<?> messageOf, CastAsk ask) {
+    scatter(group, messageOf, Optional.of(ask));
   }
 
-  private void cast(Group group, Object message, Optional<CastAsk> question) {
+  private void cast(Group group, Object message, Optional<CastAsk> ask) {
     List<Payload> payload = List.of(casts.codec.encode(message));
-    check(message, question);
+    check(message, ask);
     boolean isTree = !group.tree().isEmpty();
     for (Branch node : group.nodes()) {
       if (!isTree || node.node().equals(casts.self())) {
         for (List<Run<Long>> some : MessageSplitter.split(node.members().runs(), MEMBERS, r -> 1)) {
           Branch part = new Branch(node.node(), new ValueOverlay<>(some), List.of());
-          send(group, part, List.of(message), payload, question);
+          send(group, part, List.of(message), payload, ask);
         }
       }
     }
-    group.tree().forEach(branch -> send(group, branch, List.of(message), payload, question));
+    group.tree().forEach(branch -> send(group, branch, List.of(message), payload, ask));
   }
 
-  private void scatter(Group group, IntFunction<?> messageOf, Optional<CastAsk> question) {
+  private void scatter(Group group, IntFunction<?> messageOf, Optional<CastAsk> ask) {
     List<Runnable> sends = new ArrayList<>(); // nothing is sent unless every message can be
     for (Branch node : group.nodes()) {
       List<Addressed> all = new ArrayList<>();
@@ -79,7 +82,7 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
           .forEach(
               (incarnation, rank) -> {
                 Object message = messageOf.apply(rank);
-                check(message, question);
+                check(message, ask);
                 Run<Long> member = new Run<>(rank, rank + 1, incarnation);
                 all.add(new Addressed(member, message, casts.codec.encode(message)));
               });
@@ -88,7 +91,7 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
         List<Payload> payloads = part.stream().map(Addressed::payload).toList();
         List<Object> messages = part.stream().map(Addressed::message).toList();
         Branch some = new Branch(node.node(), to, List.of());
-        sends.add(() -> send(group, some, messages, payloads, question));
+        sends.add(() -> send(group, some, messages, payloads, ask));
       }
     }
     sends.forEach(Runnable::run);
@@ -101,18 +104,14 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
     }
   }
 
-  private static void check(Object message, Optional<CastAsk> question) {
-    if (question.isPresent() && question.get().slot() != CastAsk.OWN_REPLY_REFS) {
-      Template.check(message, question.get().slot());
+  private static void check(Object message, Optional<CastAsk> ask) {
+    if (ask.isPresent() && ask.get().slot() != CastAsk.OWN_REPLY_REFS) {
+      Template.check(message, ask.get().slot());
     }
   }
 
   private void send(
-      Group group,
-      Branch to,
-      List<?> messages,
-      List<Payload> payloads,
-      Optional<CastAsk> question) {
+      Group group, Branch to, List<?> messages, List<Payload> payloads, Optional<CastAsk> ask) {
     CastEnvelope envelope =
         new CastEnvelope(
             casts.nextId(),
@@ -125,7 +124,7 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
             payloads,
             to.below(),
             false,
-            question);
+            ask);
     if (to.node().equals(casts.self())) {
       casts.handOutHere(envelope, messages);
     } else {

@@ -59,12 +59,12 @@ public final class Casts implements Extension, LinkedProc {
 
   static final Target RETURNS_TARGET = new Target(CASTS.inbox(), Target.OF_NODE);
 
-  /** More than the number of casts that nodes usually report at about the time when they end. */
+  /** Exceeds the number of casts that nodes usually report shortly before they exit. */
   private static final int REPORTED_KEPT = 10_000;
 
   /**
-   * How late a node that gets little CPU time may notice a timeout, in nanoseconds. Until then, it
-   * may send a cast again, which no member must handle twice.
+   * How late a CPU-starved node may notice a timeout, in nanoseconds. Until then it may retransmit
+   * a cast, which members must not handle twice.
    */
   private static final long LATE = Duration.ofSeconds(30).toNanos();
 
@@ -80,7 +80,7 @@ public final class Casts implements Extension, LinkedProc {
   final Members.Cache members;
   private final Map<ActorId, Consumer<CastReturned>> casters = new ConcurrentHashMap<>();
 
-  /** The members for which casts of this node were returned lately. Guarded by itself. */
+  /** The members for which casts of this node were returned recently. Guarded by itself. */
   private final Map<CastId, ValueOverlay<Boolean>> reported = new LinkedHashMap<>();
 
   private final AtomicLong castsMade = new AtomicLong();
@@ -119,16 +119,16 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /**
-   * Returns the caster for casts that need no such notification. A question is an example, because
-   * its answers include the failures.
+   * Returns the caster for casts that need no such notification, such as asks, whose replies
+   * include the failures.
    */
   public Caster caster() {
     return shared;
   }
 
-  /** Returns who has answered the open and the latest questions to members on this node. */
-  public List<AskProgress> questions(WorldId world) {
-    return open.questions(world);
+  /** Returns which members on this node have replied to the open and the most recent asks. */
+  public List<AskProgress> asks(WorldId world) {
+    return open.asks(world);
   }
 
   void forget(ActorId caster) {
@@ -160,12 +160,12 @@ public final class Casts implements Extension, LinkedProc {
     }
   }
 
-  /** Sends the answers after all members have answered. */
-  void collected(ReplyCollector answers) {
-    actor.tell(new OpenCasts.Flush(answers));
+  /** Sends the replies once all members have replied. */
+  void collected(ReplyCollector replies) {
+    actor.tell(new OpenCasts.Flush(replies));
   }
 
-  /** Hands a cast of this node to members on the same node. */
+  /** Delivers a cast of this node to members on the same node. */
   void handOutHere(CastEnvelope envelope, List<?> messages) {
     new LocalFanout(this, envelope, messages).handOut(DeliveryRoute.HERE);
   }
@@ -187,13 +187,13 @@ public final class Casts implements Extension, LinkedProc {
    * the cast must take another route.
    */
   void relay(CastEnvelope envelope, Branch branch, LocalFanout fanout) {
-    Optional<CastAsk> question = envelope.ask().map(asked -> asked.forwardedBy(actor.narrow()));
-    post(branch.node(), RELAY, envelope.to(branch, question), fanout::branchDone);
+    Optional<CastAsk> ask = envelope.ask().map(asked -> asked.forwardedBy(actor.narrow()));
+    post(branch.node(), RELAY, envelope.to(branch, ask), fanout::branchDone);
   }
 
-  /** Sends combined answers to the node that forwarded the question to this one. */
-  void answer(ActorRef<BranchMessage> parent, CastId id, long number, CastReply.Combined answers) {
-    parent.tell(new BranchMessage.Replied(id, number, answers, actor.narrow()));
+  /** Sends combined replies to the node that forwarded the ask to this one. */
+  void reply(ActorRef<BranchMessage> parent, CastId id, long number, CastReply.Combined replies) {
+    parent.tell(new BranchMessage.Replied(id, number, replies, actor.narrow()));
   }
 
   /**
@@ -226,8 +226,8 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /**
-   * Leaves out members that were reported before. If a node ends after it has reported some
-   * members, its link returns the cast for all of them.
+   * Omits members that were reported before. If a node exits after it has reported some members,
+   * its link returns the cast for all of them.
    */
   private CastReturned onlyNew(CastReturned all) {
     ValueOverlay<Boolean> members =
@@ -307,9 +307,9 @@ public final class Casts implements Extension, LinkedProc {
     LocalFanout fanout = wasRelayed ? open.find(cast.id()) : null;
     if (!cast.members().isEmpty() && cast.ask().isPresent()) {
       new SingleReplies(new ReplyCodec(codec, links.settings().messageBytes()))
-          .of(failures.answers(), cast)
+          .of(failures.replies(), cast)
           .forEach(cast.ask().get().replyTo()::tell);
-      open.answers(cast.id()).ifPresent(collector -> collector.stopWaitingFor(cast));
+      open.replies(cast.id()).ifPresent(collector -> collector.stopWaitingFor(cast));
     } else if (fanout != null) {
       fanout.reportToCaster(failures);
     } else {

@@ -18,28 +18,28 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Combines the answers of neighbouring ranks in rank order, as long as the result fits into a
- * message. An answer is that of a member, or a {@link Part} from another node.
+ * Combines the replies of adjacent ranks in rank order, as long as the result fits into a message.
+ * Each input is the reply of a member, or a {@link Part} from another node.
  */
 final class CombinedReplies implements ReplyParts {
   private final ReplyCodec codec;
   private final Reducer<Object> reducer;
 
   /**
-   * Answers of neighbouring ranks that another node has combined.
+   * Replies of adjacent ranks that another node has combined.
    *
    * @param end last rank plus 1
    * @param value empty when all of these ranks have failed
    */
   record Part(int end, Optional<Payload> value, SortedMap<Integer, Failure> failures) {}
 
-  @SuppressWarnings("unchecked") // only answers of a wrong type fail
+  @SuppressWarnings("unchecked") // only replies of the wrong type fail
   CombinedReplies(ReplyCodec codec, Reducer<?> reducer) {
     this.codec = codec;
     this.reducer = (Reducer<Object>) reducer;
   }
 
-  /** Returns the answers in a message from another node, by their first rank. */
+  /** Returns the replies in a message from another node, by their first rank. */
   static SortedMap<Integer, Part> partsOf(Combined combined) {
     TreeMap<Integer, Part> parts = new TreeMap<>();
     for (Piece piece : combined.pieces()) {
@@ -53,10 +53,10 @@ final class CombinedReplies implements ReplyParts {
   }
 
   @Override
-  public List<CastReply> of(SortedMap<Integer, Object> answers, CastEnvelope cast) {
+  public List<CastReply> of(SortedMap<Integer, Object> replies, CastEnvelope cast) {
     List<Streak> streaks = new ArrayList<>();
     Streak streak = new Streak(cast);
-    for (Map.Entry<Integer, Object> next : answers.entrySet()) {
+    for (Map.Entry<Integer, Object> next : replies.entrySet()) {
       if (!streak.isContinuedBy(next)) {
         split(streak, streaks);
         streak = new Streak(cast);
@@ -81,17 +81,17 @@ final class CombinedReplies implements ReplyParts {
 
   /** Adds a streak as one piece, or as two halves if it is larger than a message. */
   private void split(Streak streak, List<Streak> streaks) {
-    List<Map.Entry<Integer, Object>> answers = streak.answers;
-    if (answers.isEmpty()) {
+    List<Map.Entry<Integer, Object>> replies = streak.replies;
+    if (replies.isEmpty()) {
       return;
     }
     if (streak.encode()) {
       streaks.add(streak);
       return;
     }
-    int middle = answers.size() / 2;
+    int middle = replies.size() / 2;
     for (List<Map.Entry<Integer, Object>> half :
-        List.of(answers.subList(0, middle), answers.subList(middle, answers.size()))) {
+        List.of(replies.subList(0, middle), replies.subList(middle, replies.size()))) {
       Streak some = new Streak(streak.cast);
       half.forEach(some::add);
       split(some, streaks);
@@ -99,15 +99,15 @@ final class CombinedReplies implements ReplyParts {
   }
 
   /**
-   * Answers of consecutive ranks. The message with their combined answer also reports the ranks
-   * that have failed.
+   * Replies of consecutive ranks. The message with their combined reply also reports the ranks that
+   * have failed.
    */
   private final class Streak {
     /** Maximum number of failures that fit into one message. */
     private static final int FAILURES = 200;
 
     private final CastEnvelope cast;
-    private final List<Map.Entry<Integer, Object>> answers = new ArrayList<>();
+    private final List<Map.Entry<Integer, Object>> replies = new ArrayList<>();
     private final SortedMap<Integer, Failure> failures = new TreeMap<>();
     private int end;
     private Object value;
@@ -118,16 +118,16 @@ final class CombinedReplies implements ReplyParts {
     }
 
     int start() {
-      return answers.get(0).getKey();
+      return replies.get(0).getKey();
     }
 
     boolean isContinuedBy(Map.Entry<Integer, Object> next) {
       int more = next.getValue() instanceof Part part ? part.failures().size() : 1;
-      return answers.isEmpty() || next.getKey() == end && failures.size() + more <= FAILURES;
+      return replies.isEmpty() || next.getKey() == end && failures.size() + more <= FAILURES;
     }
 
     void add(Map.Entry<Integer, Object> next) {
-      answers.add(next);
+      replies.add(next);
       int rank = next.getKey();
       end = next.getValue() instanceof Part part ? part.end() : rank + 1;
       try {
@@ -137,17 +137,17 @@ final class CombinedReplies implements ReplyParts {
           failures.putAll(part.failures());
           part.value().ifPresent(some -> append(codec.codec().decode(some, Object.class)));
         } else {
-          append(reducer.combine(reducer.identity(), next.getValue())); // fails for a wrong type
+          append(reducer.combine(reducer.identity(), next.getValue())); // fails for the wrong type
         }
       } catch (RuntimeException | Error e) { // user code, whose errors must not stop the node
         fail(rank, "cannot be combined: " + e);
       }
     }
 
-    private void append(Object answer) {
-      Object both = value == null ? answer : reducer.combine(value, answer);
+    private void append(Object reply) {
+      Object both = value == null ? reply : reducer.combine(value, reply);
       if (both == null) {
-        throw new IllegalStateException(reducer + " combines to null");
+        throw new IllegalStateException(reducer + " returned null");
       }
       value = both;
     }
@@ -158,12 +158,12 @@ final class CombinedReplies implements ReplyParts {
       }
     }
 
-    /** Serializes the combined answer. Returns false if halves of this streak must be sent. */
+    /** Serializes the combined reply. Returns false if the streak must be sent in halves. */
     boolean encode() {
       try {
         payload = Optional.ofNullable(value).map(codec::encode);
       } catch (IllegalArgumentException e) {
-        if (answers.size() > 1) {
+        if (replies.size() > 1) {
           return false;
         }
         fail(start(), e.getMessage());

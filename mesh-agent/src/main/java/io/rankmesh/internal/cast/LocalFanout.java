@@ -29,13 +29,13 @@ import java.util.function.IntFunction;
 final class LocalFanout {
   private static final UndeliverableReason TOO_MANY =
       new Overflow(
-          "the casts that wait for the actor fill half of mesh.link.queue or mesh.link.queue-bytes");
+          "the casts queued for the actor fill half of mesh.link.queue or mesh.link.queue-bytes");
 
   private final Casts casts;
   final CastEnvelope envelope;
   private final List<?> messages;
   private final Members members;
-  private final Optional<ReplyCollector> answers;
+  private final Optional<ReplyCollector> replies;
   private final int load;
   private final AtomicIntegerArray settled; // one bit per member
   private final AtomicInteger left;
@@ -61,14 +61,14 @@ final class LocalFanout {
             .links
             .settings()
             .castLoad(envelope.messages().stream().mapToLong(m -> m.bytes().length).sum());
-    this.answers =
+    this.replies =
         envelope
             .ask()
-            .filter(question -> members.ranks().length > 0 || question.reducer().isPresent())
-            .map(question -> new ReplyCollector(casts, envelope, question, members, messages));
+            .filter(ask -> members.ranks().length > 0 || ask.reducer().isPresent())
+            .map(ask -> new ReplyCollector(casts, envelope, ask, members, messages));
     this.settled = new AtomicIntegerArray((members.ranks().length + 31) / 32);
     this.left = new AtomicInteger(members.ranks().length + envelope.branches().size());
-    answers.ifPresent(casts.open::add);
+    replies.ifPresent(casts.open::add);
   }
 
   /**
@@ -88,8 +88,8 @@ final class LocalFanout {
   }
 
   /**
-   * Returns the nanoseconds since this method first found the cast {@link #isOver over}, or 0 if it
-   * is not over.
+   * Returns the nanoseconds since this method first found the cast {@link #isOver finished}, or 0
+   * if it is not over.
    */
   long overFor(long now) {
     if (!isOver()) {
@@ -100,7 +100,7 @@ final class LocalFanout {
     return now - overSince;
   }
 
-  /** Hands the cast to all members that have not begun to handle it. */
+  /** Delivers the cast to all members that have not begun to handle it. */
   void handOut(DeliveryRoute from) {
     routes.add(from);
     casts.open.add(this);
@@ -115,7 +115,10 @@ final class LocalFanout {
         });
   }
 
-  /** A member with too many waiting casts does not receive this one, so that it delays no other. */
+  /**
+   * A member with too many waiting casts does not receive this one, so that it does not delay the
+   * others.
+   */
   private Optional<UndeliverableReason> hand(LocalReceiver to, int index, DeliveryRoute from) {
     Optional<UndeliverableReason> why =
         to.castLoad().getAndAdd(load) >= casts.links.settings().maxCastLoad()
@@ -146,7 +149,7 @@ final class LocalFanout {
     settled(1);
   }
 
-  /** Reports the members whose actor has ended with the cast in its mailbox. */
+  /** Reports the members whose actor has terminated with the cast in its mailbox. */
   void sweep() {
     report(i -> members.isGone(i) ? Optional.of(members.missing(i)) : Optional.empty());
   }
@@ -156,15 +159,12 @@ final class LocalFanout {
     return left.get() == 0;
   }
 
-  /** Returns true if no member can begin to handle the cast, unless its sender sends it again. */
+  /** Returns true if no member can begin to handle the cast, unless its sender retransmits it. */
   boolean isOver() {
     return routes.stream().allMatch(DeliveryRoute::isOver);
   }
 
-  /**
-   * Reports the members that have not begun to handle the cast and for which there is a reason why
-   * they never will.
-   */
+  /** Reports the members that have not begun to handle the cast and never will. */
   private void report(IntFunction<Optional<UndeliverableReason>> reasonOf) {
     CastFailures failures = new CastFailures(envelope);
     for (int i = 0; i < members.ranks().length; i++) {
@@ -174,13 +174,13 @@ final class LocalFanout {
         Optional<UndeliverableReason> why = reasonOf.apply(i);
         if (why.isPresent() && settle(i)) {
           failures.add(members.ranks()[i], why.get());
-          if (answers.isPresent()) {
-            answers.get().missed(i, why.get());
+          if (replies.isPresent()) {
+            replies.get().missed(i, why.get());
           }
         }
       }
     }
-    if (failures.count() > 0 && answers.isEmpty()) {
+    if (failures.count() > 0 && replies.isEmpty()) {
       reportToCaster(failures);
     }
     settled(failures.count());
@@ -188,8 +188,8 @@ final class LocalFanout {
 
   /**
    * Notifies the caster of members that cannot receive the cast. Must be called before these
-   * members count as settled: if this node ended between the report that the cast has begun and the
-   * notification, the caster would never learn of them.
+   * members count as settled: if this node exited between the report that the cast has begun and
+   * the notification, the caster would never be notified.
    */
   void reportToCaster(CastFailures failures) {
     List<CastReturned> parts = failures.returned();
@@ -257,7 +257,7 @@ final class LocalFanout {
 
     @Override
     public Object message() {
-      return answers.isPresent() ? answers.get().question(index) : LocalFanout.this.message(index);
+      return replies.isPresent() ? replies.get().request(index) : LocalFanout.this.message(index);
     }
 
     @Override
@@ -281,7 +281,7 @@ final class LocalFanout {
       return true;
     }
 
-    /** Returns true if no cast from this route begins any more. */
+    /** Returns true if casts from this route can no longer begin. */
     default boolean isOver() {
       return false;
     }
@@ -291,7 +291,7 @@ final class LocalFanout {
   }
 
   /**
-   * Receives the casts of one other node, in one epoch of its link, and gives each to a {@link
+   * Receives the casts of one other node, in one epoch of its link, and passes each to a {@link
    * LocalFanout}.
    */
   static final class CastPort implements InboundPort, DeliveryRoute {
@@ -306,7 +306,7 @@ final class LocalFanout {
     private int waitingLoad; // guarded by this
 
     /**
-     * The casts that no member delays any more, but whose caster may have to be notified first.
+     * The casts that no longer wait for any member, but whose caster may have to be notified first.
      * Guarded by this.
      */
     private final Queue<Optional<LocalFanout>> done = new ArrayDeque<>();
@@ -341,8 +341,8 @@ final class LocalFanout {
     }
 
     /**
-     * Returns the oldest cast for the members that delay it, if too many casts wait. The sender
-     * would otherwise return later casts for all members.
+     * Returns the oldest cast for the members that are holding it up, if too many casts are
+     * waiting. The sender would otherwise return later casts for all members.
      */
     private void giveUpOldest() {
       Optional<LocalFanout> oldest;
@@ -373,7 +373,7 @@ final class LocalFanout {
 
     /**
      * Reports the casts that all members have begun to handle, in the order of their arrival. If
-     * some members cannot receive a cast, the caster's node must know them first.
+     * some members cannot receive a cast, the caster's node must be notified first.
      */
     @Override
     public synchronized void advance() {

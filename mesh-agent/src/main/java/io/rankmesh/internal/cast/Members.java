@@ -50,16 +50,17 @@ record Members(
     return receivers[index] == null || receivers[index].isClosed();
   }
 
-  /** Describes the end of a member that is gone. */
-  String end(int index) {
+  /** Describes why a member is gone. */
+  String causeOfLoss(int index) {
     return Optional.ofNullable(receivers[index])
         .flatMap(LocalReceiver::failure)
         .map(error -> "failed: " + error)
-        .orElse("has ended");
+        .orElse("has terminated");
   }
 
   /**
-   * Returns the same members with their current receivers, because a missing member may run again.
+   * Returns the same members with their current receivers, because a missing member may have been
+   * restarted.
    */
   Members now() {
     if (IntStream.range(0, ranks.length).noneMatch(this::isGone)) {

@@ -21,28 +21,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-/** The casts and questions on this node that are not complete. Thread-safe. */
+/** The casts and asks on this node that are not complete. Thread-safe. */
 final class OpenCasts {
   /**
-   * Age at which a cast is first checked for members that have ended. This delay saves work,
-   * because members rarely end.
+   * Age at which a cast is first checked for members that have terminated. This delay saves work,
+   * because members rarely terminate.
    */
   private static final long SWEEP_AFTER = Duration.ofMillis(100).toNanos();
 
   private static final Duration TICK = Duration.ofMillis(50);
 
   /**
-   * More than the number of casts that can be in transit to a node and arrive again by another
-   * route.
+   * Exceeds the number of casts that can be in transit to a node and arrive again by another route.
    */
   private static final int DONE_KEPT = 131_072;
 
-  /** Number of questions whose answer times are kept. */
+  /** Number of asks whose reply times are kept. */
   private static final int TIMES_KEPT = 64;
 
   private final long forgetAfter;
   private final Map<CastId, LocalFanout> fanouts = new ConcurrentHashMap<>();
-  private final Map<CastId, ReplyCollector> answers = new ConcurrentHashMap<>();
+  private final Map<CastId, ReplyCollector> replies = new ConcurrentHashMap<>();
   private final AtomicBoolean isChecking = new AtomicBoolean();
   private final Set<CastId> done = new LinkedHashSet<>(); // guarded by itself
   private final Deque<ReplyTimes> latest = new ArrayDeque<>(); // guarded by itself
@@ -50,8 +49,8 @@ final class OpenCasts {
   /** A cast is open, so that periodic checks are necessary. */
   record Wake() {}
 
-  /** All answers to a question have arrived. */
-  record Flush(ReplyCollector answers) {}
+  /** All replies to an ask have arrived. */
+  record Flush(ReplyCollector replies) {}
 
   private record Tick() {}
 
@@ -61,7 +60,7 @@ final class OpenCasts {
 
   /**
    * Returns the behaviour of the node's actor for casts. The actor checks the open casts every few
-   * milliseconds while there are any, and exchanges answers with other nodes of the cast tree. It
+   * milliseconds while there are any, and exchanges replies with other nodes of the cast tree. It
    * accepts {@link Wake}, {@link Flush} and {@link BranchMessage}.
    */
   Behavior<Object> behavior() {
@@ -74,7 +73,7 @@ final class OpenCasts {
                   .onMessage(
                       Flush.class,
                       flush -> {
-                        flush.answers().flush();
+                        flush.replies().flush();
                         return Behaviors.same();
                       })
                   .onMessage(Tick.class, tick -> onTick(timers))
@@ -91,7 +90,7 @@ final class OpenCasts {
     return Behaviors.same();
   }
 
-  /** Stops the checks if nothing is open. Code that adds a cast or question starts them again. */
+  /** Stops the checks if nothing is open. Code that adds a cast or ask restarts them. */
   private Behavior<Object> onTick(TimerScheduler<Object> timers) {
     tick();
     if (isEmpty()) {
@@ -108,7 +107,7 @@ final class OpenCasts {
   }
 
   void add(ReplyCollector added) {
-    answers.put(added.envelope.id(), added);
+    replies.put(added.envelope.id(), added);
   }
 
   /** Returns the cast with this id if some members have not begun to handle it, otherwise null. */
@@ -141,7 +140,7 @@ final class OpenCasts {
   }
 
   void remove(ReplyCollector removed) {
-    answers.remove(removed.envelope.id(), removed);
+    replies.remove(removed.envelope.id(), removed);
   }
 
   /** Returns true if no periodic checks are running, so that the caller must start them. */
@@ -150,15 +149,15 @@ final class OpenCasts {
   }
 
   boolean isEmpty() {
-    return fanouts.isEmpty() && answers.isEmpty();
+    return fanouts.isEmpty() && replies.isEmpty();
   }
 
   /**
-   * Checks all open casts and questions.
+   * Checks all open casts and asks.
    *
-   * <p>A cast whose epoch has ended may be sent again, even after a long time in a mailbox. Until
-   * then, this node must remember which members have begun to handle it. Members that have ended
-   * are reported when the cast arrives again.
+   * <p>A cast whose epoch has ended may be retransmitted, even after a long time in a mailbox.
+   * Until then, this node must remember which members have begun to handle it. Members that have
+   * terminated are reported when the cast arrives again.
    */
   void tick() {
     long now = System.nanoTime();
@@ -169,23 +168,22 @@ final class OpenCasts {
         fanout.sweep();
       }
     }
-    answers.values().forEach(ReplyCollector::tick);
+    replies.values().forEach(ReplyCollector::tick);
   }
 
   /**
-   * Handles a message of another node in the cast tree. Messages about closed questions are
-   * ignored.
+   * Handles a message from another node in the cast tree. Messages about closed asks are ignored.
    */
   private Behavior<Object> onBranchMessage(BranchMessage message) {
-    if (message instanceof BranchMessage.Replied answered) {
-      answers(answered.cast()).ifPresent(collector -> collector.onAnswered(answered));
+    if (message instanceof BranchMessage.Replied replied) {
+      replies(replied.cast()).ifPresent(collector -> collector.onReplied(replied));
     } else if (message instanceof BranchMessage.Confirmed confirmed) {
-      answers(confirmed.cast()).ifPresent(collector -> collector.onConfirmed(confirmed.number()));
+      replies(confirmed.cast()).ifPresent(collector -> collector.onConfirmed(confirmed.number()));
     }
     return Behaviors.same();
   }
 
-  /** Keeps the answer times of a question that is complete or was given up. */
+  /** Keeps the reply times of an ask that has completed or was abandoned. */
   void keep(ReplyTimes times) {
     synchronized (latest) {
       latest.addLast(times);
@@ -195,8 +193,8 @@ final class OpenCasts {
     }
   }
 
-  /** Returns the questions to a world that are open on this node, and its latest others. */
-  List<AskProgress> questions(WorldId world) {
+  /** Returns the open asks to a world on this node, and the most recent closed ones. */
+  List<AskProgress> asks(WorldId world) {
     List<ReplyTimes> closed;
     synchronized (latest) {
       closed = List.copyOf(latest);
@@ -206,15 +204,15 @@ final class OpenCasts {
             closed.stream()
                 .filter(times -> times.world().equals(world))
                 .map(times -> times.progress(false, now)),
-            answers.values().stream()
+            replies.values().stream()
                 .filter(open -> open.envelope.world().equals(world))
-                .flatMap(open -> open.unanswered().stream())
+                .flatMap(open -> open.progress().stream())
                 .map(times -> times.progress(true, now)))
         .toList();
   }
 
-  /** Returns the answers to a question that is open on this node. */
-  Optional<ReplyCollector> answers(CastId id) {
-    return Optional.ofNullable(answers.get(id));
+  /** Returns the replies to an ask that is open on this node. */
+  Optional<ReplyCollector> replies(CastId id) {
+    return Optional.ofNullable(replies.get(id));
   }
 }

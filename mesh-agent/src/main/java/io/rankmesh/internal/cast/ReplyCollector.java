@@ -26,17 +26,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Collects the answers of the members on this node to one question, and sends them. If the answers
- * are combined, those of the nodes behind this one are collected, too, and the result is sent to
- * the node that forwarded the question. Thread-safe.
+ * Collects and sends the replies of this node's members to one ask. If replies are combined, those
+ * of downstream nodes are collected too, and the result is sent to the node that forwarded the ask.
+ * Thread-safe.
  *
- * <p>No node on the way can lose answers: each node keeps its answers until they have reached the
- * caller. If the next node does not confirm this in time, they are sent to the caller directly.
+ * <p>The failure of an intermediate node loses no replies: each node keeps its replies until they
+ * have reached the caller. If the upstream node does not confirm this in time, they are sent to the
+ * caller directly.
  */
 final class ReplyCollector {
   /**
-   * Time after the question's timeout at which answers are dropped. The caller no longer waits
-   * then.
+   * Time after the ask's timeout at which replies are dropped, because the caller is no longer
+   * waiting.
    */
   private static final long LATE = Duration.ofSeconds(1).toNanos();
 
@@ -45,7 +46,7 @@ final class ReplyCollector {
 
   private final Casts casts;
   final CastEnvelope envelope;
-  private final CastAsk question;
+  private final CastAsk ask;
   private final Members members;
   private final List<?> messages;
   private final ReplyParts parts;
@@ -59,42 +60,42 @@ final class ReplyCollector {
   private final long arrived = System.nanoTime();
 
   /**
-   * The positions that have not answered: of members on this node and, if answers are combined, on
-   * the nodes behind it. This field and those below are guarded by this.
+   * The positions that have not replied: of members on this node and, if replies are combined, on
+   * downstream nodes. This field and those below are guarded by this.
    */
   private final BitSet awaited = new BitSet();
 
   private SortedMap<Integer, Object> fresh = new TreeMap<>();
-  private int answered; // number of members on this node that have answered
+  private int replied; // number of members on this node that have replied
   private long medianTime;
-  private List<Replied> received = new ArrayList<>(); // whose answers are in fresh
+  private List<Replied> received = new ArrayList<>(); // whose replies are in fresh
   private long wait = FIRST_FLUSH;
   private long flushAt = System.nanoTime() + FIRST_FLUSH;
 
-  /** Answers that were sent to the next node and have not reached the caller yet. */
+  /** Replies that were sent upstream and have not reached the caller yet. */
   private record Batch(
       List<CastReply> replies, List<Replied> received, long sentAt, AtomicInteger open) {}
 
   /**
-   * Creates a collector without answers.
+   * Creates a collector without replies.
    *
-   * @throws IllegalArgumentException if the question cannot be deserialized or has no component for
+   * @throws IllegalArgumentException if the request cannot be deserialized or has no component for
    *     the reply reference
    */
   ReplyCollector(
-      Casts casts, CastEnvelope envelope, CastAsk question, Members members, List<?> messages) {
+      Casts casts, CastEnvelope envelope, CastAsk ask, Members members, List<?> messages) {
     this.casts = casts;
     this.envelope = envelope;
-    this.question = question;
+    this.ask = ask;
     this.members = members;
     this.messages = messages;
-    if (isAnsweredHere()) {
-      messages.forEach(message -> Template.check(message, question.slot()));
+    if (isCollectedHere()) {
+      messages.forEach(message -> Template.check(message, ask.slot()));
     }
     this.parts =
-        ReplyParts.of(question, new ReplyCodec(casts.codec, casts.links.settings().messageBytes()));
-    this.until = System.nanoTime() + question.timeout().toNanos() + LATE;
-    this.confirmWithin = Math.min(casts.links.settings().lease(), question.timeout().toNanos() / 4);
+        ReplyParts.of(ask, new ReplyCodec(casts.codec, casts.links.settings().messageBytes()));
+    this.until = System.nanoTime() + ask.timeout().toNanos() + LATE;
+    this.confirmWithin = Math.min(casts.links.settings().lease(), ask.timeout().toNanos() / 4);
     this.positions = positions(envelope.members());
     Arrays.stream(positions).forEach(awaited::set);
     if (areCombined()) {
@@ -103,7 +104,7 @@ final class ReplyCollector {
   }
 
   private boolean areCombined() {
-    return question.reducer().isPresent();
+    return ask.reducer().isPresent();
   }
 
   private void waitFor(List<Branch> branches) {
@@ -118,48 +119,48 @@ final class ReplyCollector {
   }
 
   /**
-   * Returns the question for a member. If answers are collected here, it has its own reply
+   * Returns the request for a member. If replies are collected here, it has its own reply
    * reference.
    */
-  Object question(int index) {
+  Object request(int index) {
     Object message = messages.get(messages.size() == 1 ? 0 : index);
-    return isAnsweredHere()
+    return isCollectedHere()
         ? Template.with(
             message,
-            question.slot(),
-            Template.replyTo(casts.system, question.timeout(), answer -> give(index, answer)))
+            ask.slot(),
+            Template.replyTo(casts.system, ask.timeout(), reply -> give(index, reply)))
         : message;
   }
 
-  /** Records that a member cannot receive the question. */
+  /** Records that a member cannot receive the request. */
   void missed(int index, UndeliverableReason why) {
     give(index, CastFailures.failure(envelope, members.ranks()[index], why));
   }
 
-  private void give(int index, Object answer) {
+  private void give(int index, Object reply) {
     change(
         () -> {
           if (awaited.get(positions[index])) {
             awaited.clear(positions[index]);
-            fresh.put(positions[index], answer);
-            answered(index);
+            fresh.put(positions[index], reply);
+            replied(index);
           }
         });
   }
 
-  private void answered(int index) {
-    answered++;
-    if (answered == (positions.length + 1) / 2) {
+  private void replied(int index) {
+    replied++;
+    if (replied == (positions.length + 1) / 2) {
       medianTime = System.nanoTime() - arrived;
     }
-    if (answered == positions.length) {
+    if (replied == positions.length) {
       casts.open.keep(times(members.ranks()[index], System.nanoTime() - arrived));
     }
   }
 
-  /** Returns who has not answered yet, or empty if all members on this node have. */
-  synchronized Optional<ReplyTimes> unanswered() {
-    return answered == positions.length ? Optional.empty() : Optional.of(times(-1, 0));
+  /** Returns which members have not replied yet, or empty if all members on this node have. */
+  synchronized Optional<ReplyTimes> progress() {
+    return replied == positions.length ? Optional.empty() : Optional.of(times(-1, 0));
   }
 
   private ReplyTimes times(int slowest, long slowestTime) {
@@ -168,20 +169,20 @@ final class ReplyCollector {
             .filter(i -> awaited.get(positions[i]))
             .map(i -> members.ranks()[i]);
     return new ReplyTimes(
-        question.replyTo().path(),
+        ask.replyTo().path(),
         envelope.world(),
         envelope.actor(),
         messages.get(0).getClass(),
         positions.length,
-        answered == positions.length ? RankSet.none() : RankSet.of(missing),
+        replied == positions.length ? RankSet.none() : RankSet.of(missing),
         arrived,
         slowest,
         slowestTime,
         medianTime,
-        question.caller());
+        ask.caller());
   }
 
-  /** Changes the answers, and has them sent if they are complete. */
+  /** Updates the replies, and triggers a flush if they are complete. */
   private void change(Runnable change) {
     synchronized (this) {
       change.run();
@@ -192,12 +193,12 @@ final class ReplyCollector {
     casts.collected(this);
   }
 
-  /** Adds the answers of a node behind this one. */
-  void onAnswered(Replied answered) {
+  /** Adds the replies of a downstream node. */
+  void onReplied(Replied replied) {
     change(
         () -> {
-          received.add(answered);
-          CombinedReplies.partsOf(answered.replies())
+          received.add(replied);
+          CombinedReplies.partsOf(replied.replies())
               .forEach(
                   (start, part) -> {
                     fresh.put(start, part);
@@ -207,14 +208,14 @@ final class ReplyCollector {
   }
 
   /**
-   * Stops waiting for the members on a node behind this one, because the question could not be
-   * delivered there. The caller has been notified.
+   * Stops waiting for the members on a downstream node, because the request could not be delivered
+   * there. The caller has been notified.
    */
   void stopWaitingFor(CastEnvelope returned) {
     change(() -> Arrays.stream(positions(returned.members())).forEach(awaited::clear));
   }
 
-  /** Records that answers have reached the caller. */
+  /** Records that replies have reached the caller. */
   void onConfirmed(long number) {
     Batch batch = unconfirmed.get(number);
     if (batch != null && batch.open.decrementAndGet() == 0) {
@@ -224,11 +225,11 @@ final class ReplyCollector {
     }
   }
 
-  /** Sends the answers that are due, or drops the question after its timeout. */
+  /** Sends the replies that are due, or drops the ask after its timeout. */
   void tick() {
     long now = System.nanoTime();
     if (now - until > 0) {
-      unanswered().ifPresent(casts.open::keep);
+      progress().ifPresent(casts.open::keep);
       casts.open.remove(this);
       return;
     }
@@ -249,15 +250,15 @@ final class ReplyCollector {
   }
 
   /**
-   * Records a failure for each member whose actor has ended. The actor may have answered just
-   * before, so a member fails only if it is found twice.
+   * Records a failure for each member whose actor has terminated. The actor may have replied just
+   * before, so a member fails only if it is found gone twice.
    */
   private void findGone() {
     BitSet silent = awaitedNow();
     for (int i = 0; i < positions.length; i++) {
       if (silent.get(positions[i]) && members.isGone(i)) {
         if (gone.get(i)) {
-          String cause = envelope.member(members.ranks()[i]) + ": " + members.end(i);
+          String cause = envelope.member(members.ranks()[i]) + ": " + members.causeOfLoss(i);
           give(i, new MemberReply.Failure(FailureKind.ACTOR_TERMINATED, cause));
         }
         gone.set(i);
@@ -269,41 +270,41 @@ final class ReplyCollector {
     return (BitSet) awaited.clone();
   }
 
-  /** Sends the answers collected since the last flush. */
+  /** Sends the replies collected since the last flush. */
   void flush() {
-    SortedMap<Integer, Object> answers;
+    SortedMap<Integer, Object> replies;
     List<Replied> contained;
     synchronized (this) {
-      answers = fresh;
+      replies = fresh;
       fresh = new TreeMap<>();
       contained = received;
       received = new ArrayList<>();
     }
-    send(parts.of(answers, envelope), contained);
+    send(parts.of(replies, envelope), contained);
     removeIfDone();
   }
 
   private void send(List<CastReply> replies, List<Replied> contained) {
-    if (question.parent().isEmpty()) {
-      replies.forEach(question.replyTo()::tell);
+    if (ask.parent().isEmpty()) {
+      replies.forEach(ask.replyTo()::tell);
       confirm(contained);
     } else if (!replies.isEmpty()) {
       long number = ++batches;
       AtomicInteger open = new AtomicInteger(replies.size());
       unconfirmed.put(number, new Batch(replies, contained, System.nanoTime(), open));
       for (CastReply reply : replies) {
-        casts.answer(question.parent().get(), envelope.id(), number, (CastReply.Combined) reply);
+        casts.reply(ask.parent().get(), envelope.id(), number, (CastReply.Combined) reply);
       }
     }
   }
 
-  /** Sends answers to the caller if the next node has not confirmed them in time. */
+  /** Sends replies to the caller if the upstream node has not confirmed them in time. */
   private void resend(long now) {
     List<Batch> late =
         unconfirmed.values().stream().filter(batch -> now - batch.sentAt > confirmWithin).toList();
     for (Batch batch : late) {
       for (CastReply reply : batch.replies) {
-        question.replyTo().tell(new CastReply.Resent((CastReply.Combined) reply));
+        ask.replyTo().tell(new CastReply.Resent((CastReply.Combined) reply));
       }
       confirm(batch.received);
     }
@@ -312,8 +313,8 @@ final class ReplyCollector {
     }
   }
 
-  private static void confirm(List<Replied> answers) {
-    answers.forEach(one -> one.replyTo().tell(new Confirmed(one.cast(), one.number())));
+  private static void confirm(List<Replied> replies) {
+    replies.forEach(one -> one.replyTo().tell(new Confirmed(one.cast(), one.number())));
   }
 
   private synchronized void removeIfDone() {
@@ -322,7 +323,7 @@ final class ReplyCollector {
     }
   }
 
-  private boolean isAnsweredHere() {
-    return question.slot() != CastAsk.OWN_REPLY_REFS;
+  private boolean isCollectedHere() {
+    return ask.slot() != CastAsk.OWN_REPLY_REFS;
   }
 }

@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How the members on this node have answered a question. Times are in nanoseconds; {@code arrived}
- * is a value of {@link System#nanoTime}.
+ * How the members on this node have replied to an ask. Times are in nanoseconds; {@code arrived} is
+ * a value of {@link System#nanoTime}.
  *
- * @param caller the receiver of the answers, which is a different one for each question
- * @param slowest the rank that has answered last; -1 if some have not answered
- * @param asker the actor that has asked; empty if it is no actor of a proc
+ * @param caller the recipient of the replies, which is unique to each ask
+ * @param slowest the rank that replied last; -1 if some have not replied
+ * @param asker the actor that sent the ask; empty if it is not an actor of a proc
  */
 record ReplyTimes(
     ActorPath caller,

@@ -98,13 +98,13 @@ public final class Template {
   }
 
   /**
-   * Returns a new reply reference for one answer.
+   * Returns a new reply reference for one reply.
    *
-   * @param onAnswer called on the thread that delivers the answer; must not block. Not called if no
-   *     answer arrives in time.
+   * @param onReply called on the thread that delivers the reply; must not block. Not called if no
+   *     reply arrives in time.
    */
   public static <R> ActorRef<R> replyTo(
-      ActorSystem<?> system, Duration timeout, Consumer<R> onAnswer) {
+      ActorSystem<?> system, Duration timeout, Consumer<R> onReply) {
     AtomicReference<ActorRef<R>> created = new AtomicReference<>();
     AskPattern.<Object, R>ask(
             system.ignoreRef(),
@@ -114,11 +114,11 @@ public final class Template {
             },
             timeout,
             system.scheduler())
-        .thenAcceptAsync(onAnswer, Runnable::run); // no thread per answer
+        .thenAcceptAsync(onReply, Runnable::run); // no thread per reply
     return created.get();
   }
 
-  /** Returns a copy of a message with another reply reference. Throws as {@link #check}. */
+  /** Returns a copy of a message with another reply reference. Throws like {@link #check}. */
   static Object with(Object message, int slot, ActorRef<?> replyTo) {
     Form form = FORMS.get(message.getClass());
     form.check(slot);

@@ -19,7 +19,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * The jars of a class path, or the files of a program, ready to be sent. A directory becomes a
+ * The jars of a class path, or the files of a program, ready to be shipped. A directory becomes a
  * temporary jar, which is deleted on close.
  */
 public final class ClassPathJars implements AutoCloseable {
@@ -71,7 +71,7 @@ public final class ClassPathJars implements AutoCloseable {
 
   /**
    * Writes the content of a directory as a jar. The same content results in the same jar, so times
-   * are left out and nothing is compressed. Links are followed.
+   * are left out and nothing is compressed. Symbolic links are followed.
    */
   static void write(Path directory, OutputStream out) throws IOException {
     List<Path> all;

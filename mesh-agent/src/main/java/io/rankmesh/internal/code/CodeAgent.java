@@ -30,18 +30,18 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Loads jars from other nodes into the {@link ContentStore} of this node, and serves them to other
- * nodes. A jar that several users need is loaded once.
+ * Downloads jars from other nodes into the {@link ContentStore} of this node, and serves them to
+ * other nodes. A jar that several users need is downloaded once.
  *
- * <p>The actor reads and writes files, so it runs on {@link #DISPATCHER}. It opens the store when
- * it needs the store for the first time.
+ * <p>The actor reads and writes files, so it runs on {@link #DISPATCHER}. It opens the store on
+ * first use.
  */
 public final class CodeAgent {
   public static final DispatcherSelector DISPATCHER = DispatcherSelector.blocking();
 
   /**
-   * Maximum number of pieces that are requested and have not arrived. Other messages from the same
-   * node wait behind them.
+   * Maximum number of chunks that have been requested but have not arrived. Other messages from the
+   * same node queue behind them.
    */
   private static final int PIECES_IN_FLIGHT = 8;
 
@@ -67,13 +67,13 @@ public final class CodeAgent {
   private record CheckProgress() implements Command {}
 
   /**
-   * Loads the jars that this node lacks from the nodes of the control plane. The jars are not
+   * Downloads the jars that this node lacks from the nodes of the control plane. The jars are not
    * deleted until {@link Release}.
    *
    * @param user identifies the user of the jars. A new request of the same user replaces the old
    *     one.
-   * @param progress receives a text at intervals while the jars are being loaded
-   * @param files completed with the files in the same order, or fails with an {@link IOException}
+   * @param progress periodically receives a progress message during the download
+   * @param files completed with the files in the same order, or failed with an {@link IOException}
    */
   public record Load(
       Object user,
@@ -82,7 +82,7 @@ public final class CodeAgent {
       CompletableFuture<List<Path>> files)
       implements Command {}
 
-  /** Ends the use of jars. Stops loading those that nobody else needs. */
+  /** Releases a user's jars, and cancels the downloads that nobody else needs. */
   public record Release(Object user) implements Command {}
 
   private CodeAgent(
@@ -106,7 +106,7 @@ public final class CodeAgent {
   /**
    * Creates the behaviour, which accepts {@link Command} and {@link CodeMessage}.
    *
-   * @param keepers returns the agents of the control plane's nodes that are reachable
+   * @param keepers returns the agents of the reachable control plane nodes
    */
   public static Behavior<Object> create(
       CodeSettings settings, InstantSource clock, Supplier<List<ActorRef<CodeMessage>>> keepers) {
@@ -158,14 +158,15 @@ public final class CodeAgent {
       Optional<Path> file = store().find(read.jar());
       return file.isPresent()
           ? piece(read, file.get())
-          : new Piece(read.jar(), read.offset(), new byte[0], Optional.of(node + " lacks it"));
+          : new Piece(
+              read.jar(), read.offset(), new byte[0], Optional.of(node + " does not have it"));
     } catch (IOException e) {
       return new Piece(
           read.jar(), read.offset(), new byte[0], Optional.of(node + " can't read it: " + e));
     }
   }
 
-  /** Returns a piece of a file as the answer to a request. */
+  /** Reads the requested chunk of a file. */
   public static Piece piece(CodeMessage.Read read, Path file) throws IOException {
     byte[] bytes = ContentStore.read(file, read.offset(), Piece.MAX_BYTES);
     return new Piece(read.jar(), read.offset(), bytes, Optional.empty());
@@ -220,7 +221,7 @@ public final class CodeAgent {
     }
     if (files.size() == load.jars().size()) {
       load.files().complete(files);
-    } else if (!load.files().isDone()) { // a jar was damaged on disk
+    } else if (!load.files().isDone()) { // a jar was corrupted on disk
       load(load, Optional.empty());
     }
   }
@@ -242,7 +243,7 @@ public final class CodeAgent {
     Set<String> used = used();
     List.copyOf(downloads.values()).stream()
         .filter(download -> !used.contains(download.jar().sha256()))
-        .forEach(this::end);
+        .forEach(this::remove);
   }
 
   private Set<String> used() {
@@ -252,7 +253,7 @@ public final class CodeAgent {
         .collect(Collectors.toSet());
   }
 
-  /** Requests pieces, in the order of the jars, until enough of them are in flight. */
+  /** Requests chunks, in the order of the jars, until enough of them are in flight. */
   private void request() {
     long free = (long) PIECES_IN_FLIGHT * Piece.MAX_BYTES;
     for (Download download : downloads.values()) {
@@ -277,7 +278,7 @@ public final class CodeAgent {
         .toList();
   }
 
-  /** Ignores pieces that are not the next one. They were requested again. */
+  /** Ignores out-of-order chunks, because they have been requested again. */
   private Behavior<Command> onPiece(Piece piece) {
     Download download = downloads.get(piece.jar().sha256());
     if (download == null || piece.offset() != download.received()) {
@@ -288,7 +289,7 @@ public final class CodeAgent {
     } else {
       try {
         if (download.append(piece.bytes(), store(), this::used)) {
-          end(download);
+          remove(download);
           usersOf(download).forEach(this::completeIfLoaded);
         }
       } catch (IOException e) {
@@ -306,12 +307,12 @@ public final class CodeAgent {
   }
 
   private void fail(Download download, String why) {
-    end(download);
+    remove(download);
     usersOf(download).forEach(load -> fail(load, download.jar(), why));
     dropUnused();
   }
 
-  private void end(Download download) {
+  private void remove(Download download) {
     downloads.remove(download.jar().sha256());
     close(download::close);
     if (downloads.isEmpty()) {
@@ -323,11 +324,11 @@ public final class CodeAgent {
     try {
       files.close();
     } catch (Exception e) {
-      context.getLog().warn("a file of the code cache can't be closed: {}", e.toString());
+      context.getLog().warn("failed to close a file in the code cache: {}", e.toString());
     }
   }
 
-  /** Requests pieces again that have not arrived, and gives up jars that make no progress. */
+  /** Requests missing chunks again, and fails downloads that make no progress. */
   private Behavior<Command> onCheckProgress() {
     List<ActorRef<CodeMessage>> others = otherKeepers();
     for (Download download : List.copyOf(downloads.values())) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * or shipped jars. Each of them can run any command as the host's user.
  *
  * <p>A message does not prove who sent it, so the decision depends on who can connect to the host.
- * A loopback address is no protection, because all users of the machine can connect to it.
+ * A loopback address offers no protection, because all users of the machine can connect to it.
  */
 public final class CodePolicy {
   private static final String SETTING = "mesh.host.accept-code";
@@ -47,8 +47,9 @@ public final class CodePolicy {
   }
 
   /**
-   * Returns why a host does not start procs in this environment; empty if it does. Reads files if
-   * the environment has shipped code, so call this method on a thread that may block in that case.
+   * Returns why a host refuses to start procs in this environment; empty if it accepts. Reads files
+   * if the environment has shipped code, so call this method on a thread that may block in that
+   * case.
    */
   public static Optional<String> refusal(ActorSystem.Settings host, Environment environment) {
     return restriction(host)
@@ -93,7 +94,7 @@ public final class CodePolicy {
 
   private static boolean trustsAllCallers(ActorSystem.Settings host) {
     boolean isLocal = host.ProviderClass().equals("akka.actor.LocalActorRefProvider");
-    // Such a setup replaces the configured provider, and may not ask for certificates.
+    // Such a setup replaces the configured provider, and may not require client certificates.
     boolean hasOwnEngine = host.setup().get(SSLEngineProviderSetup.class).isPresent();
     return isLocal || isMutualTls(host.config()) && !hasOwnEngine;
   }

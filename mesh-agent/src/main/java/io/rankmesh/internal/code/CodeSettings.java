@@ -33,8 +33,8 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
   }
 
   /**
-   * Returns on which address a node listens, if other machines can connect to it without a trusted
-   * certificate. Looks up the address, so call this method on a thread that may block.
+   * Returns the address on which a node listens, if other machines can connect to it without a
+   * trusted certificate. Looks up the address, so call this method on a thread that may block.
    */
   public static Optional<String> exposure(Config root) {
     return CodePolicy.isMutualTls(root) || isLoopback(listensOn(root))

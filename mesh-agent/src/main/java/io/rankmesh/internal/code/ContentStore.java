@@ -30,8 +30,8 @@ import java.util.Set;
  * least recently used jars are deleted first.
  *
  * <p>Each store has a directory of its own, which no other process uses at the same time. A later
- * process finds its jars. Stores of the same user on one machine share the content of jars by hard
- * links, and each store deletes only its own link. Not thread-safe, except for {@link #read}.
+ * process finds its jars. Stores of the same user on one machine share the content of jars through
+ * hard links, and each store deletes only its own link. Not thread-safe, except for {@link #read}.
  */
 public final class ContentStore implements AutoCloseable {
   private static final String JAR = ".jar";
@@ -79,7 +79,7 @@ public final class ContentStore implements AutoCloseable {
 
   /**
    * Returns the file of a jar and marks it as used now; empty if the store does not have the jar.
-   * Deletes a file whose content does not have the hash.
+   * Deletes a file whose content does not match the hash.
    */
   public Optional<Path> find(CodeJar jar) throws IOException {
     Path file = file(jar, JAR);
@@ -126,7 +126,7 @@ public final class ContentStore implements AutoCloseable {
   }
 
   /**
-   * Starts to write a jar. Deletes other jars if there is not enough room.
+   * Starts writing a jar. Deletes other jars if there is not enough room.
    *
    * @param inUse hashes of the jars that must not be deleted
    * @throws IOException if there is no room for the jar; the message states the reason
@@ -154,7 +154,7 @@ public final class ContentStore implements AutoCloseable {
     deletable.sort(Comparator.comparing(Stored::used));
     if (free + deletable.stream().mapToLong(Stored::bytes).sum() < 0) {
       throw new IOException(
-          "the cache in %s has no room for its %s bytes, because the other jars are in use; raise mesh.code.cache-size, which is %s bytes"
+          "the cache in %s has no room for its %s bytes, because the other jars are in use; raise mesh.code.cache-size (currently %s bytes)"
               .formatted(directory, jar.bytes(), maxBytes));
     }
     for (Stored oldest : deletable) {
@@ -203,7 +203,7 @@ public final class ContentStore implements AutoCloseable {
     lock.close();
   }
 
-  /** A jar that is being written, from its beginning to its end. */
+  /** A jar that is being written sequentially. */
   public final class Part implements AutoCloseable {
     private final CodeJar jar;
     private final MessageDigest digest = sha256();
@@ -226,7 +226,7 @@ public final class ContentStore implements AutoCloseable {
     }
 
     /**
-     * Ends the writing, and adds the jar to the store if its content has the right hash.
+     * Finishes writing, and adds the jar to the store if its content matches the hash.
      *
      * @return whether the jar was added
      */

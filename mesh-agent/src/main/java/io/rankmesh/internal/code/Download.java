@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * A jar that is being loaded: the pieces that were requested and received, and the source to
- * request them from. Pieces are written in order. After a missing piece, the rest is requested
- * again from the next source.
+ * A jar that is being downloaded: the chunks that were requested and received, and the source to
+ * request them from. Chunks are written in order. After a missing chunk, the rest is requested from
+ * the next source.
  */
 final class Download {
-  /** Number of checks without progress, and of damaged copies, after which a jar is given up. */
+  /** Number of checks without progress, or of corrupt copies, after which a download fails. */
   static final int ATTEMPTS = 6;
 
   private final CodeJar jar;
@@ -30,7 +30,7 @@ final class Download {
   private int refusals;
   private int idleChecks;
   private int damagedCopies;
-  private String problem = "no node of the control plane answers";
+  private String problem = "no control plane node replies";
 
   Download(CodeJar jar) {
     this.jar = jar;
@@ -61,7 +61,7 @@ final class Download {
     return requested == jar.bytes();
   }
 
-  /** Requests the next piece. Does nothing if there is no source. */
+  /** Requests the next chunk. Does nothing if there is no source. */
   void request(List<ActorRef<CodeMessage>> keepers, ActorRef<Piece> replyTo) {
     List<ActorRef<CodeMessage>> sources = new ArrayList<>(clients);
     sources.addAll(keepers);
@@ -76,7 +76,10 @@ final class Download {
     requested = received();
   }
 
-  /** Handles the answer of a source that lacks the jar. Tries each source once between checks. */
+  /**
+   * Handles the reply of a source that does not have the jar. Tries each source once between
+   * checks.
+   */
   void refused(String why, int keepers) {
     problem = why;
     refusals++;
@@ -86,11 +89,11 @@ final class Download {
   }
 
   /**
-   * Writes the next piece.
+   * Writes the next chunk.
    *
    * @param inUse hashes of the jars that must not be deleted to make room
    * @return whether the jar is complete
-   * @throws IOException if the jar can't be written, or if all copies were damaged
+   * @throws IOException if the jar can't be written, or if all copies were corrupt
    */
   boolean append(byte[] bytes, ContentStore store, Supplier<Set<String>> inUse) throws IOException {
     if (part.isEmpty()) {
@@ -104,7 +107,7 @@ final class Download {
       return true;
     }
     if (++damagedCopies == ATTEMPTS) {
-      throw new IOException("its content does not have the hash " + jar.sha256());
+      throw new IOException("its content does not match the hash " + jar.sha256());
     }
     part = Optional.empty();
     receivedAtLastCheck = 0;
@@ -115,8 +118,8 @@ final class Download {
   /**
    * Requests the rest again if nothing has arrived since the last check.
    *
-   * @return the latest problem if the jar is given up. A jar whose turn has not come is not given
-   *     up while it has a source.
+   * @return the latest problem if the download has failed. A download that is still queued does not
+   *     fail while it has a source.
    */
   Optional<String> check(List<ActorRef<CodeMessage>> keepers) {
     boolean isWaiting = inFlight() > 0 || clients.isEmpty() && keepers.isEmpty();

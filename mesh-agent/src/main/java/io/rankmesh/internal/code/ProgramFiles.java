@@ -20,7 +20,7 @@ import java.util.zip.ZipInputStream;
  * one deletes them.
  */
 public final class ProgramFiles {
-  /** The names of the directories start with this text. */
+  /** Prefix of the directory names. */
   static final String PREFIX = "run-";
 
   private ProgramFiles() {}
@@ -66,7 +66,7 @@ public final class ProgramFiles {
   private static Path inside(Path directory, String name) throws IOException {
     Path file = directory.resolve(name).normalize();
     if (!file.startsWith(directory) || file.equals(directory)) {
-      throw new IOException("a file can't be named " + name);
+      throw new IOException("invalid file name: " + name);
     }
     return file;
   }
@@ -77,7 +77,7 @@ public final class ProgramFiles {
   }
 
   /**
-   * Deletes the directory of a program that has ended.
+   * Deletes the directory of a program that has exited.
    *
    * @param stored the content of its files
    */
@@ -85,11 +85,11 @@ public final class ProgramFiles {
     delete(directory(proc, stored));
   }
 
-  /** Deletes a file or directory as far as possible. The next node tries again. */
+  /** Deletes a file or directory on a best-effort basis. The next node retries. */
   static void delete(Path path) {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       File[] inside = path.toFile().listFiles();
-      if (inside != null) { // else the program has made it unreadable
+      if (inside != null) { // the program may have made it unreadable
         for (File file : inside) {
           delete(file.toPath());
         }

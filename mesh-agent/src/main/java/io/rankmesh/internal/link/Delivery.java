@@ -10,7 +10,7 @@ import java.util.Optional;
  * A message in the mailbox of an actor. The actor handles the message only if {@link #begin} allows
  * it at that moment.
  */
-public abstract class Delivery { // no interface, because every message is checked with instanceof
+public abstract class Delivery { // a class: instanceof is faster than for an interface
   private final Labels headers = CurrentHeaders.get();
 
   /** Returns the headers of the message. */

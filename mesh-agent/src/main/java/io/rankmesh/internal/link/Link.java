@@ -91,15 +91,15 @@ public final class Link {
   }
 
   /**
-   * Reports an event of the other node. {@code event} receives the sending end and the time. The
-   * sending actor handles the event before each message that this thread posts afterwards.
+   * Reports an event about the other node. {@code event} receives the link's sender and the time.
+   * The sending actor handles the event before each message that this thread posts afterwards.
    */
   void report(ObjLongConsumer<Sender> event) {
     nodeEvents.add(event);
     sender.tell(new LinkSender.Posted());
   }
 
-  /** Counts messages that were received from the other node, and those received again. */
+  /** Counts messages that were received from the other node, and the duplicates among them. */
   void countReceived(long messages, long again) {
     received.add(messages);
     duplicates.add(again);
@@ -113,12 +113,13 @@ public final class Link {
   }
 
   /**
-   * The actor at the sending end of a link. Takes posted messages, sends frames and processes acks.
+   * The actor on the sending side of a link. Dequeues posted messages, sends frames and processes
+   * acks.
    */
   static final class LinkSender {
     private static final Duration TICK = Duration.ofMillis(50);
 
-    /** Maximum number of posted messages that are taken before acks are processed again. */
+    /** Maximum number of posted messages that are dequeued before acks are processed again. */
     private static final int MAX_BATCH = 1000;
 
     private final TimerScheduler<Command> timers;

@@ -21,7 +21,7 @@ import java.util.Map;
 final class LinkEndpoint {
   static final String NAME = "mesh-links";
 
-  /** Path of this actor, which follows the address of its node. */
+  /** Path of this actor, relative to the address of its node. */
   static final String PATH = "/system/" + NAME;
 
   private final ActorContext<Command> context;
@@ -35,10 +35,10 @@ final class LinkEndpoint {
    */
   private final Map<Long, Long> failed = new HashMap<>();
 
-  sealed interface Command permits FrameMessage, Ended {}
+  sealed interface Command permits FrameMessage, PeerExited {}
 
-  /** The process of that node has ended. */
-  record Ended(long uid) implements Command {}
+  /** The process of that node has exited. */
+  record PeerExited(long uid) implements Command {}
 
   private LinkEndpoint(ActorContext<Command> context, Links links) {
     this.context = context;
@@ -53,7 +53,7 @@ final class LinkEndpoint {
   private Behavior<Command> start() {
     return Behaviors.receive(Command.class)
         .onMessage(FrameMessage.class, this::onFrame)
-        .onMessage(Ended.class, this::onEnded)
+        .onMessage(PeerExited.class, this::onEnded)
         .onSignal(ChildFailed.class, this::onStopped)
         .onSignal(Terminated.class, this::onStopped)
         .build();
@@ -62,9 +62,9 @@ final class LinkEndpoint {
   private Behavior<Command> onFrame(FrameMessage message) {
     Frame frame = message.frame();
     if (frame.to() != 0 && frame.to() != links.uid()) {
-      answer(message, Receiver.notMe(links.uid(), frame, System.nanoTime()));
+      sendAck(message, Receiver.notMe(links.uid(), frame, System.nanoTime()));
     } else if (isOfFailedEpoch(frame)) {
-      answer(message, Receiver.forgotten(links.uid(), frame, System.nanoTime()));
+      sendAck(message, Receiver.forgotten(links.uid(), frame, System.nanoTime()));
     } else {
       receivers.computeIfAbsent(frame.from(), this::receiver).tell(message);
     }
@@ -81,7 +81,7 @@ final class LinkEndpoint {
     return epoch != null;
   }
 
-  private void answer(FrameMessage message, LinkAck ack) {
+  private void sendAck(FrameMessage message, LinkAck ack) {
     if (!message.ackTo().isEmpty()) {
       ActorRef<AckMessage> sender = resolver.resolveActorRef(message.ackTo());
       sender.tell(new AckMessage(ack, ""));
@@ -95,10 +95,10 @@ final class LinkEndpoint {
     return receiver;
   }
 
-  private Behavior<Command> onEnded(Ended ended) {
+  private Behavior<Command> onEnded(PeerExited ended) {
     ActorRef<LinkReceiver.Command> receiver = receivers.get(ended.uid());
     if (receiver != null) {
-      receiver.tell(new LinkReceiver.Ended());
+      receiver.tell(new LinkReceiver.PeerExited());
     }
     return Behaviors.same();
   }
@@ -113,11 +113,11 @@ final class LinkEndpoint {
   }
 
   /**
-   * The actor at the receiving end of a link. Receives frames of one node, hands over their
-   * messages and sends acks.
+   * The actor on the receiving side of a link. Receives frames of one node, delivers their messages
+   * and sends acks.
    */
   static final class LinkReceiver {
-    /** A sender that has been silent for this time is gone, or will start a new epoch. */
+    /** A sender that has been silent for this long is gone, or will start a new epoch. */
     private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 
     private final TimerScheduler<Command> timers;
@@ -132,14 +132,14 @@ final class LinkEndpoint {
     private long duplicates;
     private boolean announceSelf;
 
-    sealed interface Command permits FrameMessage, Tick, Forget, Ended {}
+    sealed interface Command permits FrameMessage, Tick, Forget, PeerExited {}
 
     private record Tick() implements Command {}
 
     private record Forget() implements Command {}
 
-    /** The sender's process has ended. */
-    record Ended() implements Command {}
+    /** The sender's process has exited. */
+    record PeerExited() implements Command {}
 
     private LinkReceiver(
         ActorContext<Command> context, TimerScheduler<Command> timers, Links links) {
@@ -161,9 +161,9 @@ final class LinkEndpoint {
       timers.startSingleTimer(new Forget(), FORGET_AFTER);
       return Behaviors.receive(Command.class)
           .onMessage(FrameMessage.class, this::onFrame)
-          .onMessage(Tick.class, tick -> answer())
+          .onMessage(Tick.class, tick -> acknowledge())
           .onMessage(Forget.class, forget -> onForget())
-          .onMessage(Ended.class, ended -> onEnded())
+          .onMessage(PeerExited.class, ended -> onEnded())
           .build();
     }
 
@@ -176,17 +176,17 @@ final class LinkEndpoint {
       try {
         receiver.onFrame(message.frame(), System.nanoTime());
       } catch (
-          RuntimeException e) { // no valid sender makes such a frame, so its state is unreliable
+          RuntimeException e) { // no valid sender produces such a frame, so its state is unreliable
         receiver.close();
         throw e;
       }
-      return answer();
+      return acknowledge();
     }
 
-    private Behavior<Command> answer() {
+    private Behavior<Command> acknowledge() {
       LinkAck ack = receiver.ack(System.nanoTime());
       if (ack != null && sender != null) {
-        count(); // first, so that the statistics include all that is acknowledged
+        count(); // first, so that the statistics include everything that is acknowledged
         sender.tell(new AckMessage(ack, announceSelf ? self : ""));
         announceSelf = false;
       }

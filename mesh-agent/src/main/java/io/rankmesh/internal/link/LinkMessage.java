@@ -6,7 +6,7 @@ import io.rankmesh.internal.link.core.LinkAck;
 /** A message between the two ends of a link, serialized by {@link LinkSerializer}. */
 sealed interface LinkMessage {
   /**
-   * A frame for the receiving end.
+   * A frame for the receiver.
    *
    * @param ackTo reference of the actor that receives the acks; empty if the receiver knows it
    */
@@ -14,7 +14,7 @@ sealed interface LinkMessage {
       implements LinkMessage, LinkEndpoint.Command, LinkEndpoint.LinkReceiver.Command {}
 
   /**
-   * An ack for the sending end.
+   * An ack for the sender.
    *
    * @param frameTo reference of the actor that receives the frames; empty if the sender knows it
    */

@@ -34,7 +34,7 @@ import java.util.Optional;
  * Serializes the frames and acks of links. Payloads are copied once, between their array and
  * Artery's buffer.
  *
- * <p>A later version of a frame or ack has another manifest, so that older nodes refuse and report
+ * <p>A later version of a frame or ack has another manifest, so that older nodes reject and report
  * it.
  */
 public final class LinkSerializer extends SerializerWithStringManifest
@@ -52,16 +52,13 @@ public final class LinkSerializer extends SerializerWithStringManifest
   // Flags and reasons of an ack.
   private static final int RESEND = 1;
   private static final int SEALED = 2;
-  private static final int ANSWER = 4;
+  private static final int ECHO_REQUESTED = 4;
 
   private static final int NO_SUCH_NAME = 0;
   private static final int STALE_INCARNATION = 1;
   private static final int CANNOT_DESERIALIZE = 2;
 
-  /**
-   * Maximum number of characters of all errors in an ack together, so that the ack fits into a
-   * frame.
-   */
+  /** Maximum total length of the errors in an ack, so that the ack fits into a frame. */
   private static final int ERROR_CHARACTERS = 32 * 1024;
 
   private static final int ERROR_MAX = 2000;
@@ -114,10 +111,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
         return readAck(in);
       }
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new NotSerializableException("damaged link message: " + e);
+      throw new NotSerializableException("corrupt link message: " + e);
     }
-    throw new NotSerializableException(
-        "link message of an unsupported version: manifest " + manifest);
+    throw new NotSerializableException("unsupported link message version: manifest " + manifest);
   }
 
   @Override
@@ -211,7 +207,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.fixed(ack.time());
     out.number(ack.accepted());
     out.octet(
-        (ack.resend() ? RESEND : 0) + (ack.sealed() ? SEALED : 0) + (ack.answer() ? ANSWER : 0));
+        (ack.resend() ? RESEND : 0)
+            + (ack.sealed() ? SEALED : 0)
+            + (ack.echoRequested() ? ECHO_REQUESTED : 0));
     out.text(message.frameTo());
     int errorMax = Math.min(ERROR_MAX, ERROR_CHARACTERS / Math.max(1, ack.rejects().size()));
     out.list(
@@ -249,7 +247,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
             accepted,
             (flags & RESEND) != 0,
             (flags & SEALED) != 0,
-            (flags & ANSWER) != 0,
+            (flags & ECHO_REQUESTED) != 0,
             rejects,
             progress);
     return new AckMessage(ack, frameTo);
@@ -283,7 +281,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     if (kind == CANNOT_DESERIALIZE) {
       return new CannotDeserialize(in.text());
     }
-    throw new IllegalArgumentException("reason of an unsupported version: " + kind);
+    throw new IllegalArgumentException("unsupported reason kind: " + kind);
   }
 
   private static String cut(String text, int max) {

@@ -27,7 +27,7 @@ public interface LinkedProc {
   /** A port that also receives messages from senders on the same node. */
   interface LocalReceiver extends InboundPort {
     /**
-     * Hands over a message. Its handling begins later, or never.
+     * Enqueues a message. Its handling begins later, if at all.
      *
      * @param message the message in the form in which it was sent
      * @return the reason if the message cannot be delivered, for example because the receiver does

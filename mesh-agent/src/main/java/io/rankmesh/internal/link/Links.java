@@ -96,12 +96,12 @@ public final class Links implements Extension {
   }
 
   /**
-   * Reports that the process of a node has definitely ended. Messages in transit to it are returned
-   * immediately.
+   * Reports that the process of a node has definitely exited. Messages in transit to it are
+   * returned immediately.
    */
   public void ended(long node) {
     links.values().forEach(link -> link.report((sender, now) -> sender.onEnded(node, now)));
-    endpoint.tell(new LinkEndpoint.Ended(node));
+    endpoint.tell(new LinkEndpoint.PeerExited(node));
   }
 
   /**
@@ -112,7 +112,7 @@ public final class Links implements Extension {
     links.values().forEach(link -> link.report((sender, now) -> sender.onRemoved(node, now)));
   }
 
-  /** Reports which node now runs at an address. Any previous node at that address has ended. */
+  /** Reports which node now runs at an address. Any previous node at that address has exited. */
   public void known(String address, long node) {
     Link link = links.get(address);
     if (link != null) {
@@ -152,7 +152,7 @@ public final class Links implements Extension {
     system
         .log()
         .warn(
-            "{}: a message to {} was not delivered, and the sender's proc has ended: {}",
+            "{}: a message to {} was not delivered, and the sender's proc has terminated: {}",
             undeliverable.sender(),
             undeliverable.destination(),
             undeliverable.reason());

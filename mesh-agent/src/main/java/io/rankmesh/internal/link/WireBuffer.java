@@ -9,10 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * Writes and reads numbers with seven bits per byte, in as few bytes as possible, and texts after
- * their length.
- */
+/** Encodes numbers as varints, and strings with a length prefix. */
 record WireBuffer(ByteBuffer buffer) {
   private static final int MAX_SHIFT = 63;
 
@@ -20,7 +17,7 @@ record WireBuffer(ByteBuffer buffer) {
     buffer.put((byte) value);
   }
 
-  /** Writes a number. Small numbers that are not negative take few bytes. */
+  /** Writes a varint. Small non-negative numbers take few bytes. */
   void number(long value) {
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
@@ -62,7 +59,7 @@ record WireBuffer(ByteBuffer buffer) {
         return value;
       }
     }
-    throw new IllegalArgumentException("a number of more than 64 bits");
+    throw new IllegalArgumentException("varint exceeds 64 bits");
   }
 
   int integer() {
@@ -77,7 +74,8 @@ record WireBuffer(ByteBuffer buffer) {
   int count() {
     long count = number();
     if (count < 0 || count > buffer.remaining()) {
-      throw new IllegalArgumentException(count + " expected, " + buffer.remaining() + " left");
+      throw new IllegalArgumentException(
+          count + " elements expected, but only " + buffer.remaining() + " bytes remain");
     }
     return (int) count;
   }

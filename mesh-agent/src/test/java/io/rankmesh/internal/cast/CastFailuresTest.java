@@ -99,7 +99,7 @@ class CastFailuresTest {
     Slice slice = Slice.all(Shape.parse("gpu=10")).select("gpu", Selection.list(9, 4, 3));
 
     CastEnvelope cast = cast(1, Optional.of(slice), 3, 4, 9);
-    assertThat(CastFailures.ofAll(cast, UNKNOWN).answers())
+    assertThat(CastFailures.ofAll(cast, UNKNOWN).replies())
         .containsOnlyKeys(0, 1, 2)
         .hasEntrySatisfying(
             0,
@@ -108,8 +108,7 @@ class CastFailuresTest {
                     .isEqualTo(
                         new Failure(
                             FailureKind.UNDELIVERABLE,
-                            "train[9].worker[0]: the question could not be delivered: "
-                                + UNKNOWN)));
+                            "train[9].worker[0]: the request could not be delivered: " + UNKNOWN)));
   }
 
   private static CastEnvelope cast(int messages, int... ranks) {

@@ -160,7 +160,7 @@ class CombinedRepliesTest {
   }
 
   @Test
-  @DisplayName("AM-4: an answer that combines to null fails alone")
+  @DisplayName("AM-4: an answer that returned null fails alone")
   void failsAnAnswerThatCombinesToNull() {
     SortedMap<Integer, Object> answers = new TreeMap<>(Map.of(0, "a", 1, "forget", 2, "b"));
 

@@ -90,7 +90,7 @@ class SingleRepliesTest {
     assertThat(parts).allSatisfy(this::fitsIntoAFrame).hasSize(3);
     Replies last = (Replies) parts.get(2);
     assertThat(((Failure) TestReplies.each(last.replies()).get(2)).cause())
-        .contains("at most " + TestReplies.LARGEST);
+        .contains("the limit is " + TestReplies.LARGEST);
   }
 
   @Test

@@ -194,7 +194,7 @@ class CodeAgentTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("app.jar can't be loaded on akka://")
         .hasMessageContaining("no progress for 30000 ms")
-        .hasMessageEndingWith("lacks it");
+        .hasMessageEndingWith("does not have it");
   }
 
   @Test

@@ -152,7 +152,7 @@ class ContentStoreTest {
     assertThatExceptionOfType(IOException.class)
         .isThrownBy(() -> add('c', 50, inUse))
         .withMessageContaining("no room for its 50 bytes")
-        .withMessageContaining("mesh.code.cache-size, which is 100 bytes");
+        .withMessageContaining("mesh.code.cache-size (currently 100 bytes)");
     assertThat(store.find(other)).isPresent();
   }
 

@@ -193,7 +193,7 @@ class LinkSerializerTest {
       try {
         assertThat(serializer.fromBinary(garbled, serializer.manifest(message))).isNotNull();
       } catch (NotSerializableException expected) {
-        assertThat(expected).hasMessageStartingWith("damaged link message: ");
+        assertThat(expected).hasMessageStartingWith("corrupt link message: ");
       }
     }
   }
@@ -205,7 +205,7 @@ class LinkSerializerTest {
 
     assertThatExceptionOfType(NotSerializableException.class)
         .isThrownBy(() -> serializer.fromBinary(bytes, "F2"))
-        .withMessage("link message of an unsupported version: manifest F2");
+        .withMessage("unsupported link message version: manifest F2");
   }
 
   @Test
@@ -219,7 +219,7 @@ class LinkSerializerTest {
 
     assertThatExceptionOfType(NotSerializableException.class)
         .isThrownBy(() -> serializer.fromBinary(bytes, "A1"))
-        .withMessageContaining("reason of an unsupported version: 3");
+        .withMessageContaining("unsupported reason kind: 3");
   }
 
   @Test

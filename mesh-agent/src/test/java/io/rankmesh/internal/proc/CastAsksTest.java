@@ -129,7 +129,8 @@ class CastAsksTest {
 
     SortedMap<Integer, MemberReply> answers = awaitAnswers(4);
     assertThat(text(answers.get(0))).isEqualTo("< 0>");
-    assertThat(answers.get(1)).isEqualTo(failure(1, FailureKind.ACTOR_TERMINATED, ": has ended"));
+    assertThat(answers.get(1))
+        .isEqualTo(failure(1, FailureKind.ACTOR_TERMINATED, ": has terminated"));
     assertThat(answers.get(2))
         .isEqualTo(
             failure(

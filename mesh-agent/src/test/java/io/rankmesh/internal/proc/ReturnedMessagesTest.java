@@ -161,7 +161,7 @@ class ReturnedMessagesTest {
     LoggingTestKit.warn(
             "gone[0].any[0]: a message to "
                 + nobody.inbox()
-                + " was not delivered, and the sender's proc has ended: "
+                + " was not delivered, and the sender's proc has terminated: "
                 + new HopsExhausted())
         .withOccurrences(1)
         .expect(

@@ -18,10 +18,10 @@ import java.util.stream.StreamSupport;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * A snapshot of Akka's cluster state, by the names of the {@link Roster}.
+ * A snapshot of Akka's cluster state, with nodes named as in the {@link Roster}.
  *
  * @param members all members that are not down
- * @param unreachable those that any failure detector has lost
+ * @param unreachable the members that any failure detector reports as unreachable
  */
 record ClusterView(Roster roster, Map<String, Member> members, Set<String> unreachable) {
 
@@ -70,7 +70,7 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
     return member.hasRole(MeshRoles.SYSTEM);
   }
 
-  /** Returns which node has lost which. Akka reports that only in its internal view. */
+  /** Returns which node can't reach which. Akka exposes this only in its internal view. */
   static List<Loss> losses(Cluster cluster) {
     return CollectionConverters.asJava(cluster.readView().reachability().records()).stream()
         .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))

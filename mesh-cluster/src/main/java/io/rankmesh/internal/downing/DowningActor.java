@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the cluster at intervals and carries out the decisions of the {@link DowningStrategy}. */
+/** Periodically checks the cluster and carries out the decisions of the {@link DowningStrategy}. */
 final class DowningActor extends AbstractActorWithTimers {
   private static final Logger PROGRESS = LoggerFactory.getLogger("io.rankmesh.progress");
   private static final Duration IDLE = Duration.ofMillis(500);
@@ -63,7 +63,7 @@ final class DowningActor extends AbstractActorWithTimers {
   /**
    * Returns the props of the actor.
    *
-   * @param stableAfter how long a node must be lost before it is removed
+   * @param stableAfter how long a node must be unreachable before it is removed
    */
   static Props props(Duration stableAfter, LeaseSettings settings) {
     return Props.create(DowningActor.class, () -> new DowningActor(stableAfter, settings));
@@ -142,9 +142,9 @@ final class DowningActor extends AbstractActorWithTimers {
 
   private void down(Member member, boolean hasExited) {
     log.warning(
-        "node {} is removed from the cluster: {}",
+        "removing node {} from the cluster: {}",
         member.address(),
-        hasExited ? "its process has exited" : "it can't be reached, or reach others");
+        hasExited ? "its process has exited" : "it is unreachable, or can't reach other nodes");
     if (hasExited && member.hasRole(MeshRoles.HOST)) {
       leases.release(member.uniqueAddress());
     }
@@ -156,14 +156,14 @@ final class DowningActor extends AbstractActorWithTimers {
     if (waitsFor == Wait.CONTROL_PLANE) {
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
       log.warning(
-          "this node waits for the control plane {} for up to {} s. Restart"
+          "this node is waiting for the control plane {} for up to {} s. Restart"
               + " `mesh system` at the same address, or declare lost nodes stopped with `mesh down NODE`",
           lastVoters,
           grace.toSeconds());
     } else if (waitsFor == Wait.HOSTS) {
       log.warning(
-          "the control plane waits for {} for up to {} s: it has lost most hosts, which may still run"
-              + " their ranks. No rank moves and no node joins until then. If they have stopped, run"
+          "the control plane is waiting for {} for up to {} s: it has lost most hosts, which may still be running"
+              + " their ranks. Until then, ranks can't move and nodes can't join. If they have stopped, run"
               + " `mesh down NODE`",
           view.unreachable().stream()
               .filter(node -> !node.equals(self))
@@ -172,7 +172,7 @@ final class DowningActor extends AbstractActorWithTimers {
               .toList(),
           grace.toSeconds());
     } else {
-      PROGRESS.info("this node no longer waits");
+      PROGRESS.info("this node is no longer waiting");
     }
   }
 
@@ -188,7 +188,7 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /**
-   * The node can join the cluster of the sender as long as no host serves it. Otherwise two meshes
+   * The node can join the cluster of the sender as long as it has no hosts. Otherwise two meshes
    * would use the same address, and the sender exits.
    */
   private void onWaitingNode(WaitingNode node) {
@@ -217,7 +217,7 @@ final class DowningActor extends AbstractActorWithTimers {
 
   private void exit(String why) {
     if (!isExiting) {
-      log.error("node {} exits: {}", cluster.selfAddress(), why);
+      log.error("node {} is exiting: {}", cluster.selfAddress(), why);
     }
     isExiting = true;
     cluster.down(cluster.selfAddress());

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 
 /**
  * Decides what one node does about lost nodes (docs/adr/0008). A side with a quorum removes the
- * others. A side that the others could remove exits. Any other side waits, for at most the grace
+ * others. A side that the others could remove exits. Any other side waits, at most for the grace
  * period.
  */
 final class DowningStrategy {
@@ -28,7 +28,7 @@ final class DowningStrategy {
    * What this node knows.
    *
    * @param members the nodes of the roster that are not down
-   * @param exited members whose process has certainly exited
+   * @param exited members whose process is known to have exited
    */
   record Observation(Roster roster, Set<String> members, List<Loss> losses, Set<String> exited) {}
 
@@ -53,7 +53,7 @@ final class DowningStrategy {
    * Creates a strategy without lost nodes.
    *
    * @param self name of this node
-   * @param stableAfter how long a node must be lost without interruption
+   * @param stableAfter how long a node must be continuously unreachable
    */
   DowningStrategy(String self, Duration stableAfter, LeaseSettings leases) {
     this.self = self;
@@ -99,12 +99,12 @@ final class DowningStrategy {
   private Set<String> down(Observation seen, Set<String> side, long nowNs) {
     Roster roster = seen.roster();
     Set<String> voters = roster.voters();
-    // Even a certain exit does not reduce the number of voters without a majority of them.
+    // Even a confirmed exit removes a voter only if a majority of the voters agrees.
     Set<String> down = new TreeSet<>(seen.exited());
     down.removeIf(node -> voters.size() > 1 && voters.contains(node) && !roster.hasQuorum(side));
     boolean mayRemove =
         roster.hasQuorum(side) || roster.hasVeto(side) && lostOnlyNewcomers(roster, side);
-    // When a partition heals, nodes return one by one. The last ones get time, too.
+    // When a partition heals, nodes become reachable one by one. Give the last ones time, too.
     quorumSince = since(quorumSince, mayRemove, nowNs);
     if (side.contains(self) && (voters.contains(self) || voters.isEmpty())) {
       if (quorumSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
@@ -132,7 +132,7 @@ final class DowningStrategy {
       return Optional.of(
           roster.voters().size() > 1
               ? "it can't reach a majority of the control plane nodes"
-              : "it can reach neither the control plane nor most hosts");
+              : "it can reach neither the control plane nor a majority of the hosts");
     }
     return waitingSince
         .filter(since -> nowNs - since >= leases.grace().toNanos())

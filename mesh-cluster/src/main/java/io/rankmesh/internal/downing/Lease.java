@@ -11,9 +11,9 @@ import java.util.Set;
  * confirm that they have not seen the host downed. A renewal counts from the time when the host
  * sent its request, so delays only shorten it.
  *
- * <p>Most voters grant a lease. If the control plane is a single node, any nodes with a {@linkplain
- * Roster#hasVeto veto} extend one that has not expired, until the grace period after the last grant
- * is over. Not thread-safe.
+ * <p>A lease is granted by a majority of the voters. If the control plane is a single node, any
+ * nodes with a {@linkplain Roster#hasVeto veto} extend one that has not expired, until the grace
+ * period after the last grant has expired. Not thread-safe.
  */
 final class Lease {
   private final Map<String, Confirmation> confirmations = new HashMap<>();
@@ -36,7 +36,7 @@ final class Lease {
    * Adds the confirmation of a member, which may be the host itself.
    *
    * @param askedNs when the host sent the request
-   * @param settings those of the member; a lease never outlasts what a voter will wait for
+   * @param settings the member's settings; a lease never outlasts what a voter will wait for
    */
   void confirmed(String member, long askedNs, LeaseSettings settings, Roster roster, long nowNs) {
     confirmations.put(member, new Confirmation(askedNs, settings));

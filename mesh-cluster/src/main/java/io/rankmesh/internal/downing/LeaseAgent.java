@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Asks other members at intervals to confirm that this node is still a member, and replies to their
- * requests. The replies renew the {@link Lease}. They also show whom this node reaches itself,
+ * Periodically asks other members to confirm that this node is still a member, and replies to their
+ * requests. The replies renew the {@link Lease}. They also show which members this node can reach,
  * which Akka's failure detectors do not, because each node watches only nine others.
  */
 final class LeaseAgent {
@@ -66,7 +66,10 @@ final class LeaseAgent {
   record Confirmed(Confirm request, String sender, LeaseSettings settings, List<String> lostVoters)
       implements Command, MeshSerializable {}
 
-  /** The ranks of a host have stopped. If this is lost, the voter waits for the lease to expire. */
+  /**
+   * The ranks of a host have stopped. If this message is lost, the voter waits for the lease to
+   * expire.
+   */
   record Released(ClusterNode host) implements Command, MeshSerializable {}
 
   private record NextRound() implements Command {}
@@ -131,8 +134,8 @@ final class LeaseAgent {
     }
     view = ClusterView.of(state);
     if (isStandalone && settings.majority() == 1 && view.roster().voters().contains(self)) {
-      // The control plane has grown without --nodes. Most of its nodes could leave, and create a
-      // cluster.
+      // The control plane has grown without --nodes. A majority of its nodes could leave and form
+      // another cluster.
       majority = Math.max(majority, (view.roster().voters().size() + 1) / 2);
     }
     if (!lease.isHeld(System.nanoTime())) {
@@ -141,7 +144,7 @@ final class LeaseAgent {
     return publish();
   }
 
-  /** Sends requests, and returns to whom. */
+  /** Sends the requests, and returns their recipients. */
   private Set<String> ask() {
     long nowNs = System.nanoTime();
     boolean isHost = cluster.getSelfRoles().contains(MeshRoles.HOST);

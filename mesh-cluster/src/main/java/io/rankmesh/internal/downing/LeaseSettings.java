@@ -6,12 +6,12 @@ import io.rankmesh.protocol.settings.Settings;
 import java.time.Duration;
 
 /**
- * The terms of host leases, derived from those of the cluster.
+ * The terms of host leases, derived from the cluster settings.
  *
  * @param duration how long a renewal lasts
  * @param grace how long hosts may renew each other's leases without the control plane
- * @param majority how many control plane nodes must grant a lease, however few are members; those
- *     that have left may create another cluster
+ * @param majority how many control plane nodes must grant a lease, regardless of how many are
+ *     members; those that have left may create another cluster
  */
 public record LeaseSettings(Duration duration, Duration grace, int majority) {
   private static final int RENEWALS = 10;
@@ -20,7 +20,7 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
   /**
    * Reads the settings.
    *
-   * @throws IllegalArgumentException if a value is invalid; names its path
+   * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
   public static LeaseSettings from(Config config) {
     boolean isVoter = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);

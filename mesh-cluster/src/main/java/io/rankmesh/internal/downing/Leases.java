@@ -67,7 +67,7 @@ public final class Leases implements Extension, HostLease {
     release(cluster.selfUniqueAddress());
   }
 
-  /** Tells the voters that they need not wait for the lease of a host to expire. */
+  /** Notifies the voters that they need not wait for the lease of a host to expire. */
   void release(UniqueAddress host) {
     ClusterNode node = new ClusterNode(host.address().toString(), host.longUid());
     ClusterView.of(cluster.state()).members().values().stream()
@@ -75,12 +75,15 @@ public final class Leases implements Extension, HostLease {
         .forEach(voter -> LeaseAgent.send(system, voter, new LeaseAgent.Released(node)));
   }
 
-  /** Returns whether this control plane node has heard that the ranks of a host have stopped. */
+  /**
+   * Returns whether this control plane node has been notified that the ranks of a host have
+   * stopped.
+   */
   public boolean isReleased(ClusterNode host) {
     return state.released.contains(host);
   }
 
-  /** Returns how many control plane nodes this one needs, however few of them are members. */
+  /** Returns how many control plane nodes this one needs, regardless of how many are members. */
   public int majority() {
     return state.majority;
   }

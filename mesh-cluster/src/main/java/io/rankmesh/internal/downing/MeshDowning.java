@@ -15,7 +15,7 @@ import scala.jdk.javaapi.DurationConverters;
  * The downing provider of a standalone mesh. The side with the majority of the control plane nodes
  * continues, with all nodes that it can reach (docs/adr/0008).
  *
- * <p>In contrast to Akka's provider, only nodes that count for the majority remove others, and the
+ * <p>Unlike Akka's provider, only nodes that count toward the majority remove others, and the
  * cluster survives when two nodes die one after the other. The settings are Akka's: {@code
  * akka.cluster.split-brain-resolver.stable-after} and {@code akka.cluster.down-removal-margin}.
  */
@@ -29,7 +29,7 @@ public final class MeshDowning extends DowningProvider {
   /**
    * Called by Akka.
    *
-   * @throws IllegalArgumentException if a value is invalid; names its path
+   * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
   public MeshDowning(ActorSystem system) {
     Config config = system.settings().config();

@@ -14,14 +14,15 @@ import java.util.TreeSet;
  * Divides the nodes of a cluster into nodes that continue together and nodes that are lost, based
  * on reports of which node can't reach which.
  *
- * <p>The first step selects the most voters that have not lost each other; of several sets, the one
- * with the lowest names. Reports of other nodes never exclude a voter, but a spare voter is left
- * out if it alone has lost most other nodes. The second step adds the other nodes, starting with
- * those that have the fewest broken links. A node is left out if it has lost a selected node or a
- * selected node has lost it.
+ * <p>The first step selects the largest set of voters that can all reach each other; ties go to the
+ * set with the lowest names. Reports from other nodes never exclude a voter, but a spare voter is
+ * left out if it alone has lost most other nodes. The second step adds the other nodes, starting
+ * with those that have the fewest broken links. A node is left out if it can't reach a selected
+ * node or a selected node can't reach it.
  *
- * <p>As a result, earlier reports of a node that has died have no effect, and of two nodes that
- * have lost only each other, one stays. All nodes with the same reports reach the same decision.
+ * <p>As a result, earlier reports from a node that has died have no effect, and of two nodes that
+ * can reach everyone but each other, one stays. All nodes with the same reports reach the same
+ * decision.
  *
  * @param together nodes that continue
  * @param lost nodes that do not
@@ -61,7 +62,7 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
     return new PartitionDecision(together, lost);
   }
 
-  /** The pairs of nodes of which at least one has lost the other. */
+  /** The pairs of nodes of which at least one can't reach the other. */
   private static final class Conflicts {
     private final Map<String, Set<String>> of = new HashMap<>();
     private final Map<String, Set<String>> observers = new HashMap<>();
@@ -93,8 +94,8 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
     }
 
     /**
-     * Returns the most nodes that have no conflict; the first of several sets. Large clusters use a
-     * greedy search instead, which may find fewer.
+     * Returns the largest conflict-free set of nodes, or the first one if there is a tie. Large
+     * clusters use a greedy search instead, which may find a smaller set.
      */
     Set<String> most(List<String> sorted) {
       if (sorted.size() > FEW) {

@@ -44,7 +44,7 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
     return !isRefused && (isHeard || canBePaused());
   }
 
-  /** No network separates nodes on one machine, so a silent one is paused or lacks CPU time. */
+  /** No network separates nodes on one machine, so a silent one is paused or is starved of CPU. */
   private boolean canBePaused() {
     return probe.isOnThisMachine() && System.nanoTime() - heardNs < localPauseNs;
   }

@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Observes the process of another node through a connection to its port. When the process ends, its
- * machine closes the connection and refuses new ones. A paused process keeps the connection. A
- * machine that is off or cut off does not answer at all.
+ * Observes the process of another node through a connection to its port. When the process exits,
+ * its machine closes the connection and refuses new ones. A paused process keeps the connection. A
+ * machine that is off or cut off does not respond at all.
  *
- * <p>Call {@link #ask} at intervals. No method blocks. Not thread-safe.
+ * <p>Call {@link #ask} periodically. No method blocks. Not thread-safe.
  */
 public final class ProcessProbe {
   private static final Cleaner CLEANER = Cleaner.create();
@@ -32,13 +32,13 @@ public final class ProcessProbe {
   private CompletableFuture<Node> node;
   private final Connection connection = new Connection();
 
-  /** What the machine of the node has answered. */
+  /** How the node's machine has responded. */
   public enum Answer {
     /** The port accepts connections. */
     OPEN,
-    /** No process listens at the port, or a firewall rejects connections to it. */
+    /** No process listens on the port, or a firewall rejects connections to it. */
     REFUSED,
-    /** The machine has not answered yet, or no longer answers. */
+    /** The machine has not responded yet, or has stopped responding. */
     NONE
   }
 
@@ -81,7 +81,7 @@ public final class ProcessProbe {
 
   /**
    * Observes the node with this host name, which is resolved again while its machine does not
-   * answer. A container that is started again keeps its name, but gets another IP address.
+   * respond. A restarted container keeps its name, but gets another IP address.
    */
   public static ProcessProbe ofMovable(Address node) {
     return new ProcessProbe(node.getHost().orElseThrow(), node.getPort().orElseThrow(), true);
@@ -104,8 +104,8 @@ public final class ProcessProbe {
   }
 
   /**
-   * Returns whether the node has certainly exited: it was on this machine, and its port is free. A
-   * refused connection alone proves nothing, because a firewall refuses in the same way.
+   * Returns whether the node is known to have exited: it was on this machine, and its port is free.
+   * A refused connection alone proves nothing, because a firewall refuses in the same way.
    */
   public boolean hasExited() {
     if (!isOnThisMachine() || ask() != Answer.REFUSED) {
@@ -124,14 +124,14 @@ public final class ProcessProbe {
     return isFound() && node.join().isOnThisMachine();
   }
 
-  /** Returns the current answer of the node's machine; at first {@link Answer#NONE}. */
+  /** Returns the current response of the node's machine; initially {@link Answer#NONE}. */
   public Answer ask() {
     if (!isFound()) {
       resolveAgain();
       return Answer.NONE;
     }
     try {
-      // If the process has closed the connection, the second call begins a new one.
+      // If the process has closed the connection, the second call opens a new one.
       return isOpen() || isFound() && isOpen() ? Answer.OPEN : Answer.NONE;
     } catch (ConnectException e) {
       connection.run();
@@ -148,7 +148,7 @@ public final class ProcessProbe {
     }
   }
 
-  /** Returns whether the connection is open. Begins a new one if there is none. */
+  /** Returns whether the connection is open. Opens a new one if there is none. */
   private boolean isOpen() throws IOException {
     if (connection.channel == null) {
       connection.channel = SocketChannel.open();

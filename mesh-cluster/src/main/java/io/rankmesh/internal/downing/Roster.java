@@ -28,7 +28,7 @@ record Roster(List<Node> nodes) {
     UP,
     /** Leaving or down, but possibly still up for other nodes. */
     LEAVING,
-    /** Counts for no side in any roster. */
+    /** Does not count for any side in any roster. */
     GONE
   }
 
@@ -40,7 +40,7 @@ record Roster(List<Node> nodes) {
     }
   }
 
-  /** Returns whether these nodes may remove all others. */
+  /** Returns whether these nodes are allowed to remove all others. */
   boolean hasQuorum(Set<String> side) {
     return inside(side).outvote(outside(side));
   }
@@ -50,7 +50,7 @@ record Roster(List<Node> nodes) {
     return !outside(side).outvote(inside(side));
   }
 
-  /** Returns whether most voters are among these nodes. */
+  /** Returns whether these nodes include a majority of the voters. */
   boolean hasMostVoters(Set<String> side) {
     return inside(side).voters > outside(side).voters;
   }

@@ -120,7 +120,7 @@ final class Destinations {
       return added;
     }
 
-    /** Removes and returns the message that has waited longest, or null if none waits. */
+    /** Removes and returns the message that has waited longest, or null if none is waiting. */
     Outgoing nextWaiting() {
       Outgoing message = waiting.poll();
       if (message != null) {

@@ -18,12 +18,12 @@ import java.util.Optional;
  */
 public record Frame(
     long from, long to, long epoch, long echo, long ackNumber, long first, List<Parcel> parcels) {
-  /** The echo of a frame that renews no lease. */
+  /** The echo of a frame that does not renew the lease. */
   public static final long NO_ECHO = Long.MIN_VALUE;
 
   /**
-   * One message on a link. The first message that needs a name carries it, and later ones only its
-   * number.
+   * One message on a link. The first message that needs a name carries it, and later ones carry
+   * only its number.
    *
    * @param destination number of the destination in this epoch
    * @param newDestination the destination to which the number refers, if this message is the first
@@ -69,8 +69,8 @@ public record Frame(
     public static final long ANY_INCARNATION = -1;
 
     /**
-     * A port of the node itself, which receives messages for many recipients. As many messages may
-     * wait for it as for the whole link.
+     * A port of the node itself, which receives messages for many recipients. Its queue limit is
+     * that of the whole link.
      */
     public static final long OF_NODE = 0;
 

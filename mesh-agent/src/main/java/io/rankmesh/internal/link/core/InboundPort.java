@@ -15,7 +15,7 @@ public interface InboundPort {
    */
   Optional<UndeliverableReason> take(Payload payload, Inbox inbox);
 
-  /** Returns true if no waiting message will be handled any more. */
+  /** Returns true if waiting messages will never be handled. */
   default boolean isClosed() {
     return false;
   }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The receiver's state of a destination in one epoch. An actor must call {@link #begin} before it
- * handles each message. The methods that are not public are reserved for the receiver's thread.
+ * handles each message. The non-public methods are reserved for the receiver's thread.
  */
 public final class Inbox {
   private static final long SEALED = Long.MIN_VALUE;
@@ -44,11 +44,11 @@ public final class Inbox {
    *
    * @param now {@link System#nanoTime}
    * @return false if the message must not be handled, because it was returned to its sender or will
-   *     be sent again
+   *     be retransmitted
    */
   public boolean begin(long now) {
     if (!lease.holds(now)) {
-      lease.end();
+      lease.revoke();
       return false;
     }
     long seen = begun;
@@ -69,7 +69,7 @@ public final class Inbox {
    */
   public boolean isOpen(long now) {
     if (!lease.holds(now)) {
-      lease.end();
+      lease.revoke();
     }
     return !lease.isOver() && begun >= 0;
   }
@@ -133,7 +133,7 @@ public final class Inbox {
     return idle;
   }
 
-  /** Returns whether messages are waiting although their receiver has ended. */
+  /** Returns whether messages are waiting although their receiver has terminated. */
   private boolean isOver() {
     return endReported || port.isClosed() && count() < taken;
   }
@@ -198,7 +198,7 @@ public final class Inbox {
 
     /** Prevents all further messages from beginning. */
     void seal() {
-      lease.end();
+      lease.revoke();
       active.forEach(Inbox::seal);
     }
 

@@ -24,22 +24,22 @@ final class Lease {
     return given && !over && now - until < 0;
   }
 
-  /** Returns the remaining time, or a negative value if the lease does not hold. */
+  /** Returns the remaining time, or a negative value if the lease is not held. */
   long left(long now) {
     return holds(now) ? until - now : -1;
   }
 
   /**
-   * Lifts the time limit after the sender's process has ended. No message is returned any more, so
-   * handling may begin at any time.
+   * Lifts the time limit after the sender's process has exited. Messages can no longer be returned,
+   * so handling may begin at any time.
    */
   void free(long now) {
     length = Long.MAX_VALUE / 4;
     renew(now);
   }
 
-  /** Ends the lease for good, and with it the epoch. */
-  void end() {
+  /** Revokes the lease permanently, which ends the epoch. */
+  void revoke() {
     over = true;
   }
 
@@ -105,7 +105,7 @@ final class Lease {
       return safeFrom == Long.MIN_VALUE || now - safeFrom >= 0;
     }
 
-    /** Forgets all acks after the other node's process has ended. Its lease ended with it. */
+    /** Forgets all acks after the other node's process has exited, which also voids its lease. */
     void reset() {
       number = Long.MIN_VALUE;
       time = Frame.NO_ECHO;

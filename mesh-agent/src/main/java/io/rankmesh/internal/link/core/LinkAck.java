@@ -11,11 +11,11 @@ import java.util.List;
  *     another node
  * @param time when the ack was sent, by the receiver's clock
  * @param accepted number of the last message accepted; all earlier messages are accepted, too
- * @param resend whether later messages must be sent again, because they were lost or arrived
+ * @param resend whether later messages must be retransmitted, because they were lost or arrived
  *     without a lease
- * @param sealed whether the receiver has ended the epoch; it accepts no further message, and no
+ * @param sealed whether the receiver has sealed the epoch; it accepts no further message, and no
  *     waiting message will begin
- * @param answer whether the sender should send an echo soon
+ * @param echoRequested whether the sender should send an echo soon
  * @param rejects accepted messages that cannot be delivered, and the reasons
  * @param progress the number of messages begun, by destination
  */
@@ -27,10 +27,10 @@ public record LinkAck(
     long accepted,
     boolean resend,
     boolean sealed,
-    boolean answer,
+    boolean echoRequested,
     List<Reject> rejects,
     List<Progress> progress) {
-  /** Number of an ack to a frame that was meant for another node, which has ended. */
+  /** Number of an ack to a frame that was meant for another node, which has exited. */
   static final long NOT_ME = 0;
 
   /**

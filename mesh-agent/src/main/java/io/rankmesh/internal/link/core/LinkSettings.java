@@ -7,7 +7,7 @@ import java.time.Duration;
  * The settings in the section {@code mesh.link}, in messages, bytes and nanoseconds.
  *
  * @param delivery maximum time that a message may be in transit before it is returned
- * @param lease time after the sending of an echoed ack in which handling may begin
+ * @param lease how long after an echoed ack was sent handling may begin
  * @param queued maximum number of messages that are queued or in flight
  * @param bytes maximum total size of the messages whose handling has not begun
  * @param perDestination maximum number of messages to one destination that have not begun
@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param messageBytes maximum size of a payload
  * @param ackEvery number of messages after which an ack is sent immediately
  * @param ackDelay time after which an ack is sent for fewer messages
- * @param resendAfter initial time without an ack after which a frame is sent again
+ * @param resendAfter initial time without an ack after which a frame is retransmitted
  */
 public record LinkSettings(
     long delivery,
@@ -30,10 +30,10 @@ public record LinkSettings(
     int ackEvery,
     long ackDelay,
     long resendAfter) {
-  /** Safety factor for clocks that drift apart and for threads that are late. */
+  /** Safety factor for clock drift and scheduling delays. */
   private static final double DRIFT = 1.2;
 
-  /** Space in a frame of Artery for names, types and Artery's overhead. */
+  /** Space in an Artery frame for names, types and Artery's overhead. */
   private static final int ENVELOPE_BYTES = 8 * 1024;
 
   public LinkSettings {
@@ -50,7 +50,7 @@ public record LinkSettings(
    * Reads the settings.
    *
    * @param in the section {@code mesh.link}
-   * @param arteryFrame maximum size of a frame of Artery, in bytes
+   * @param arteryFrame maximum size of an Artery frame, in bytes
    * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
   public static LinkSettings from(Settings in, int arteryFrame) {
@@ -86,7 +86,7 @@ public record LinkSettings(
     return Math.max(1, queued / 2);
   }
 
-  /** Returns the time after which all leases renewed before have expired. */
+  /** Returns the time after which all leases renewed so far have expired. */
   public long fence() {
     return fence(lease);
   }

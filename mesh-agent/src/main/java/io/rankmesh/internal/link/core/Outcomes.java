@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Returns messages to their senders, and counts the outcomes of all messages of a link. The
- * counters continue when the other node is replaced.
+ * counters are not reset when the other node is replaced.
  */
 final class Outcomes {
   private final BiConsumer<Outgoing, UndeliverableReason> returned;
@@ -36,7 +36,7 @@ final class Outcomes {
 
   /**
    * Returns all messages of a closed link to their senders. Only messages that were never sent are
-   * certainly undelivered.
+   * known to be undelivered.
    */
   void returnAll(List<Outgoing> messages, UndeliverableReason why) {
     messages.forEach(message -> returnToSender(message, message.sent ? new Unknown() : why));

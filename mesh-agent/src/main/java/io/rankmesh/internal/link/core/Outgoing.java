@@ -38,7 +38,7 @@ public final class Outgoing {
   /**
    * Creates a message with the {@link CurrentHeaders}. A message to a port of the node has several
    * recipients. It has begun when all of them have begun to handle it. After the other node has
-   * accepted it, it may have begun in part.
+   * accepted it, it may have partially begun.
    *
    * @param postedAt time of posting, by the clock that the link uses
    * @param whenBegun called on any thread when the message has begun; not called if it is returned
@@ -68,8 +68,8 @@ public final class Outgoing {
   }
 
   /**
-   * Prepares the message for another epoch. A message that has begun in part counts as sent. Only
-   * an accepted message for several recipients can have begun in part.
+   * Prepares the message for another epoch. A message that has partially begun counts as sent. Only
+   * an accepted message for several recipients can have partially begun.
    */
   void again(boolean wasTaken) {
     begunInPart |= wasTaken && target.isOfNode();
@@ -89,7 +89,10 @@ public final class Outgoing {
     return new MessageEnvelope(sender, target.port(), payload, headers, hopsLeft);
   }
 
-  /** Returns the message as it is sent now. Artery serializes it later, on another thread. */
+  /**
+   * Returns the message in the form in which it is sent now. Artery serializes it later, on another
+   * thread.
+   */
   Parcel parcel() {
     return new Parcel(
         destination.number,

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The receiving end of a link. Accepts each message of an epoch once and in order, and acknowledges
- * progress to the sender.
+ * The receiving side of a link. Accepts each message of an epoch once and in order, and
+ * acknowledges progress to the sender.
  *
  * <p>A receiver that is not {@link #isBusy busy} may be discarded two leases after the last frame
  * or ack.
@@ -30,7 +30,7 @@ public final class Receiver {
 
   /**
    * Maximum number of rejects that the sender has not confirmed. No further message is accepted
-   * until then.
+   * until it does.
    */
   private static final int MAX_REJECTS = 1000;
 
@@ -52,7 +52,7 @@ public final class Receiver {
   private long ackNumber; // of the last ack
   private long ackNumberBefore; // of the last ack in an earlier epoch
   private long ackedAt;
-  private boolean answerSoon;
+  private boolean isAckDue;
   private boolean hasGap;
   private long gapReportedAt;
   private int unacked; // messages received since the last ack
@@ -79,13 +79,13 @@ public final class Receiver {
     begin(0);
   }
 
-  /** Returns the answer to a frame that was meant for a previous node at this address. */
+  /** Returns the reply to a frame that was meant for a previous node at this address. */
   public static LinkAck notMe(long self, Frame frame, long now) {
     return new LinkAck(
         self, frame.epoch(), LinkAck.NOT_ME, now, 0, false, false, false, List.of(), List.of());
   }
 
-  /** Accepts the messages of a frame that are next in order. {@link #ack} returns the answer. */
+  /** Accepts the messages of a frame that are next in order. {@link #ack} returns the reply. */
   public void onFrame(Frame frame, long now) {
     frameAt = now;
     if (frame.epoch() < epoch) {
@@ -94,9 +94,9 @@ public final class Receiver {
     if (frame.epoch() > epoch) {
       inboxes.seal();
       begin(frame.epoch());
-      answerSoon = true;
+      isAckDue = true;
     } else if (frame.parcels().isEmpty()) {
-      answerSoon |= frame.ackNumber() <= ackNumberBefore; // has received no ack of this epoch
+      isAckDue |= frame.ackNumber() <= ackNumberBefore; // has received no ack of this epoch
     }
     if (frame.to() == self && frame.echo() != Frame.NO_ECHO) {
       lease.renew(frame.echo());
@@ -118,7 +118,7 @@ public final class Receiver {
     if (now - gapReportedAt >= GAP_REPORT_INTERVAL) {
       gapReportedAt = now;
       hasGap = true;
-      answerSoon = true;
+      isAckDue = true;
     }
   }
 
@@ -156,7 +156,7 @@ public final class Receiver {
       unackedSince = unacked == 0 ? now : unackedSince;
       unacked += frame.parcels().size();
       // If no message is new, the sender has missed an ack.
-      answerSoon |= !isNew || unacked >= limits.ackEvery();
+      isAckDue |= !isNew || unacked >= limits.ackEvery();
     }
   }
 
@@ -174,7 +174,7 @@ public final class Receiver {
             () -> inbox.port.take(types[parcel.type()].payload(parcel.bytes()), inbox));
     if (why.isPresent()) {
       rejects.add(new Unconfirmed(new LinkAck.Reject(accepted, why.get()), nextAckNumber()));
-      answerSoon = true;
+      isAckDue = true;
     } else {
       inboxes.taken(inbox);
     }
@@ -185,7 +185,7 @@ public final class Receiver {
     seal();
     long keepAlive = limits.lease() / 5;
     boolean isDue =
-        answerSoon
+        isAckDue
             || unacked > 0 && now - unackedSince >= limits.ackDelay()
             || now - ackedAt >= limits.ackDelay() && inboxes.hasNewProgress()
             || now - ackedAt >= keepAlive && (inboxes.isBusy() || !rejects.isEmpty());
@@ -205,7 +205,7 @@ public final class Receiver {
             lease.left(now) < limits.lease() - 2 * keepAlive, // the last echo is old
             rejects.stream().map(Unconfirmed::reject).toList(),
             inboxes.report(ackNumber));
-    answerSoon = false;
+    isAckDue = false;
     hasGap = false;
     unacked = 0;
     ackedAt = now;
@@ -218,22 +218,22 @@ public final class Receiver {
 
   /** Returns true while {@link #ack} must be called every few milliseconds. */
   public boolean isBusy() {
-    return answerSoon || unacked > 0 || !rejects.isEmpty() || inboxes.isBusy();
+    return isAckDue || unacked > 0 || !rejects.isEmpty() || inboxes.isBusy();
   }
 
-  /** Stops this receiver after a failure. No accepted message begins any more. */
+  /** Stops this receiver after a failure. Accepted messages will no longer be handled. */
   public void close() {
     inboxes.seal();
   }
 
-  /** Returns the answer to a frame of an epoch whose receiver has failed and lost its state. */
+  /** Returns the reply to a frame of an epoch whose receiver has failed and lost its state. */
   public static LinkAck forgotten(long self, Frame frame, long now) {
     return new LinkAck(
         self, frame.epoch(), now, now, LinkAck.NOTHING, false, false, false, List.of(), List.of());
   }
 
   /**
-   * Lifts the lease after the sender's process has ended. Accepted messages may then begin at any
+   * Lifts the lease after the sender's process has exited. Accepted messages may then begin at any
    * time.
    */
   public void free(long now) {
@@ -254,7 +254,8 @@ public final class Receiver {
   }
 
   /**
-   * Ends the epoch if an actor tried to handle a message after the lease had expired (see package).
+   * Seals the epoch if an actor tried to handle a message after the lease had expired (see the
+   * package documentation).
    */
   private void seal() {
     if (lease.isOver() && !sealed) {

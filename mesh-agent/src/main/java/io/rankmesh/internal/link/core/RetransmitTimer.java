@@ -2,11 +2,11 @@ package io.rankmesh.internal.link.core;
 
 /**
  * Decides when a sender retransmits. If the other node reports missing messages, all messages in
- * flight are sent again. After a silence, a single frame is sent at increasing intervals until an
- * answer arrives.
+ * flight are retransmitted. After a timeout, a single probe frame is sent with exponential backoff
+ * until an ack arrives.
  */
 final class RetransmitTimer {
-  private static final long LONGEST = 10; // multiple of the first pause
+  private static final long LONGEST = 10; // multiple of the initial timeout
   private static final long NEVER = Long.MAX_VALUE;
 
   private final long first;
@@ -30,13 +30,13 @@ final class RetransmitTimer {
     probed = probing;
   }
 
-  /** Returns false while a single probe frame waits for its answer. */
+  /** Returns false while a single probe frame waits for its ack. */
   boolean maySend() {
     return !probed;
   }
 
   /**
-   * Processes an ack. Returns true if all messages in flight must be sent again.
+   * Processes an ack. Returns true if all messages in flight must be retransmitted.
    *
    * @param progress whether the ack accepts more messages than earlier acks
    * @param inFlight whether messages are still in flight
@@ -58,8 +58,8 @@ final class RetransmitTimer {
   }
 
   /**
-   * Returns true if the timeout has expired. The messages in flight are then sent again, starting
-   * with a single frame.
+   * Returns true if the timeout has expired. The messages in flight are then retransmitted,
+   * starting with a single frame.
    */
   boolean isDue(long now) {
     if (due == NEVER || now - due < 0) {
@@ -74,7 +74,7 @@ final class RetransmitTimer {
 
   /**
    * Resets the timer for a new epoch. A single frame is sent first, to probe whether the other node
-   * answers.
+   * responds.
    */
   void begin() {
     pause = first;
@@ -84,7 +84,7 @@ final class RetransmitTimer {
     probed = false;
   }
 
-  /** Returns true while the sender waits for the first answer, or for an answer after a silence. */
+  /** Returns true while the sender waits for the first ack, or for an ack after a timeout. */
   boolean isProbing() {
     return probing;
   }

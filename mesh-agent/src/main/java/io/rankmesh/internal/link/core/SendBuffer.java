@@ -74,11 +74,14 @@ final class SendBuffer {
     Destination destination = destinations.find(message.target());
     if (destination == null) {
       return overflow(
-          "messages to " + Destinations.TABLE + " destinations on the node are queued, the limit");
+          "messages to "
+              + Destinations.TABLE
+              + " destinations on the node are queued, which is the limit");
     }
     if (message.target().isOfNode() && destination.waiting.size() >= limits.queued()) {
       return overflow(
-          limits.queued() + " casts wait for members of the mesh, the limit of mesh.link.queue");
+          limits.queued()
+              + " casts are queued for members of the mesh, the limit of mesh.link.queue");
     }
     if (!message.target().isOfNode() && destination.open() >= limits.perDestination()) {
       return overflow(
@@ -90,7 +93,7 @@ final class SendBuffer {
   }
 
   /** Adds a message of an earlier epoch. The limits were already checked when it was posted. */
-  void addAgain(Outgoing message) {
+  void requeue(Outgoing message) {
     put(message, destinations.find(message.target()));
   }
 
@@ -177,8 +180,8 @@ final class SendBuffer {
   }
 
   /**
-   * Removes and returns the message that has waited longest at a destination, or null if none
-   * waits.
+   * Removes and returns the message that has waited longest at a destination, or null if none is
+   * waiting.
    */
   private Outgoing take(Destination destination) {
     Outgoing message = destination.nextWaiting();
@@ -204,8 +207,8 @@ final class SendBuffer {
   }
 
   /**
-   * Assigns numbers to payload types. Usually few types exist; with many, numbers are reused in
-   * turn.
+   * Assigns numbers to payload types. There are usually few types; otherwise numbers are reused
+   * round-robin.
    */
   static final class TypeNumbers {
     static final int TABLE = 256;

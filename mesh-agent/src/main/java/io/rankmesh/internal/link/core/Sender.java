@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * The sending end of a link. Each posted message has exactly one outcome: the receiver begins to
+ * The sending side of a link. Each posted message has exactly one outcome: the receiver begins to
  * handle it, or it is returned.
  *
  * <p>Times are in nanoseconds of any monotonic clock. Not thread-safe.
@@ -40,8 +40,8 @@ public final class Sender {
   private State state = State.IDLE;
   private UndeliverableReason down;
   private SendBuffer buffer;
-  private boolean answerDue;
-  private long answeredAt;
+  private boolean isEchoDue;
+  private long lastAckAt;
   private long lastPosted;
   private long probeAt;
 
@@ -76,10 +76,10 @@ public final class Sender {
       return;
     }
     if (buffer.isEmpty()) {
-      if (buffer.accepted() > 0 && now - answeredAt >= limits.lease()) {
+      if (buffer.accepted() > 0 && now - lastAckAt >= limits.lease()) {
         reopen(); // the other node may have discarded the state of an idle link
       }
-      answeredAt = now;
+      lastAckAt = now;
     }
     if (state == State.IDLE) {
       state = State.OPENING;
@@ -88,18 +88,16 @@ public final class Sender {
     full.ifPresent(why -> outcomes.returnToSender(message, why));
   }
 
-  /**
-   * Returns the next frame to send, or null if nothing is due or the other node must answer first.
-   */
+  /** Returns the next frame to send, or null if nothing is due or an ack is awaited. */
   public Frame frame(long now) {
     List<Parcel> messages =
         down == null && retransmit.maySend() ? buffer.send(outcomes) : List.of();
     boolean probes = down != null && now - probeAt >= 0 && now - lastPosted < PROBED_FOR;
-    if (messages.isEmpty() && !answerDue && !probes) {
+    if (messages.isEmpty() && !isEchoDue && !probes) {
       return null;
     }
     probeAt = probes ? now + PROBE_INTERVAL : probeAt;
-    answerDue = false;
+    isEchoDue = false;
     if (!messages.isEmpty()) {
       retransmit.sent(now);
       outcomes.frames++;
@@ -111,25 +109,25 @@ public final class Sender {
   /** Processes an ack from the other node. */
   public void onAck(LinkAck ack, long now) {
     if (ack.epoch() != epoch || formerPeers.contains(ack.from())) {
-      answerDue |= down != null && ack.from() == peer; // alive, but in an older epoch
+      isEchoDue |= down != null && ack.from() == peer; // alive, but in an older epoch
       return;
     }
     boolean isOther = peer != 0 && ack.from() != peer;
     if (ack.number() == LinkAck.NOT_ME) {
-      if (isOther) { // proven only by an answer to a frame for the known process
+      if (isOther) { // proven only by an ack of a frame for the known process
         closeForGood(now);
       }
     } else if (!isOther && echo.onAck(ack, now)) {
       peer = ack.from();
-      onAnswer(ack, now);
+      onValidAck(ack, now);
     }
   }
 
-  private void onAnswer(LinkAck ack, long now) {
+  private void onValidAck(LinkAck ack, long now) {
     down = null;
     state = State.OPEN;
-    answeredAt = now;
-    answerDue |= ack.answer();
+    lastAckAt = now;
+    isEchoDue |= ack.echoRequested();
     if (ack.accepted() < buffer.accepted()) {
       closeForNow(new NodeUnreachable(address), now); // it has lost the state of this link
       return;
@@ -137,7 +135,7 @@ public final class Sender {
     boolean progress = ack.accepted() > buffer.accepted();
     buffer.settle(ack, outcomes);
     if (ack.sealed()) {
-      sendAllAgain(now);
+      retransmitAll(now);
     } else if (retransmit.onAck(ack, progress, buffer.inFlight() > 0, now)) {
       buffer.goBack();
     }
@@ -147,7 +145,7 @@ public final class Sender {
   public void tick(long now) {
     Outgoing oldest = buffer.oldest();
     long age = oldest == null ? 0 : now - oldest.postedAt;
-    long silence = buffer.isEmpty() ? 0 : now - answeredAt;
+    long silence = buffer.isEmpty() ? 0 : now - lastAckAt;
     echo.hold(isLeaving || age >= limits.delivery() - limits.fence());
     if (isLeaving && echo.isSafe(now)) {
       closeForGood(now);
@@ -159,7 +157,7 @@ public final class Sender {
   }
 
   /**
-   * Closes the link because the node's process has definitely ended. It handles no further
+   * Closes the link because the node's process has definitely exited. It handles no further
    * messages.
    */
   public void onEnded(long uid, long now) {
@@ -180,8 +178,8 @@ public final class Sender {
   }
 
   /**
-   * Closes the link after the node has left the cluster. Its process may still run and hold a
-   * lease, so the link closes only when that lease has expired.
+   * Closes the link after the node has left the cluster. Its process may still be running and hold
+   * a lease, so the link closes only when that lease has expired.
    */
   public void onRemoved(long uid, long now) {
     if (uid == peer) {
@@ -234,7 +232,7 @@ public final class Sender {
   }
 
   /**
-   * Closes the link because the other node's process has ended. Its messages go back to their
+   * Closes the link because the other node's process has exited. Its messages are returned to their
    * senders, and new ones are refused.
    */
   private void closeForGood(long now) {
@@ -246,8 +244,8 @@ public final class Sender {
   }
 
   /**
-   * Closes the link until the other node answers. Its messages go back to their senders, and new
-   * ones are refused.
+   * Closes the link until the other node responds. Its messages are returned to their senders, and
+   * new ones are refused.
    */
   private void closeForNow(UndeliverableReason why, long now) {
     close(State.DOWN, new NodeUnreachable(address), why, now);
@@ -263,11 +261,11 @@ public final class Sender {
   }
 
   /**
-   * Sends all messages again in a new epoch after the receiver has sealed the current one. None of
+   * Retransmits all messages in a new epoch after the receiver has sealed the current one. None of
    * them has begun or will begin in the old epoch. The exception is a message for several
-   * recipients, which may have begun in part.
+   * recipients, which may have partially begun.
    */
-  private void sendAllAgain(long now) {
+  private void retransmitAll(long now) {
     Outgoing oldest = buffer.oldest();
     long due = oldest == null ? now : oldest.postedAt;
     int accepted = buffer.waiting();
@@ -279,7 +277,7 @@ public final class Sender {
         message.postedAt = due; // time in a mailbox does not count towards the delivery timeout
       }
       message.again(wasTaken);
-      buffer.addAgain(message);
+      buffer.requeue(message);
     }
   }
 

@@ -3,8 +3,9 @@
  *
  * <p>A link is unidirectional. The {@link io.rankmesh.internal.link.core.Sender} numbers its
  * messages and keeps each one until the other node reports that handling has begun. The {@link
- * io.rankmesh.internal.link.core.Receiver} accepts each number once, in order. The transport below
- * keeps the order but may lose messages silently, as Artery does when a connection breaks.
+ * io.rankmesh.internal.link.core.Receiver} accepts each number once, in order. The underlying
+ * transport preserves order but may lose messages silently, as Artery does when a connection
+ * breaks.
  *
  * <p>Four rules make each outcome final:
  *
@@ -17,7 +18,7 @@
  *       lease is checked at that moment, too. A message whose lease expired while it was in a
  *       mailbox is not handled.
  *   <li><b>Seal.</b> If the lease expires while messages are waiting, the receiver ends the epoch
- *       and reports exactly which messages have begun. The sender sends the others again in the
+ *       and reports exactly which messages have begun. The sender retransmits the others in the
  *       next epoch, in the same order.
  *   <li><b>Epoch.</b> Each reopening of the link increases the epoch. Frames and acks of older
  *       epochs have no effect.

@@ -53,7 +53,7 @@ public final class StackReader {
   private final WorldId world;
   private final List<Seen> actors = new ArrayList<>(); // of the requested ranks
   private final RankSet ranks; // those in this JVM
-  private final List<AskProgress> questions;
+  private final List<AskProgress> asks;
   private final Map<Long, ThreadInfo> threads = new HashMap<>();
   private final Map<Long, GuardedActor> actorOn = new HashMap<>(); // by thread, of all worlds
 
@@ -107,8 +107,8 @@ public final class StackReader {
     }
     this.ranks = RankSet.of(here);
     this.now = System.nanoTime();
-    this.questions =
-        Casts.get(system).questions(world).stream()
+    this.asks =
+        Casts.get(system).asks(world).stream()
             .filter(question -> !question.actor().equals(ActorLedger.AGENT))
             .toList();
     for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
@@ -134,7 +134,7 @@ public final class StackReader {
     actors.forEach(seen -> all.add(activity(seen)));
     all.addAll(ranksWithoutActors);
     all.addAll(userThreads());
-    return WorldStacks.merge(world, List.of(new WorldStacks(world, all, questions))).limited();
+    return WorldStacks.merge(world, List.of(new WorldStacks(world, all, asks))).limited();
   }
 
   private boolean isStuck(Seen seen) {
@@ -210,7 +210,7 @@ public final class StackReader {
    */
   private Optional<AskProgress> owed(String actor, int rank) {
     List<AskProgress> newestFirst =
-        questions.stream()
+        asks.stream()
             .filter(question -> question.actor().equals(actor))
             .sorted(Comparator.comparing(AskProgress::age))
             .toList();

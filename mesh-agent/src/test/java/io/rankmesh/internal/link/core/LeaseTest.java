@@ -34,7 +34,7 @@ class LeaseTest {
   @DisplayName("RT-5: an ended lease is never renewed")
   void isNeverRenewedOnceEnded() {
     lease.renew(1000);
-    lease.end();
+    lease.revoke();
     lease.renew(2000);
     assertThat(lease.holds(2001)).isFalse();
     assertThat(lease.isOver()).isTrue();

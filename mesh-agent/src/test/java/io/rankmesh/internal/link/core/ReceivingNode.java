@@ -90,11 +90,11 @@ final class ReceivingNode implements Directory {
     Link link = links.computeIfAbsent(frame.from(), from -> new Link());
     link.usedAt = machine.now();
     link.receiver.onFrame(frame, machine.now());
-    answer(frame.from(), link);
+    echoRequested(frame.from(), link);
     tickLater(frame.from(), link);
   }
 
-  private void answer(long sender, Link link) {
+  private void echoRequested(long sender, Link link) {
     LinkAck ack = link.receiver.ack(machine.now());
     if (ack != null) {
       link.usedAt = machine.now();
@@ -112,7 +112,7 @@ final class ReceivingNode implements Directory {
   private void tick(long sender, Link link) {
     link.ticks = false;
     if (links.get(sender) == link) {
-      answer(sender, link);
+      echoRequested(sender, link);
       tickLater(sender, link);
     }
   }

@@ -26,7 +26,7 @@ final class Texts {
             ack.accepted(),
             ack.resend() ? " resend" : "",
             ack.sealed() ? " sealed" : "",
-            ack.answer() ? " answer" : "",
+            ack.echoRequested() ? " answer" : "",
             ack.rejects().stream().map(LinkAck.Reject::number).toList(),
             ack.progress().stream()
                 .map(p -> p.destination() + ":" + p.begun() + (p.ended() ? "!" : ""))

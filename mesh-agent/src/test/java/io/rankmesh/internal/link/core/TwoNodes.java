@@ -134,7 +134,7 @@ final class TwoNodes {
     ledger.step(() -> "receiver " + uid + " starts");
     isRemoved = false;
     Machine machine = new Machine(timeline, random);
-    receiving = new ReceivingNode(uid, machine, random, limits, ledger, this::answer);
+    receiving = new ReceivingNode(uid, machine, random, limits, ledger, this::echoRequested);
     for (int i = 0; i < PORTS - 2; i++) {
       receiving.open(target(i), random.nextInt(4) == 0).beBusy(random.nextInt(4) / 8.0);
     }
@@ -151,7 +151,7 @@ final class TwoNodes {
     sending = new SendingNode(uid, machine, random, limits, ledger, there::send);
   }
 
-  private void answer(long to, LinkAck ack) {
+  private void echoRequested(long to, LinkAck ack) {
     back.send(new Addressed(to, ack));
   }
 
