@@ -13,10 +13,6 @@
   <name>Rankmesh :: Agent</name>
   <description>What runs on hosts and procs: HostAgent, ProcAgent, actor types.</description>
 
-  <properties>
-    <mesh.javadoc.excluded>none</mesh.javadoc.excluded>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>

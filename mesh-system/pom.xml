@@ -13,10 +13,6 @@
   <name>Rankmesh :: System</name>
   <description>The control plane: worlds, supervision, address book, SystemActor.</description>
 
-  <properties>
-    <mesh.javadoc.excluded>none</mesh.javadoc.excluded>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>

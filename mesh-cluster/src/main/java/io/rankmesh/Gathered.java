@@ -1,7 +1,7 @@
 package io.rankmesh;
 
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ValueMesh;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
           .ifPresentOrElse(rank -> ofRanks.put(rank, failure), () -> others.add(failure));
     }
     return Stream.concat(
-            WorldProblems.of(ofRanks.keySet()).groups().stream()
+            RootCauses.of(ofRanks.keySet()).groups().stream()
                 .map(group -> ofRanks.get(group.first()) + group.others()),
             others.stream())
         .toList();

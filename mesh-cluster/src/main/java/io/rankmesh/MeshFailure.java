@@ -2,7 +2,7 @@ package io.rankmesh;
 
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.Problem;
-import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.rootcause.RootCauses;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -76,7 +76,7 @@ public final class MeshFailure extends RuntimeException {
                 rank.isPresent()
                     && problem.groups().noneMatch(group -> group.ranks().contains(rank.get())));
     Map<FailureGroup, List<MemberFailure>> byKind = new LinkedHashMap<>();
-    WorldProblems.of(failures.stream().map(MemberFailure::ofRank).toList()).problems().stream()
+    RootCauses.of(failures.stream().map(MemberFailure::ofRank).toList()).problems().stream()
         .sorted(concernedFirst)
         .flatMap(Problem::groups)
         .forEach(group -> byKind.put(group, equal.get(group.first().kind())));

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The allowed dependencies between modules and packages, and forbidden calls. */
@@ -42,20 +43,24 @@ class ArchitectureTest {
           "protocol", packages("actor..", "topology..", "admin..", "protocol.."),
           "agent",
               packages(
+                  "stacks",
                   "internal.link..",
                   "internal.cast..",
                   "internal.proc..",
                   "internal.host..",
                   "internal.code..",
                   "internal.process.."),
-          "system", packages("internal.controlplane.."),
+          "system", packages("rootcause", "internal.controlplane.."),
           "cluster",
               new String[] {
                 "io.rankmesh",
                 ROOT + "internal.client..",
                 ROOT + "internal.ask..",
                 ROOT + "internal.supervision..",
-                ROOT + "internal.node..",
+                ROOT + "internal.diagnosis..",
+                ROOT + "internal.launch..",
+                ROOT + "internal.membership..",
+                ROOT + "internal.store..",
                 ROOT + "internal.discovery..",
                 ROOT + "internal.downing.."
               },
@@ -77,7 +82,9 @@ class ArchitectureTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "io.rankmesh.internal.controlplane.core",
+        "io.rankmesh.internal.controlplane.core..",
+        "io.rankmesh.rootcause",
+        "io.rankmesh.stacks",
         "io.rankmesh.internal.host.core",
         "io.rankmesh.internal.link.core",
         "io.rankmesh.internal.proc.core"
@@ -94,13 +101,16 @@ class ArchitectureTest {
                 "io.rankmesh.topology..",
                 "io.rankmesh.actor..",
                 "io.rankmesh.admin..",
+                "io.rankmesh.rootcause",
                 core))
         .check(MAIN);
   }
 
   @Test
   void knowsEveryCorePackageInTheRuleAboutThem() {
-    assertThat(MAIN.that(resideInAPackage("..core..")).stream().map(JavaClass::getPackageName))
+    assertThat(
+            MAIN.that(resideInAPackage("..core..")).stream()
+                .map(type -> type.getPackageName().replaceFirst("[.]core[.].*", ".core")))
         .containsOnly(
             "io.rankmesh.internal.controlplane.core",
             "io.rankmesh.internal.host.core",
@@ -180,7 +190,14 @@ class ArchitectureTest {
   /** API types only refer to other API types. */
   @Test
   void showsOnlyTheApiInPublicSignatures() {
-    List<String> api = List.of("io.rankmesh", ROOT + "actor", ROOT + "topology", ROOT + "admin");
+    List<String> api =
+        List.of(
+            "io.rankmesh",
+            ROOT + "actor",
+            ROOT + "topology",
+            ROOT + "admin",
+            ROOT + "rootcause",
+            ROOT + "stacks");
     List<String> others =
         MAIN.that(resideInAnyPackage(api.toArray(new String[0]))).stream()
             .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
@@ -215,6 +232,27 @@ class ArchitectureTest {
   @Test
   void hasNoCycleAmongInternalPackages() {
     slices().matching("io.rankmesh.internal.(**)").should().beFreeOfCycles().check(MAIN);
+  }
+
+  /** Java 17 has no exhaustive switch over a sealed type. */
+  @ParameterizedTest
+  @CsvSource({
+    "internal.controlplane.SystemActor, internal.controlplane.Command",
+    "internal.proc.agent.ProcAgent, internal.proc.Command"
+  })
+  void handlesEveryCommand(String actor, String commands) {
+    assertThat(MAIN.get(ROOT + actor).getReferencedClassObjects())
+        .map(literal -> literal.getValue().getName())
+        .containsAll(
+            Stream.of(MAIN.get(ROOT + commands).reflect().getPermittedSubclasses())
+                .map(Class::getName)
+                .toList());
+  }
+
+  @Test
+  void describesEveryPackage() {
+    assertThat(MAIN.stream().map(JavaClass::getPackageName).distinct())
+        .allSatisfy(name -> assertThat(MAIN.contain(name + ".package-info")).as(name).isTrue());
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.rankmesh.hanging.Chained.Command;
 import io.rankmesh.hanging.Chained.Params;
 import io.rankmesh.hanging.Chained.Step;
 import io.rankmesh.hanging.Chained.Way;
+import io.rankmesh.stacks.ActorWaits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
@@ -78,7 +79,7 @@ class ChainedRanksTest {
               .singleElement()
               .asString()
               .startsWith("Chained.java:");
-          assertThat(stacks.actorWaits().deadlock()).isEmpty();
+          assertThat(ActorWaits.of(stacks).deadlock()).isEmpty();
         });
   }
 
@@ -90,7 +91,7 @@ class ChainedRanksTest {
     Waiting.untilAsserted(
         () -> {
           WorldStacks stacks = stacks(world);
-          assertThat(stacks.actorWaits().deadlock())
+          assertThat(ActorWaits.of(stacks).deadlock())
               .containsExactlyInAnyOrder(
                   world.proc(1).actor("worker", 0), world.proc(5).actor("worker", 0));
           assertThat(stacks.activities().get(0).ranks().stream().boxed()).isSubsetOf(1, 5);

@@ -18,6 +18,7 @@ import io.rankmesh.hanging.Hanging.Params;
 import io.rankmesh.hanging.Hanging.Step;
 import io.rankmesh.hanging.Hanging.Update;
 import io.rankmesh.hanging.Hanging.Way;
+import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
@@ -290,7 +291,7 @@ class HangingRanksTest {
 
     assertThat(first.ranks()).isEqualTo(RankSet.range(1, 2));
     assertThat(((Activity.Program) first.activity()).doing()).startsWith("waits");
-    assertThat(stacks(spec).outliers()).isEmpty();
+    assertThat(StackAnalysis.outliers(stacks(spec))).isEmpty();
     kill(spec);
   }
 
@@ -304,7 +305,7 @@ class HangingRanksTest {
     Waiting.until(
         "the suspended rank",
         () ->
-            stacks(spec).outliers().stream()
+            StackAnalysis.outliers(stacks(spec)).stream()
                 .map(RankActivity::ranks)
                 .toList()
                 .equals(List.of(RankSet.range(1, 2))));

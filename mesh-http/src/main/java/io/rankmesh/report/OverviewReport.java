@@ -7,6 +7,7 @@ import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -106,7 +107,7 @@ public final class OverviewReport {
     Set<Integer> ranks = new LinkedHashSet<>();
     world.problems().problems().forEach(problem -> ranks.add(problem.first().rank()));
     outliers(world).forEach(odd -> odd.ranks().stream().forEach(ranks::add));
-    stacks(world).flatMap(WorldStacks::slowest).ifPresent(slowest -> ranks.add(slowest.rank()));
+    stacks(world).flatMap(StackAnalysis::slowest).ifPresent(slowest -> ranks.add(slowest.rank()));
     states(world).entrySet().stream()
         .filter(state -> !state.getValue().isWell())
         .forEach(state -> ranks.add(state.getKey()));
@@ -315,7 +316,7 @@ public final class OverviewReport {
         .with("pending", world.pending().stream().map(WorldReport::json).toList())
         .with("problems", ProblemsReport.json(world))
         .with("odd", outliers(world).stream().map(StacksReport.Outlier::json).toList())
-        .with("slowest", stacks(world).flatMap(WorldStacks::slowest).map(StacksReport::json));
+        .with("slowest", stacks(world).flatMap(StackAnalysis::slowest).map(StacksReport::json));
   }
 
   private static Json json(HostRow row) {

@@ -1,7 +1,6 @@
 package io.rankmesh.report;
 
 import io.rankmesh.admin.JournalEntry;
-import io.rankmesh.admin.SystemProjection;
 import io.rankmesh.admin.WorldEvent;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,12 @@ package io.rankmesh.report;
 
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.ActorWaits;
 import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.stacks.ActorWaits;
+import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -33,7 +34,7 @@ public final class StacksReport {
 
   private StacksReport(WorldStacks stacks, boolean full) {
     this.stacks = stacks;
-    this.waits = stacks.actorWaits();
+    this.waits = ActorWaits.of(stacks);
     this.full = full;
   }
 
@@ -50,7 +51,7 @@ public final class StacksReport {
             .with("activities", stacks.activities().stream().map(report::json).toList())
             .with("questions", stacks.asks().stream().map(StacksReport::json).toList())
             .with("deadlock", report.waits.deadlock().stream().map(StacksReport::name).toList())
-            .with("slowest", stacks.slowest().map(StacksReport::json));
+            .with("slowest", StackAnalysis.slowest(stacks).map(StacksReport::json));
     return new Report(Words.printable(report.text()), json);
   }
 
@@ -67,7 +68,7 @@ public final class StacksReport {
             deadlock(),
             String.join("\n", activities),
             String.join("\n", questions()),
-            stacks.slowest().map(this::text).orElse("")));
+            StackAnalysis.slowest(stacks).map(this::text).orElse("")));
   }
 
   /** Returns which actors wait for each other, such as {@code a waits for b, which waits for a}. */
@@ -165,7 +166,7 @@ public final class StacksReport {
 
   static List<Outlier> outliers(WorldStacks stacks) {
     StacksReport report = new StacksReport(stacks, false);
-    return stacks.outliers().stream().map(one -> report.outlier(one)).toList();
+    return StackAnalysis.outliers(stacks).stream().map(one -> report.outlier(one)).toList();
   }
 
   private Outlier outlier(RankActivity one) {
@@ -187,7 +188,7 @@ public final class StacksReport {
 
   /** Returns the slowest rank of a world in one line, if there is one. */
   static Optional<String> slowest(WorldStacks stacks) {
-    return stacks.slowest().map(new StacksReport(stacks, false)::text);
+    return StackAnalysis.slowest(stacks).map(new StacksReport(stacks, false)::text);
   }
 
   private String text(RankActivity one, Activity.Actor actor) {
@@ -287,7 +288,7 @@ public final class StacksReport {
             missing);
   }
 
-  private String text(WorldStacks.SlowestRank slow) {
+  private String text(StackAnalysis.SlowestRank slow) {
     return "slowest: %s[%s].%s was the last to answer %s of %s questions, after %s (half of the others: %s)"
         .formatted(
             stacks.world(),
@@ -352,7 +353,7 @@ public final class StacksReport {
         .with("medianMs", question.medianTime().toMillis());
   }
 
-  static Json json(WorldStacks.SlowestRank slow) {
+  static Json json(StackAnalysis.SlowestRank slow) {
     return new Json()
         .with("rank", slow.rank())
         .with("actor", slow.actor())

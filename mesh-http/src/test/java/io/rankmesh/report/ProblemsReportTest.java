@@ -11,6 +11,7 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
@@ -79,7 +80,7 @@ class ProblemsReportTest {
                 List.of())
             .with(
                 new WorldProblems(
-                    WorldProblems.of(List.of(failure(1, brokenPipe()))).problems(),
+                    RootCauses.of(List.of(failure(1, brokenPipe()))).problems(),
                     0,
                     Optional.of(new WorldProblems.Restarts(1, 3, Duration.ofMinutes(5))),
                     Optional.empty()));
@@ -106,7 +107,7 @@ class ProblemsReportTest {
             List.of())
         .with(
             new WorldProblems(
-                WorldProblems.of(failures).problems(),
+                RootCauses.of(failures).problems(),
                 0,
                 Optional.of(new WorldProblems.Restarts(3, 3, Duration.ofMinutes(5))),
                 Optional.of(NOON.plusSeconds(30))));

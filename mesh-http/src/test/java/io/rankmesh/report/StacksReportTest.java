@@ -7,6 +7,7 @@ import io.rankmesh.admin.Activity.State;
 import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -103,7 +104,7 @@ class StacksReportTest {
   private static String text(List<RankActivity> activities, AskProgress... questions) {
     WorldId world = new WorldId("train");
     return StacksReport.of(
-            WorldStacks.merge(
+            StackAnalysis.merge(
                 world, List.of(new WorldStacks(world, activities, List.of(questions)))),
             false)
         .text();

@@ -36,7 +36,7 @@ public record AskProgress(
     Optional<ActorId> caller) {
 
   /** Merges the reports of several nodes about one question. */
-  static AskProgress merge(List<AskProgress> parts) {
+  public static AskProgress merge(List<AskProgress> parts) {
     AskProgress first = parts.get(0);
     AskProgress last =
         parts.stream().max(Comparator.comparing(AskProgress::slowestTime)).orElseThrow();

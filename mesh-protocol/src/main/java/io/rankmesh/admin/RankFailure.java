@@ -31,6 +31,25 @@ public record RankFailure(
 
   private static final int MAX_LINE = 200;
 
+  private static final int SIGKILL = 9;
+
+  private static final Pattern PEER =
+      Pattern.compile(
+          "connection ?(was |has been |is |already )?(refused|reset|closed|aborted|lost|loss|failure)"
+              + "|broken ?pipe|socket (is )?closed|closedchannel|(?-i:[Pp]eers?(?![a-z]))"
+              + "|no route to host|(host|network) is unreachable"
+              + "|connect(ion)?(exception|error|reseterror)|closed (the )?connection|disconnect"
+              + "|timed?[ -]?out|deadline.?exceeded|no answer|did not (answer|respond|join)"
+              + "|can't (answer|be reached)|could not be delivered"
+              + "|service unavailable|(?-i:UNAVAILABLE)|bad gateway"
+              + "|\\bremote (end|side|host|process)|\\bcancell?ed|cancellation|interrupted"
+              + "|\\b(worker|process|node|actor|rank|server)( \\S+)? (has |is |was )?"
+              + "(died|gone|lost|crashed|failure|went away|terminated)"
+              + "|dist(backend|network|store)error|\\bnccl|\\bgloo"
+              + "|processgroup|rendezvous|tcpstore|the world (was|no longer)|barrier|collective"
+              + "|heartbeat",
+          Pattern.CASE_INSENSITIVE);
+
   private static final Pattern NAMED =
       Pattern.compile(
           "(proc |actor )?(?<name>(?<proc>[\\w-]+\\[\\d+])(\\.[\\w-]+\\[\\d+])?):? (?<why>.*)");
@@ -135,7 +154,21 @@ public record RankFailure(
 
   /** Returns whether the error is about another process, such as a broken connection. */
   public boolean isAboutPeer() {
-    return RootCauses.isAboutPeer(this);
+    return PEER.matcher(errorText()).find();
+  }
+
+  /**
+   * Returns the text that describes the error: the exception, or else the last output. Empty for a
+   * process that was killed, because its output does not explain its exit.
+   */
+  public String errorText() {
+    if (health instanceof ProcHealth.Exited exited
+        && (exited.exit().outcome() instanceof ProcExit.Outcome.OutOfMemory
+            || exited.exit().outcome() instanceof ProcExit.Outcome.Signaled signaled
+                && signaled.signal() == SIGKILL)) {
+      return "";
+    }
+    return thrown.map(StackTrace::error).orElseGet(() -> String.join("\n", output()));
   }
 
   /** Returns the exit code of a process as a shell reports it. */

@@ -3,14 +3,13 @@ package io.rankmesh.admin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The failures of a world since it was last LIVE, with the probable cause first. {@link RootCauses}
- * describes how the cause is found. If the world is LIVE again, these are the failures from which
- * it has recovered.
+ * The failures of a world since it was last LIVE, with the probable cause first. {@code
+ * io.rankmesh.rootcause.RootCauses} describes how the cause is found. If the world is LIVE again,
+ * these are the failures from which it has recovered.
  *
  * @param problems the causes, each with the failures that follow from it
  * @param omitted number of further failed ranks whose failures were discarded because there were
@@ -38,16 +37,6 @@ public record WorldProblems(
 
   public static WorldProblems none() {
     return NONE;
-  }
-
-  /** Finds the causes of failures. The order of the failures has no effect. */
-  public static WorldProblems of(Collection<RankFailure> failures) {
-    return ofGroups(FailureGroup.of(failures));
-  }
-
-  /** Finds the causes of failures that are already grouped. */
-  public static WorldProblems ofGroups(Collection<FailureGroup> failures) {
-    return new WorldProblems(RootCauses.of(failures), 0, Optional.empty(), Optional.empty());
   }
 
   public boolean isEmpty() {

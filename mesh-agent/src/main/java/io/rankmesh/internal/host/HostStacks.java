@@ -12,6 +12,7 @@ import io.rankmesh.internal.process.ProcessState;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +59,9 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
         .thenRun(
             () -> {
               List<WorldStacks> all = parts.stream().map(CompletableFuture::join).toList();
-              request.replyTo().tell(WorldStacks.merge(request.world(), all).limited());
+              request
+                  .replyTo()
+                  .tell(StackAnalysis.limited(StackAnalysis.merge(request.world(), all)));
             });
   }
 

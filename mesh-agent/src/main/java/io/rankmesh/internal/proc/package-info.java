@@ -1,10 +1,9 @@
 /**
- * The agent of one rank. It starts, stops and supervises the actors of the rank, and routes
- * messages by name.
+ * The agent of one rank. This package has what its parts share: the setup, the settings and the
+ * commands.
  *
- * <p>{@link io.rankmesh.internal.proc.agent.ProcAgent} receives the messages of the agent. {@code
- * ActorLifecycle} starts and stops actors, and {@code ProcStop} ends the proc. {@code Supervisor}
- * reports failures. Messages by name go through {@code Router} to the port of an actor, {@code
- * LocalPort}, or to a link. Package {@code core} contains the decisions.
+ * <p>{@code agent} receives the messages, {@code lifecycle} runs the user's actors, {@code
+ * messaging} routes messages by name, and {@code inspection} reads stacks. {@code core} contains
+ * the decisions, without Akka.
  */
 package io.rankmesh.internal.proc;

@@ -9,6 +9,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.cli.client.RankOutput;
 import io.rankmesh.report.ProblemsReport;
+import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.time.Instant;
@@ -157,7 +158,7 @@ final class RankFailures {
       return;
     }
     causes.forEach(this::log);
-    WorldProblems problems = WorldProblems.of(failures.values());
+    WorldProblems problems = RootCauses.of(failures.values());
     int all = spec.shape().size();
     if (causes.isEmpty() && (failures.size() > 1 || failFast && !failures.isEmpty() && all > 1)) {
       log(

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.SystemProjection;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.report.OverviewReport;
+import io.rankmesh.report.SystemProjection;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;

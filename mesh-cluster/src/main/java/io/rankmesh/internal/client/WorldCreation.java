@@ -17,10 +17,10 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,7 +185,7 @@ public final class WorldCreation {
         : Behaviors.receive(Command.class)
             .onMessage(Received.class, received -> onChanges(changes(received)))
             .onMessage(TimedOut.class, over -> onTimedOut(over.why()))
-            .onMessage(CausesOverdue.class, overdue -> giveUp(WorldProblems.of(losses).toString()))
+            .onMessage(CausesOverdue.class, overdue -> giveUp(RootCauses.of(losses).toString()))
             .onMessage(CheckProgress.class, check -> onCheckProgress())
             .onMessage(Checked.class, this::onChecked)
             .onMessage(Snapped.class, this::onLive)
@@ -268,7 +268,7 @@ public final class WorldCreation {
       RankFailure loss = RankFailure.ofProc(lost.proc(), lost.health(), Instant.now(), "", 0);
       losses.add(loss);
       if (!loss.isAboutPeer()) {
-        return Optional.of(WorldProblems.of(losses).toString());
+        return Optional.of(RootCauses.of(losses).toString());
       }
       if (losses.size() == 1) {
         timers.startSingleTimer(new CausesOverdue(), client.settings().lateReportTimeout());

@@ -31,6 +31,7 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
@@ -197,7 +198,7 @@ public final class Inspector {
     }
     List<WorldStacks> all = new ArrayList<>(answers);
     all.add(new WorldStacks(world.world(), others, List.of()));
-    return WorldStacks.merge(world.world(), all);
+    return StackAnalysis.merge(world.world(), all);
   }
 
   private CompletableFuture<MeshLinks> links(SystemSnapshot system) {

@@ -19,6 +19,7 @@ import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
+import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -134,7 +135,8 @@ public final class StackReader {
     actors.forEach(seen -> all.add(activity(seen)));
     all.addAll(ranksWithoutActors);
     all.addAll(userThreads());
-    return WorldStacks.merge(world, List.of(new WorldStacks(world, all, asks))).limited();
+    return StackAnalysis.limited(
+        StackAnalysis.merge(world, List.of(new WorldStacks(world, all, asks))));
   }
 
   private boolean isStuck(Seen seen) {

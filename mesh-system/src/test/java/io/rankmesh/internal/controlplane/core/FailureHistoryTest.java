@@ -3,7 +3,6 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.FailureHistory;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
@@ -11,6 +10,8 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.rootcause.FailureHistory;
+import io.rankmesh.rootcause.RootCauses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -167,7 +168,7 @@ class FailureHistoryTest {
 
     assertThat(history.all()).hasSize(FailureHistory.MOST_KINDS);
     assertThat(history.omitted()).isEqualTo(101 - FailureHistory.MOST_KINDS);
-    assertThat(WorldProblems.ofGroups(history.all()).first().map(RankFailure::rank)).contains(0);
+    assertThat(RootCauses.ofGroups(history.all()).first().map(RankFailure::rank)).contains(0);
   }
 
   private void aWorldOfTwo(Recovery recovery) {

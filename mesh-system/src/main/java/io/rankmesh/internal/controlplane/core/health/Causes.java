@@ -1,13 +1,14 @@
 package io.rankmesh.internal.controlplane.core.health;
 
 import io.rankmesh.admin.FailedActor;
-import io.rankmesh.admin.FailureHistory;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.rootcause.FailureHistory;
+import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ActorId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,7 +36,7 @@ public final class Causes {
   /** Returns the failures of a world since it was last LIVE. */
   static WorldProblems problems(WorldState world) {
     FailureHistory failures = world.failures();
-    WorldProblems problems = WorldProblems.ofGroups(failures.all());
+    WorldProblems problems = RootCauses.ofGroups(failures.all());
     return new WorldProblems(
         problems.problems(),
         failures.omitted(),

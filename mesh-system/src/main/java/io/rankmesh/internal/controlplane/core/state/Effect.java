@@ -3,7 +3,6 @@ package io.rankmesh.internal.controlplane.core.state;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
@@ -64,14 +63,14 @@ public sealed interface Effect {
   /** Asks the host to stop all its procs and then shut down. */
   record StopHost(HostNode host, Duration timeout) implements Effect {}
 
-  /** Calls {@link Worlds#deadlineOver} after the given time. */
+  /** Calls {@code Worlds.deadlineOver} after the given time. */
   record StartDeadline(Deadline deadline, Duration after) implements Effect {}
 
-  /** Cancels the call of {@link Worlds#deadlineOver} for this deadline. */
+  /** Cancels the call of {@code Worlds.deadlineOver} for this deadline. */
   record CancelDeadline(Deadline deadline) implements Effect {}
 
   /**
-   * Calls {@link Worlds#ownerLost} if this subscriber does not subscribe or renew its subscription
+   * Calls {@code Worlds.ownerLost} if this subscriber does not subscribe or renew its subscription
    * in time.
    */
   record AwaitOwner(ProcAddress subscriber) implements Effect {}

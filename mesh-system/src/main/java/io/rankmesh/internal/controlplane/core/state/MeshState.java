@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.RecordVersion;
@@ -22,7 +21,7 @@ import java.util.TreeSet;
 /**
  * The state of the control plane that all decisions share, and the effects of the current input.
  *
- * <p>An input changes this state and {@linkplain #emit emits} effects. {@link Worlds#takeEffects}
+ * <p>An input changes this state and {@linkplain #emit emits} effects. {@code Worlds.takeEffects}
  * returns them.
  */
 public final class MeshState {

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.FailureHistory;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.host.HostNode;
@@ -10,6 +9,7 @@ import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.rootcause.FailureHistory;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;

@@ -1,10 +1,14 @@
-package io.rankmesh.admin;
+package io.rankmesh.stacks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.Activity.Actor;
 import io.rankmesh.admin.Activity.State;
-import io.rankmesh.admin.WorldStacks.SlowestRank;
+import io.rankmesh.admin.AskProgress;
+import io.rankmesh.admin.RankActivity;
+import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.stacks.StackAnalysis.SlowestRank;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -16,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class WorldStacksTest {
+class StackAnalysisTest {
   private static final WorldId TRAIN = new WorldId("train");
 
   private static Actor actor(State state, String frame, boolean blocksOthers) {
@@ -82,7 +86,7 @@ class WorldStacksTest {
     Actor idle = actor(State.IDLE, "", false);
 
     WorldStacks merged =
-        WorldStacks.merge(TRAIN, List.of(stacks(on(0, 4, idle, 7)), stacks(on(4, 8, idle, 3))));
+        StackAnalysis.merge(TRAIN, List.of(stacks(on(0, 4, idle, 7)), stacks(on(4, 8, idle, 3))));
 
     assertThat(merged.activities())
         .containsExactly(
@@ -99,7 +103,7 @@ class WorldStacksTest {
     Actor holder = actor(State.WAITING, "holder", true);
 
     WorldStacks merged =
-        WorldStacks.merge(
+        StackAnalysis.merge(
             TRAIN,
             List.of(
                 stacks(
@@ -135,9 +139,9 @@ class WorldStacksTest {
       all.add(on(rank, rank + 1, busy, 2));
     }
 
-    WorldStacks limited = stacks(all.toArray(RankActivity[]::new)).limited();
+    WorldStacks limited = StackAnalysis.limited(stacks(all.toArray(RankActivity[]::new)));
 
-    assertThat(limited.activities().stream().mapToInt(RankActivity::size).sum())
+    assertThat(limited.activities().stream().mapToInt(StackAnalysis::size).sum())
         .isLessThan(128 * 1024);
     assertThat(RankSet.of(limited.activities().stream().flatMapToInt(one -> one.ranks().stream())))
         .isEqualTo(RankSet.range(0, 1000));
@@ -149,7 +153,7 @@ class WorldStacksTest {
     List<AskProgress> questions =
         IntStream.range(0, 10).mapToObj(i -> answered(i, i < 8 ? 3 : i - 8, 900, 100)).toList();
 
-    assertThat(new WorldStacks(TRAIN, List.of(), questions).slowest())
+    assertThat(StackAnalysis.slowest(new WorldStacks(TRAIN, List.of(), questions)))
         .contains(
             new SlowestRank(3, "trainer", 8, 10, Duration.ofMillis(900), Duration.ofMillis(100)));
   }
@@ -160,7 +164,7 @@ class WorldStacksTest {
     List<AskProgress> questions =
         IntStream.range(0, 12).mapToObj(i -> answered(i, i % 4, 900, 100)).toList();
 
-    assertThat(new WorldStacks(TRAIN, List.of(), questions).slowest()).isEmpty();
+    assertThat(StackAnalysis.slowest(new WorldStacks(TRAIN, List.of(), questions))).isEmpty();
   }
 
   @Test
@@ -182,7 +186,7 @@ class WorldStacksTest {
             Optional.empty());
 
     WorldStacks merged =
-        WorldStacks.merge(
+        StackAnalysis.merge(
             TRAIN,
             List.of(
                 new WorldStacks(TRAIN, List.of(), List.of(here)),
@@ -213,7 +217,7 @@ class WorldStacksTest {
     RankActivity others = on(20, 99, actor(State.IDLE, "", false), 9);
 
     WorldStacks merged =
-        WorldStacks.merge(
+        StackAnalysis.merge(
             TRAIN,
             List.of(
                 new WorldStacks(
@@ -222,7 +226,7 @@ class WorldStacksTest {
                     List.of(request(3, 7), request(7, 12)))));
 
     assertThat(merged.activities()).startsWith(last).endsWith(others);
-    ActorWaits waits = merged.actorWaits();
+    ActorWaits waits = ActorWaits.of(merged);
     assertThat(waits.heldUpBy(last)).containsExactly(trainer(3), trainer(7));
     assertThat(waits.awaitedBy(first)).containsExactly(trainer(7));
     assertThat(waits.awaitedBy(others)).isEmpty();
@@ -235,7 +239,7 @@ class WorldStacksTest {
     RankActivity both = on(3, 5, actor(State.IDLE, "onFetch", false), 9);
 
     WorldStacks merged =
-        WorldStacks.merge(
+        StackAnalysis.merge(
             TRAIN, List.of(new WorldStacks(TRAIN, List.of(both), List.of(request(3, 4)))));
 
     assertThat(merged.activities())
@@ -251,7 +255,7 @@ class WorldStacksTest {
     RankActivity holder = on(12, 13, actor(State.BUSY, "c", true), 9);
 
     WorldStacks merged =
-        WorldStacks.merge(
+        StackAnalysis.merge(
             TRAIN,
             List.of(
                 new WorldStacks(
@@ -259,7 +263,7 @@ class WorldStacksTest {
                     List.of(holder, one, other),
                     List.of(request(1, 3), request(3, 7), request(7, 3), request(7, 12)))));
 
-    assertThat(merged.actorWaits().deadlock()).containsExactly(trainer(3), trainer(7));
+    assertThat(ActorWaits.of(merged).deadlock()).containsExactly(trainer(3), trainer(7));
     assertThat(merged.activities()).endsWith(holder);
   }
 
@@ -270,12 +274,12 @@ class WorldStacksTest {
     RankActivity isBlocked = on(7, 8, actor(State.BLOCKED, "b", Optional.of(trainer(3)), false), 9);
 
     WorldStacks merged =
-        WorldStacks.merge(
+        StackAnalysis.merge(
             TRAIN,
             List.of(new WorldStacks(TRAIN, List.of(asks, isBlocked), List.of(request(3, 7)))));
 
-    assertThat(merged.actorWaits().deadlock()).containsExactly(trainer(3), trainer(7));
-    assertThat(merged.actorWaits().heldUpBy(asks)).containsExactly(trainer(7));
+    assertThat(ActorWaits.of(merged).deadlock()).containsExactly(trainer(3), trainer(7));
+    assertThat(ActorWaits.of(merged).heldUpBy(asks)).containsExactly(trainer(7));
   }
 
   @Test
@@ -285,7 +289,7 @@ class WorldStacksTest {
     RankActivity other = on(7, 8, actor(State.IDLE, "", false), 9);
 
     WorldStacks merged =
-        WorldStacks.merge(
+        StackAnalysis.merge(
             TRAIN,
             List.of(
                 new WorldStacks(
@@ -293,8 +297,8 @@ class WorldStacksTest {
                     List.of(busy, other),
                     List.of(request(3, 3), request(3, 7), request(7, 3), request(7, 7)))));
 
-    assertThat(merged.actorWaits().deadlock()).isEmpty();
-    assertThat(merged.actorWaits().heldUpBy(busy)).containsExactly(trainer(7));
+    assertThat(ActorWaits.of(merged).deadlock()).isEmpty();
+    assertThat(ActorWaits.of(merged).heldUpBy(busy)).containsExactly(trainer(7));
     assertThat(merged.activities()).startsWith(busy);
   }
 

@@ -1,5 +1,9 @@
-package io.rankmesh.admin;
+package io.rankmesh.stacks;
 
+import io.rankmesh.admin.Activity;
+import io.rankmesh.admin.AskProgress;
+import io.rankmesh.admin.RankActivity;
+import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -30,6 +34,10 @@ public final class ActorWaits {
 
   private final WorldId world;
   private final SortedMap<ActorId, Set<ActorId>> awaited = new TreeMap<>();
+
+  public static ActorWaits of(WorldStacks stacks) {
+    return new ActorWaits(stacks.world(), stacks.activities(), stacks.asks());
+  }
 
   ActorWaits(
       WorldId world, Collection<RankActivity> activities, Collection<AskProgress> questions) {

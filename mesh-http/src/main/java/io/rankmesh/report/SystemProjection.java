@@ -1,9 +1,20 @@
-package io.rankmesh.admin;
+package io.rankmesh.report;
 
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.StackTrace;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.Change;
+import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.rootcause.FailureHistory;
+import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
@@ -238,7 +249,7 @@ public final class SystemProjection {
     }
 
     WorldSnapshot snapshot() {
-      WorldProblems problems = WorldProblems.ofGroups(failures.all());
+      WorldProblems problems = RootCauses.ofGroups(failures.all());
       boolean isSame = problems.problems().equals(last.problems());
       return new WorldSnapshot(
               id, shape, status, labels, hosts(), List.copyOf(procs.values()), pendingRanks())

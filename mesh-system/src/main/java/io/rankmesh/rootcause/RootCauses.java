@@ -1,5 +1,11 @@
-package io.rankmesh.admin;
+package io.rankmesh.rootcause;
 
+import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.admin.Problem;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.WorldProblems;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +35,7 @@ import java.util.regex.Pattern;
  * <p>Causes are ordered by time. The loss of a host and a process that stands still are detected
  * late, so they count as earlier. No failure is left out.
  */
-final class RootCauses {
+public final class RootCauses {
   /** How much later than its symptom a cause may be reported. */
   private static final Duration LATE = Duration.ofSeconds(10);
 
@@ -39,27 +45,8 @@ final class RootCauses {
   /** A failed actor does not end its proc, so it does not explain much later ends of procs. */
   private static final Duration ACTOR_EFFECT = Duration.ofMinutes(1);
 
-  private static final int SIGKILL = 9;
-
   /** Minimum ratio at which the more frequent of two kinds of errors may follow from the other. */
   private static final int CROWD = 3;
-
-  private static final Pattern PEER =
-      Pattern.compile(
-          "connection ?(was |has been |is |already )?(refused|reset|closed|aborted|lost|loss|failure)"
-              + "|broken ?pipe|socket (is )?closed|closedchannel|(?-i:[Pp]eers?(?![a-z]))"
-              + "|no route to host|(host|network) is unreachable"
-              + "|connect(ion)?(exception|error|reseterror)|closed (the )?connection|disconnect"
-              + "|timed?[ -]?out|deadline.?exceeded|no answer|did not (answer|respond|join)"
-              + "|can't (answer|be reached)|could not be delivered"
-              + "|service unavailable|(?-i:UNAVAILABLE)|bad gateway"
-              + "|\\bremote (end|side|host|process)|\\bcancell?ed|cancellation|interrupted"
-              + "|\\b(worker|process|node|actor|rank|server)( \\S+)? (has |is |was )?"
-              + "(died|gone|lost|crashed|failure|went away|terminated)"
-              + "|dist(backend|network|store)error|\\bnccl|\\bgloo"
-              + "|processgroup|rendezvous|tcpstore|the world (was|no longer)|barrier|collective"
-              + "|heartbeat",
-          Pattern.CASE_INSENSITIVE);
 
   private static final Pattern OWN_DEFECT =
       Pattern.compile(
@@ -74,7 +61,17 @@ final class RootCauses {
 
   private RootCauses() {}
 
-  static List<Problem> of(Collection<FailureGroup> failures) {
+  /** Finds the causes of failures. The order of the failures has no effect. */
+  public static WorldProblems of(Collection<RankFailure> failures) {
+    return ofGroups(FailureGroup.of(failures));
+  }
+
+  /** Finds the causes of failures that are already grouped. */
+  public static WorldProblems ofGroups(Collection<FailureGroup> failures) {
+    return new WorldProblems(problems(failures), 0, Optional.empty(), Optional.empty());
+  }
+
+  private static List<Problem> problems(Collection<FailureGroup> failures) {
     Optional<Instant> firstEnd =
         failures.stream()
             .filter(group -> group.first().actor().isEmpty())
@@ -91,7 +88,7 @@ final class RootCauses {
     for (FailureGroup group : sorted) {
       if (named(group, sorted).isPresent()) {
         aboutRank.add(group);
-      } else if (isAboutPeer(group.first())) {
+      } else if (group.first().isAboutPeer()) {
         aboutPeer.add(group);
       } else {
         causes.put(group, new ArrayList<>());
@@ -174,7 +171,7 @@ final class RootCauses {
         group.first().actor().isPresent()
             || group.first().health() instanceof ProcHealth.Exited exited
                 && exited.exit().outcome() instanceof ProcExit.Outcome.Exited;
-    return hasEndedItself && !OWN_DEFECT.matcher(error(group.first())).find();
+    return hasEndedItself && !OWN_DEFECT.matcher(group.first().errorText()).find();
   }
 
   private static boolean isAtSameTime(FailureGroup cause, FailureGroup symptom) {
@@ -189,7 +186,7 @@ final class RootCauses {
   private static Optional<FailureGroup> named(
       FailureGroup group, Collection<FailureGroup> failures) {
     RankFailure failure = group.first();
-    Matcher names = OTHER_RANK.matcher(error(failure));
+    Matcher names = OTHER_RANK.matcher(failure.errorText());
     while (names.find()) {
       boolean isOfWorld =
           names.group(1) == null || names.group(1).equals(failure.proc().world().name());
@@ -210,30 +207,8 @@ final class RootCauses {
   /** An error can name a rank that fails because of it, so the order of symptoms matters. */
   private static boolean isExplanation(FailureGroup named, FailureGroup symptom) {
     return !named.equals(symptom)
-        && (isAboutPeer(named.first())
+        && (named.first().isAboutPeer()
             ? named.first().at().isBefore(symptom.first().at())
             : mayCause(named, symptom));
-  }
-
-  /** Returns whether the error of a failure is about another process. */
-  static boolean isAboutPeer(RankFailure failure) {
-    return PEER.matcher(error(failure)).find();
-  }
-
-  /**
-   * Returns the text that may name a peer: the exception, or else the last output. A process that
-   * was killed did not end because of what it has printed.
-   */
-  private static String error(RankFailure failure) {
-    if (failure.health() instanceof ProcHealth.Exited exited
-        && (exited.exit().outcome() instanceof ProcExit.Outcome.OutOfMemory
-            || exited.exit().outcome() instanceof ProcExit.Outcome.Signaled signaled
-                && signaled.signal() == SIGKILL)) {
-      return "";
-    }
-    return failure
-        .thrown()
-        .map(StackTrace::error)
-        .orElseGet(() -> String.join("\n", failure.output()));
   }
 }

@@ -1,5 +1,7 @@
-package io.rankmesh.admin;
+package io.rankmesh.rootcause;
 
+import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.topology.RankSet;
 import java.time.Instant;
 import java.util.BitSet;

@@ -1,7 +1,14 @@
-package io.rankmesh.admin;
+package io.rankmesh.rootcause;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.admin.Problem;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.StackTrace;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cause among the failures of a world (FA-1). */
-class WorldProblemsTest {
+class RootCausesTest {
   private static final WorldId TRAIN = new WorldId("train");
   private static final Instant NOON = Instant.parse("2026-11-21T12:00:00Z");
 
@@ -40,7 +47,7 @@ class WorldProblemsTest {
     }
     Collections.shuffle(failures, new Random(repetition.getCurrentRepetition()));
 
-    WorldProblems problems = WorldProblems.of(failures);
+    WorldProblems problems = RootCauses.of(failures);
 
     assertThat(problems.first().orElseThrow().rank()).isEqualTo(17);
     assertThat(problems.problems()).hasSize(1);
@@ -62,7 +69,7 @@ class WorldProblemsTest {
   @DisplayName("FA-1: the loss of a host comes before the failures that were reported earlier")
   void aLostHostExplainsTheOthers() {
     WorldProblems problems =
-        WorldProblems.of(
+        RootCauses.of(
             List.of(
                 exited(0, 0, "java.lang.Error: no more input"),
                 exited(1, 10, "java.io.IOException: Broken pipe"),
@@ -80,7 +87,7 @@ class WorldProblemsTest {
   @DisplayName("FA-1: a failure that names another failed rank follows from it")
   void aNamedRankIsTheCause() {
     WorldProblems problems =
-        WorldProblems.of(
+        RootCauses.of(
             List.of(
                 actorFailed(0, 0, "shop.NoAnswer: train[2].loader[0]: failed: no such table"),
                 actorFailed(1, 5, "shop.NoAnswer: rank 2 is gone"),
@@ -97,7 +104,7 @@ class WorldProblemsTest {
   @DisplayName("FA-1: a cause that names one of its victims stays the cause")
   void aNamedVictimIsNoCause() {
     WorldProblems problems =
-        WorldProblems.of(
+        RootCauses.of(
             List.of(
                 exited(3, 0, "java.lang.Error: no data for rank 0"),
                 exited(0, 50, "java.net.SocketException: Connection reset")));
@@ -118,7 +125,7 @@ class WorldProblemsTest {
     }
     Collections.shuffle(failures, new Random(repetition.getCurrentRepetition()));
 
-    WorldProblems problems = WorldProblems.of(failures);
+    WorldProblems problems = RootCauses.of(failures);
 
     assertThat(problems.first().orElseThrow().rank()).isEqualTo(17);
     assertThat(problems.problems()).hasSize(1);
@@ -135,7 +142,7 @@ class WorldProblemsTest {
     }
     failures.add(exited(40, 900, "RuntimeError: record 4711 is broken"));
 
-    assertThat(WorldProblems.of(failures).problems())
+    assertThat(RootCauses.of(failures).problems())
         .singleElement()
         .extracting(problem -> problem.first().rank())
         .isEqualTo(40);
@@ -150,7 +157,7 @@ class WorldProblemsTest {
     }
     failures.add(exited(0, 500, "RuntimeError: no results"));
 
-    assertThat(WorldProblems.of(failures).first().orElseThrow().rank()).isEqualTo(1);
+    assertThat(RootCauses.of(failures).first().orElseThrow().rank()).isEqualTo(1);
   }
 
   @Test
@@ -162,7 +169,7 @@ class WorldProblemsTest {
     }
     failures.add(exited(8, 500, "java.lang.Error: a"));
 
-    assertThat(WorldProblems.of(failures).problems())
+    assertThat(RootCauses.of(failures).problems())
         .extracting(problem -> problem.first().rank())
         .containsExactly(0, 8);
   }
@@ -173,7 +180,7 @@ class WorldProblemsTest {
     ProcExit.Outcome silent = new ProcExit.Outcome.Silent(Duration.ofSeconds(20));
 
     WorldProblems problems =
-        WorldProblems.of(
+        RootCauses.of(
             List.of(
                 exited(0, 0, "shop.NoInput: none for 5 s"),
                 exited(1, 10, "shop.NoInput: none for 5 s"),
@@ -186,7 +193,7 @@ class WorldProblemsTest {
   @DisplayName("FA-1: independent causes are both listed, in order of time")
   void independentCausesAreListed() {
     WorldProblems problems =
-        WorldProblems.of(
+        RootCauses.of(
             List.of(
                 exited(1, 3_000, "java.lang.Error: b"),
                 lost(0, killed(new ProcExit.Outcome.OutOfMemory(), "connection refused"), 2_000),
@@ -201,7 +208,7 @@ class WorldProblemsTest {
   @DisplayName("FA-1: without another cause, the first broken connection is the cause")
   void aSymptomWithoutACauseIsListed() {
     WorldProblems problems =
-        WorldProblems.of(
+        RootCauses.of(
             List.of(
                 exited(1, 10, "java.net.ConnectException: Connection refused"),
                 exited(0, 20, "java.util.concurrent.TimeoutException"),
@@ -217,7 +224,7 @@ class WorldProblemsTest {
   @DisplayName("FA-1: an actor that failed long ago does not explain the end of a process")
   void anOldFailureOfAnActorComesLast() {
     WorldProblems problems =
-        WorldProblems.of(
+        RootCauses.of(
             List.of(
                 actorFailed(0, 0, "java.lang.Error: replaced since"),
                 lost(1, killed(new ProcExit.Outcome.Signaled(9), ""), 3_600_000)));
@@ -250,7 +257,7 @@ class WorldProblemsTest {
   @DisplayName("FA-1: errors about peers follow from an earlier failure")
   void errorsAboutPeersAreSymptoms(String error) {
     WorldProblems problems =
-        WorldProblems.of(List.of(exited(1, 0, error), exited(2, 500, "ValueError: no data")));
+        RootCauses.of(List.of(exited(1, 0, error), exited(2, 500, "ValueError: no data")));
 
     assertThat(problems.first().orElseThrow().rank()).isEqualTo(2);
   }
@@ -290,7 +297,7 @@ class WorldProblemsTest {
   @DisplayName("FA-1: the time between the first and the last failure includes those that follow")
   void theDurationIncludesWhatFollows() {
     WorldProblems problems =
-        WorldProblems.of(
+        RootCauses.of(
             List.of(
                 exited(0, 0, "java.lang.Error: a"),
                 exited(1, 800, "java.io.IOException: Broken pipe")));

@@ -1,0 +1,4 @@
+/**
+ * Starts, guards and stops the user actors of a proc, and provides the threads on which they run.
+ */
+package io.rankmesh.internal.proc.lifecycle;

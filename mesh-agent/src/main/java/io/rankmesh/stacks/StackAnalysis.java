@@ -1,0 +1,292 @@
+package io.rankmesh.stacks;
+
+import io.rankmesh.admin.Activity;
+import io.rankmesh.admin.AskProgress;
+import io.rankmesh.admin.RankActivity;
+import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Merges reports on what ranks are doing, and finds the ranks that hold up the others. */
+public final class StackAnalysis {
+  /** Maximum size of a report that is sent, in characters, far below Artery's frame of 256 KiB. */
+  private static final int MAX_CHARS = 96 * 1024;
+
+  private static final int MAX_ASKS = 100;
+
+  private static final Duration LONG = Duration.ofSeconds(10);
+
+  /** A rank counts as slow if it was the last to answer at least this many questions. */
+  private static final int MIN_LAST = 5;
+
+  private StackAnalysis() {}
+
+  /**
+   * A rank that is the last to answer most questions.
+   *
+   * @param times number of questions that it was the last to answer
+   * @param of number of questions that were counted
+   * @param time how long it typically takes
+   * @param othersTime how long half of the members typically take
+   */
+  public record SlowestRank(
+      int rank, String actor, int times, int of, Duration time, Duration othersTime) {}
+
+  /** Merges reports about different ranks of a world. */
+  public static WorldStacks merge(WorldId world, List<WorldStacks> parts) {
+    List<RankActivity> activities =
+        mergedBy(
+            parts.stream().flatMap(part -> part.activities().stream()),
+            StackAnalysis::key,
+            StackAnalysis::combine);
+    List<AskProgress> asks =
+        mergedBy(
+            parts.stream().flatMap(part -> part.asks().stream()),
+            AskProgress::id,
+            AskProgress::merge);
+    ActorWaits waits = new ActorWaits(world, activities, asks);
+    return new WorldStacks(
+        world,
+        sorted(activities.stream().flatMap(waits::separate).toList(), waits),
+        asks.stream().sorted(Comparator.comparing(AskProgress::age).reversed()).toList());
+  }
+
+  private static <T> List<T> mergedBy(
+      Stream<T> all, Function<T, Object> key, Function<List<T>, T> merge) {
+    Map<Object, List<T>> groups =
+        all.collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+    return groups.values().stream().map(merge).toList();
+  }
+
+  /**
+   * What most ranks are doing comes last, unless they block others. Ranks that wait for another one
+   * come after that.
+   */
+  private static List<RankActivity> sorted(List<RankActivity> activities, ActorWaits waits) {
+    int all = ranks(activities);
+    List<ActorId> deadlock = waits.deadlock();
+    return activities.stream()
+        .sorted(
+            Comparator.<RankActivity, Boolean>comparing(one -> !isIn(deadlock, one))
+                .thenComparing(
+                    one -> isCommon(one, all) && !(one.activity() instanceof Activity.UserThread))
+                .thenComparing(one -> order(one, waits.isWaiting(one)))
+                .thenComparing(one -> one.ranks().size())
+                .thenComparing(RankActivity::longest, Comparator.reverseOrder()))
+        .toList();
+  }
+
+  private static boolean isIn(List<ActorId> deadlock, RankActivity one) {
+    return one.activity() instanceof Activity.Actor actor
+        && deadlock.stream()
+            .anyMatch(
+                member ->
+                    member.name().equals(actor.name())
+                        && one.ranks().contains(member.owner().rank().value()));
+  }
+
+  private static int ranks(List<RankActivity> activities) {
+    return RankSet.of(activities.stream().flatMapToInt(one -> one.ranks().stream())).size();
+  }
+
+  private static boolean isCommon(RankActivity one, int all) {
+    return 2 * one.ranks().size() > all && !one.activity().isBlockingOthers();
+  }
+
+  /**
+   * Returns what few ranks are doing that may hold up the others: for 10 s or longer, or with a
+   * long queue. Ranks that only wait for another one are left out.
+   */
+  public static List<RankActivity> outliers(WorldStacks stacks) {
+    int all = ranks(stacks.activities());
+    ActorWaits waits = ActorWaits.of(stacks);
+    List<ActorId> deadlock = waits.deadlock();
+    return stacks.activities().stream()
+        .filter(one -> !isCommon(one, all) && needsAttention(one, LONG))
+        .filter(one -> isIn(deadlock, one) || !waits.isWaiting(one))
+        .toList();
+  }
+
+  /**
+   * Returns a report that fits into a message. If necessary, it has fewer frames, or omits the
+   * activities that are least likely to hold up others and lists their ranks.
+   */
+  public static WorldStacks limited(WorldStacks stacks) {
+    List<AskProgress> latest =
+        stacks.asks().subList(Math.max(0, stacks.asks().size() - MAX_ASKS), stacks.asks().size());
+    WorldStacks smaller = new WorldStacks(stacks.world(), stacks.activities(), latest);
+    for (int depth = 32; size(smaller) > MAX_CHARS && depth > 0; depth /= 2) {
+      int frames = depth;
+      List<RankActivity> cut =
+          stacks.activities().stream()
+              .map(
+                  one ->
+                      new RankActivity(
+                          one.ranks(),
+                          one.activity().withFrames(frames),
+                          one.shortest(),
+                          one.longest(),
+                          one.fewestMessages(),
+                          one.mostMessages()))
+              .toList();
+      smaller = merge(stacks.world(), List.of(new WorldStacks(stacks.world(), cut, latest)));
+    }
+    return size(smaller) > MAX_CHARS ? withoutLast(smaller) : smaller;
+  }
+
+  private static int size(WorldStacks stacks) {
+    return stacks.activities().stream().mapToInt(StackAnalysis::size).sum();
+  }
+
+  private static WorldStacks withoutLast(WorldStacks stacks) {
+    List<RankActivity> kept = new ArrayList<>();
+    List<RankActivity> others = new ArrayList<>();
+    int size = 0;
+    for (RankActivity one : stacks.activities()) {
+      size += size(one);
+      (size > MAX_CHARS ? others : kept).add(one);
+    }
+    RankSet omitted = RankSet.of(others.stream().flatMapToInt(one -> one.ranks().stream()));
+    String what = "omitted, because too many ranks do different things; inspect fewer ranks";
+    kept.add(new RankActivity(omitted, new Activity.Other(what, false)));
+    return new WorldStacks(stacks.world(), kept, stacks.asks());
+  }
+
+  /** Returns the rank that is the last to answer at least half of the questions, if any. */
+  public static Optional<SlowestRank> slowest(WorldStacks stacks) {
+    Map<List<Object>, List<AskProgress>> byRank =
+        stacks.asks().stream()
+            .filter(question -> question.asked() > 1 && question.missing().isEmpty())
+            .collect(
+                Collectors.groupingBy(
+                    question -> List.of(question.actor(), question.slowest()),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    int all = byRank.values().stream().mapToInt(List::size).sum();
+    return byRank.values().stream()
+        .max(Comparator.comparing(List::size))
+        .filter(last -> last.size() >= MIN_LAST && 2 * last.size() >= all)
+        .map(
+            last ->
+                new SlowestRank(
+                    last.get(0).slowest(),
+                    last.get(0).actor(),
+                    last.size(),
+                    all,
+                    median(last, AskProgress::slowestTime),
+                    median(last, AskProgress::medianTime)))
+        .filter(slow -> slow.time().compareTo(slow.othersTime().multipliedBy(2)) > 0);
+  }
+
+  private static Duration median(List<AskProgress> asks, Function<AskProgress, Duration> time) {
+    return asks.stream().map(time).sorted().skip(asks.size() / 2).findFirst().orElseThrow();
+  }
+
+  private static RankActivity combine(Collection<RankActivity> same) {
+    List<RankActivity> all = List.copyOf(same);
+    return new RankActivity(
+        RankSet.of(all.stream().flatMapToInt(one -> one.ranks().stream())),
+        all.get(0).activity(),
+        all.stream().map(RankActivity::shortest).min(Duration::compareTo).orElseThrow(),
+        all.stream().map(RankActivity::longest).max(Duration::compareTo).orElseThrow(),
+        all.stream().mapToInt(RankActivity::fewestMessages).min().orElseThrow(),
+        all.stream().mapToInt(RankActivity::mostMessages).max().orElseThrow());
+  }
+
+  /**
+   * Returns what ranks must have in common to be merged. Mailboxes are similar if their lengths
+   * have the same number of digits. Output may differ in its numbers.
+   */
+  private static Object key(RankActivity one) {
+    Activity activity = one.activity();
+    Object kind =
+        activity instanceof Activity.Program program
+            ? new Activity.Program(
+                program.command(),
+                program.doing(),
+                program.isSuspended(),
+                program.lastLine().replaceAll("\\d+", "0"))
+            : activity;
+    return List.of(kind, one.hasLongQueue() ? Integer.toString(one.mostMessages()).length() : 0);
+  }
+
+  /**
+   * Returns how likely these ranks hold up others; the most likely ones have the lowest number.
+   *
+   * @param isWaiting whether all of them wait for an answer or a lock of another actor
+   */
+  private static int order(RankActivity one, boolean isWaiting) {
+    Activity activity = one.activity();
+    if (activity.isBlockingOthers()) {
+      return isBlocked(activity) ? 1 : 0; // 1: a deadlock, or the middle of a chain
+    }
+    if (isWaiting) {
+      return 9;
+    }
+    if (activity instanceof Activity.Other other) {
+      return other.needsAttention() ? 2 : 11;
+    }
+    if (activity instanceof Activity.Program program) {
+      return program.isSuspended() ? 2 : 3;
+    }
+    if (activity instanceof Activity.UserThread) {
+      return 9;
+    }
+    Activity.Actor actor = (Activity.Actor) activity;
+    return switch (actor.state()) {
+      case BUSY -> 4;
+      case WAITING -> 7;
+      case BLOCKED -> 8;
+      case WORKING, IDLE -> {
+        boolean isSuspect = !actor.frames().isEmpty(); // it may have a lock
+        yield one.hasLongQueue() ? 5 : actor.unanswered().isPresent() ? 6 : isSuspect ? 8 : 10;
+      }
+    };
+  }
+
+  private static boolean isBlocked(Activity activity) {
+    return activity instanceof Activity.Actor actor && actor.state() == Activity.State.BLOCKED
+        || activity instanceof Activity.UserThread thread
+            && thread.state() == Activity.State.BLOCKED;
+  }
+
+  /** Returns whether these ranks may hold up others: for at least the given time, or at once. */
+  private static boolean needsAttention(RankActivity one, Duration time) {
+    Activity activity = one.activity();
+    if (activity instanceof Activity.Other other) {
+      return other.needsAttention();
+    }
+    if (activity instanceof Activity.Program program) {
+      return program.isSuspended();
+    }
+    return one.hasLongQueue()
+        || activity instanceof Activity.Actor actor
+            && actor.state() != Activity.State.WORKING
+            && (actor.state() != Activity.State.IDLE || actor.unanswered().isPresent())
+            && one.longest().compareTo(time) >= 0;
+  }
+
+  /** Returns the approximate size in a message, in characters. */
+  static int size(RankActivity one) {
+    Activity activity = one.activity();
+    int text = 0;
+    if (activity instanceof Activity.Actor actor) {
+      text = actor.frames().stream().mapToInt(String::length).sum();
+    } else if (activity instanceof Activity.UserThread thread) {
+      text = thread.frames().stream().mapToInt(String::length).sum();
+    }
+    return 500 + text + 4 * one.ranks().runs().size();
+  }
+}

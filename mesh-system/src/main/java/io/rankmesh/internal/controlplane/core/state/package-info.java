@@ -1,0 +1,5 @@
+/**
+ * The state that all decisions of the control plane share, and the effects that they emit. No
+ * policy.
+ */
+package io.rankmesh.internal.controlplane.core.state;
