@@ -38,6 +38,7 @@
     <module>mesh-testkit</module>
     <module>mesh-http</module>
     <module>mesh-bootstrap</module>
+    <module>examples</module>
     <module>mesh-cli</module>
     <module>integration-tests</module>
     <module>benchmarks</module>
@@ -149,6 +150,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rankmesh</groupId>
+        <artifactId>mesh-examples</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.rankmesh</groupId>

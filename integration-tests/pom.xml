@@ -11,7 +11,7 @@
 
   <artifactId>integration-tests</artifactId>
   <name>Rankmesh :: Integration tests</name>
-  <description>Several JVMs, the programs as users run them, the module arrows; examples.</description>
+  <description>Tests with several JVMs, of the packaged programs, and of the architecture.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -58,6 +58,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- For ArchitectureTest. -->
+      <groupId>io.rankmesh</groupId>
+      <artifactId>mesh-examples</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -86,7 +92,6 @@
             <mesh.dist>${mesh.dist}</mesh.dist>
             <mesh.script>${mesh.script}</mesh.script>
             <mesh.scratch>${project.build.directory}/programs</mesh.scratch>
-            <mesh.examples>${project.build.outputDirectory}</mesh.examples>
             <mesh.testClasses>${project.build.testOutputDirectory}</mesh.testClasses>
             <mesh.checkout>${project.basedir}/..</mesh.checkout>
             <mesh.version>${project.version}</mesh.version>

@@ -11,7 +11,7 @@
 
   <artifactId>mesh-cli</artifactId>
   <name>Rankmesh :: Command line</name>
-  <description>The mesh command: system, host, world, snapshot, watch, shutdown, demo, version.</description>
+  <description>The mesh command and its distribution.</description>
 
   <dependencies>
     <dependency>
@@ -40,6 +40,12 @@
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-protocol</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Shipped in the distribution's examples directory, and kept off the class path of mesh.jar. -->
+      <groupId>io.rankmesh</groupId>
+      <artifactId>mesh-examples</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -76,6 +82,18 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
               <useBaseVersion>true</useBaseVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>examples</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>mesh-examples</includeArtifactIds>
+              <stripVersion>true</stripVersion>
+              <outputDirectory>${project.build.directory}/dist/examples</outputDirectory>
             </configuration>
           </execution>
           <execution>

@@ -1,6 +1,6 @@
 """Trains a small network on several processes, each with its share of the data.
 
-After each epoch, rank 0 saves a checkpoint. The next start continues from it.
+After each epoch, rank 0 saves a checkpoint. After a restart, training resumes from it.
 """
 
 import argparse
@@ -20,7 +20,7 @@ def make_data(samples=4096):
 
 
 def save(path, **state):
-    """Replaces the checkpoint at once, so that no reader finds half of it."""
+    """Replaces the checkpoint atomically, so that no reader sees a partial file."""
     part = path + ".part"
     torch.save(state, part)
     os.replace(part, path)
@@ -50,10 +50,10 @@ def main():
         network.load_state_dict(checkpoint["network"])
         optimizer.load_state_dict(checkpoint["optimizer"])
         first_epoch = checkpoint["epoch"] + 1
-        print(f"continues after epoch {checkpoint['epoch']}", flush=True)
+        print(f"resuming after epoch {checkpoint['epoch']}", flush=True)
 
     for epoch in range(first_epoch, args.epochs + 1):
-        sampler.set_epoch(epoch)  # shuffles the data anew
+        sampler.set_epoch(epoch)  # reshuffles the data
         total = torch.zeros(1)
         for inputs, targets in batches:
             optimizer.zero_grad()

@@ -24,11 +24,21 @@
       <includes>
         <include>mesh.jar</include>
         <include>lib/**/*.jar</include>
+        <include>examples/*.jar</include>
       </includes>
     </fileSet>
     <fileSet>
       <directory>src/main/distribution</directory>
       <outputDirectory/>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <includes>
+        <include>README.md</include>
+        <include>src/main/**</include>
+        <include>torch/*.py</include>
+      </includes>
     </fileSet>
   </fileSets>
 </assembly>

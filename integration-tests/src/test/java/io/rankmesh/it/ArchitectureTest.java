@@ -40,32 +40,38 @@ class ArchitectureTest {
   /** Packages of each module, under io.rankmesh. */
   private static final Map<String, String[]> MODULES =
       Map.of(
-          "protocol", packages("actor..", "topology..", "admin..", "protocol.."),
+          "protocol",
+          packages("actor..", "topology..", "admin..", "protocol.."),
           "agent",
-              packages(
-                  "stacks",
-                  "internal.link..",
-                  "internal.cast..",
-                  "internal.proc..",
-                  "internal.host..",
-                  "internal.code..",
-                  "internal.process.."),
-          "system", packages("rootcause", "internal.controlplane.."),
+          packages(
+              "stacks",
+              "internal.link..",
+              "internal.cast..",
+              "internal.proc..",
+              "internal.host..",
+              "internal.code..",
+              "internal.process.."),
+          "system",
+          packages("rootcause", "internal.controlplane.."),
           "cluster",
-              new String[] {
-                "io.rankmesh",
-                ROOT + "internal.client..",
-                ROOT + "internal.ask..",
-                ROOT + "internal.supervision..",
-                ROOT + "internal.diagnosis..",
-                ROOT + "internal.launch..",
-                ROOT + "internal.membership..",
-                ROOT + "internal.store..",
-                ROOT + "internal.discovery..",
-                ROOT + "internal.downing.."
-              },
-          "http", packages("http..", "report.."),
-          "cli", packages("cli..", "examples.."));
+          new String[] {
+            "io.rankmesh",
+            ROOT + "internal.client..",
+            ROOT + "internal.ask..",
+            ROOT + "internal.supervision..",
+            ROOT + "internal.diagnosis..",
+            ROOT + "internal.launch..",
+            ROOT + "internal.membership..",
+            ROOT + "internal.store..",
+            ROOT + "internal.discovery..",
+            ROOT + "internal.downing.."
+          },
+          "http",
+          packages("http..", "report.."),
+          "cli",
+          packages("cli.."),
+          "examples",
+          packages("examples.."));
 
   private static String[] packages(String... names) {
     return Arrays.stream(names).map(name -> ROOT + name).toArray(String[]::new);
@@ -166,11 +172,13 @@ class ArchitectureTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "protocol -> agent system cluster http cli",
-        "agent -> system cluster http cli",
-        "system -> agent cluster http cli",
-        "cluster -> http cli",
-        "http -> cli"
+        "protocol -> agent system cluster http cli examples",
+        "agent -> system cluster http cli examples",
+        "system -> agent cluster http cli examples",
+        "cluster -> http cli examples",
+        "http -> cli examples",
+        "cli -> examples",
+        "examples -> http cli"
       })
   void hasNoDependencyOnHigherOrEqualModules(String rule) {
     String[] sides = rule.split(" -> ");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.cli.MainInThisJvm.Ran;
+import io.rankmesh.it.program.Distribution;
 import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.testing.Waiting;
@@ -29,10 +30,17 @@ public final class RunningMesh implements AutoCloseable {
     return new RunningMesh(Installation.current().with(settings)::startWithTestTypes);
   }
 
-  private RunningMesh(Function<String[], Program> nodes) {
+  /** A mesh whose host has the examples on its class path. */
+  public static RunningMesh withExamples() {
+    return new RunningMesh(Installation.current()::start, "--classpath=" + Distribution.examples());
+  }
+
+  private RunningMesh(Function<String[], Program> nodes, String... hostOptions) {
     system = nodes.apply(new String[] {"system", "--port=0"});
     seed = addressOf("system", system);
-    host = nodes.apply(new String[] {"host", "--seed", seed, "--label=gpu=h1"});
+    List<String> arguments = new ArrayList<>(List.of("host", "--seed", seed, "--label=gpu=h1"));
+    arguments.addAll(List.of(hostOptions));
+    host = nodes.apply(arguments.toArray(String[]::new));
     addressOf("host", host);
   }
 

@@ -4,12 +4,15 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.MeshProgram;
 import io.rankmesh.TlsKeys;
+import io.rankmesh.cli.application.Application;
+import io.rankmesh.cli.application.ClassPath;
+import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.TlsOptions;
-import io.rankmesh.examples.wordcount.WordCount;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,6 +47,8 @@ final class WarmUpCommand implements Callable<Integer> {
     // The user's keys must not become part of a container image.
     System.setProperty(TlsOptions.SETTING, TlsKeys.temporary().directory().toString());
     ConfigFactory.invalidateCaches();
+    Application wordCount = Examples.wordCount();
+    ClassPath.add(wordCount.classPath());
     Path file = Files.createTempFile("mesh-warm-up", ".txt");
     try (LocalMesh local = LocalMesh.start()) {
       Files.writeString(file, "a few words, a few times");
@@ -53,11 +58,12 @@ final class WarmUpCommand implements Callable<Integer> {
       System.setProperty("akka.cluster.seed-nodes.0", address);
       System.setProperty("akka.remote.artery.canonical.hostname", "127.0.0.1");
       ConfigFactory.invalidateCaches();
-      WordCount.main(new String[] {file.toString(), "host=1,slot=2", "local"});
+      Class<?> main =
+          Thread.currentThread().getContextClassLoader().loadClass(wordCount.mainClass());
+      return new CommandLine(main).execute("--shape=host=1,slot=2", "--local", file.toString());
     } finally {
       Files.delete(file);
     }
-    return ExitCode.OK;
   }
 
   private void run(String command) {

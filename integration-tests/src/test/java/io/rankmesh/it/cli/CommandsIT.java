@@ -38,7 +38,7 @@ class CommandsIT {
 
   @BeforeAll
   static void start() {
-    mesh = new RunningMesh();
+    mesh = RunningMesh.withExamples();
   }
 
   @AfterEach

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class TorchIT {
   private static final Path TRAINING = Path.of("../examples/torch/train.py").toAbsolutePath();
-  private static final String RESUMED = "continues after epoch 2";
+  private static final String RESUMED = "resuming after epoch 2";
 
   @TempDir Path directory;
 

@@ -33,6 +33,11 @@ public final class Distribution {
     return property("mesh.dist");
   }
 
+  /** The jar of the example programs. */
+  public static Path examples() {
+    return directory().resolve("examples/mesh-examples.jar");
+  }
+
   /** The script {@code mesh} of this checkout. */
   public static Path script() {
     return property("mesh.script");
@@ -85,11 +90,6 @@ public final class Distribution {
   static List<String> testProgram(String mainClass, List<String> options) {
     String classes = property("mesh.testClasses") + File.pathSeparator + locationOf(Waiting.class);
     return program(classes, mainClass, options);
-  }
-
-  /** Returns the command of an example, as described in the README. */
-  static List<String> example(String mainClass) {
-    return program(property("mesh.examples").toString(), mainClass, List.of());
   }
 
   private static String locationOf(Class<?> type) {

@@ -82,18 +82,22 @@ public final class ClassPath {
    * @throws IllegalArgumentException if this program does not run from a distribution
    */
   public static void addKubernetes() {
-    URI program;
-    try {
-      program = ClassPath.class.getProtectionDomain().getCodeSource().getLocation().toURI();
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException(e);
-    }
     URL[] urls =
-        jarsIn(Path.of(program).resolveSibling("lib").resolve("kubernetes")).stream()
+        jarsIn(distribution().resolve("lib/kubernetes")).stream()
             .map(ClassPath::url)
             .toArray(URL[]::new);
     Thread thread = Thread.currentThread();
     thread.setContextClassLoader(new URLClassLoader(urls, thread.getContextClassLoader()));
+  }
+
+  /** Returns the directory that contains {@code mesh.jar}. */
+  static Path distribution() {
+    try {
+      URI jar = ClassPath.class.getProtectionDomain().getCodeSource().getLocation().toURI();
+      return Path.of(jar).getParent();
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Returns a loader for classes of this program and of the files. */

@@ -1,10 +1,9 @@
 package io.rankmesh.cli.run;
 
-import io.rankmesh.cli.application.Application;
+import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.TlsOptions;
 import io.rankmesh.cli.world.WorldCreateCommand;
-import io.rankmesh.examples.wordcount.WordCount;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -73,14 +72,15 @@ public final class DemoCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     List<String> arguments =
         new ArrayList<>(
-            List.of(
-                existing(path).toString(), "host=" + hosts + ",slot=" + slots, procs.toString()));
+            List.of(existing(path).toString(), "--shape=host=" + hosts + ",slot=" + slots));
+    if (procs == WorldCreateCommand.Procs.local) {
+      arguments.add("--local");
+    }
     if (json) {
       arguments.add("--json");
     }
     tls.warnIfInsecure();
-    Application wordCount = new Application(List.of(), WordCount.class.getName());
-    return new ProgramRun("mesh demo", wordCount, arguments)
+    return new ProgramRun("mesh demo", Examples.wordCount(), arguments)
         .onNewMesh(hosts, port == 0 ? MeshProcesses.freePort() : port, port == 0, tls);
   }
 

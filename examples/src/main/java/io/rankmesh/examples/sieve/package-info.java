@@ -1,0 +1,2 @@
+/** An example: a chain of actors that spawn each other on the ranks of a world. */
+package io.rankmesh.examples.sieve;

@@ -1,0 +1,23 @@
+package io.rankmesh.cli.application;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The example programs of the distribution. They are not on the class path of the nodes. */
+public final class Examples {
+  private Examples() {}
+
+  /**
+   * Returns the word count.
+   *
+   * @throws IllegalStateException if the distribution lacks the examples
+   */
+  public static Application wordCount() {
+    Path jar = ClassPath.distribution().resolve("examples/mesh-examples.jar");
+    if (!Files.isReadable(jar)) {
+      throw new IllegalStateException(jar + " is missing; unpack or build the distribution again");
+    }
+    return new Application(List.of(jar), "io.rankmesh.examples.wordcount.WordCount");
+  }
+}
