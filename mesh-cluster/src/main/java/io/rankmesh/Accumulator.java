@@ -1,13 +1,13 @@
 package io.rankmesh;
 
 /**
- * Adds answers to a running value.
+ * Folds replies into a running value.
  *
  * @param <A> type of the running value
- * @param <R> type of the answers
+ * @param <R> type of the replies
  */
 @FunctionalInterface
 public interface Accumulator<A, R> {
-  /** Returns the value that results from adding the answer of a rank. */
-  A apply(A value, int rank, R answer);
+  /** Returns the new running value after the reply of a rank. */
+  A apply(A value, int rank, R reply);
 }

@@ -28,12 +28,12 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * The same actor on every rank of a world, or on every rank of a slice. Thread-safe.
+ * A group of actors of the same type and name, one on each rank of a world or slice. Thread-safe.
  *
  * <pre>{@code
  * greeters.cast(new Stop()); // to every rank
  * greeters.at(3).cast(new Stop()); // to rank 3
- * Gathered<Greeting> answers =
+ * Gathered<Greeting> replies =
  *     greeters.ask(Greeting.class, replyTo -> new Greet("Ann", replyTo)).gather().join();
  * }</pre>
  *
@@ -55,10 +55,10 @@ public final class ActorMesh<M> {
   /** State that a mesh shares with all its slices. */
   record Shared(String name, Slice whole, Sender sender, Optional<Owned> owned) {}
 
-  /** What only the node has that has spawned the mesh. */
+  /** State that exists only on the node that spawned the actor mesh. */
   record Owned(MemberSpawner spawner, MeshSupervisor.Handle supervisor) {}
 
-  /** Sends messages to the actors of one name. */
+  /** Sends messages to all actors that have the same name. */
   static final class Sender {
     private final Caster caster;
     private final OutstandingRequests outstanding;
@@ -127,7 +127,8 @@ public final class ActorMesh<M> {
   /**
    * Returns the members whose procs have a label, as {@link WorldSlice#withLabel} does.
    *
-   * @throws IllegalArgumentException if no proc has the label, or if these members are no slice
+   * @throws IllegalArgumentException if no proc has the label, or if the matching members do not
+   *     form a slice
    */
   public ActorMesh<M> withLabel(String key, String value) {
     return new ActorMesh<>(world, shared, world.placement().withLabel(slice, key, value));
@@ -143,8 +144,8 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Returns the member with the fewest unanswered questions. Counts only questions to a single
-   * member that were sent through the same {@link World} object.
+   * Returns the member with the fewest outstanding asks. Counts only asks that were sent to a
+   * single member through the same {@link World} object.
    */
   public ActorMesh<M> leastBusy() {
     return at(shared.sender().outstanding.least(slice));
@@ -183,11 +184,11 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Sets the consumer of undeliverable messages. It is called once for each message and member,
+   * Sets the handler for undeliverable messages. It is called once for each message and member,
    * with the reason. By default, undeliverable messages are logged as warnings.
    *
-   * <p>The consumer replaces the previous one. It applies to all handles to actors of this name
-   * that come from the same {@link World} object, including slices.
+   * <p>The handler replaces the previous one. It applies to all handles to actors of this name that
+   * come from the same {@link World} object, including slices.
    *
    * @param consumer called on any thread; must not block
    */
@@ -196,31 +197,31 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Creates a question to every member. The {@link Ask} determines how answers are collected.
+   * Prepares a request to every member. The {@link Ask} determines how replies are collected.
    *
    * <p>If the message is a record with {@code replyTo} as a component, one copy is sent to each
    * node. Otherwise a separate message is created and sent for each member.
    *
-   * @param replies type of the answers
-   * @param message creates the message; its argument is the {@code replyTo} reference for answers
+   * @param replies type of the replies
+   * @param message creates the message; its argument is the {@code replyTo} reference
    */
   public <R> Ask<R> ask(Class<R> replies, Function<ActorRef<R>, M> message) {
-    return question(new AskMessages.OfAll<>(replies, message));
+    return newAsk(new AskMessages.OfAll<>(replies, message));
   }
 
   /**
-   * Creates a question with a separate message for each member.
+   * Prepares a request with a separate message for each member.
    *
-   * @param replies type of the answers
+   * @param replies type of the replies
    * @param message creates the message for a rank and a {@code replyTo} reference
    */
   public <R> Ask<R> askEach(Class<R> replies, BiFunction<Integer, ActorRef<R>, M> message) {
-    return question(new AskMessages.OfEach<>(replies, message));
+    return newAsk(new AskMessages.OfEach<>(replies, message));
   }
 
-  private <R> Ask<R> question(AskMessages<M, R> inquiry) {
+  private <R> Ask<R> newAsk(AskMessages<M, R> messages) {
     Duration timeout = world.settings().askTimeout();
-    return new Ask<>(this, inquiry, timeout, timeout);
+    return new Ask<>(this, messages, timeout, timeout);
   }
 
   <R, T> CompletableFuture<T> ask(GatherActor.Request<R, T> request) {
@@ -237,7 +238,7 @@ public final class ActorMesh<M> {
 
   /**
    * Returns the status of each member as reported by its proc, such as {@code ranks 0-46 Running,
-   * rank 47 Failed: ...}. The status is Timeout if the proc does not answer within {@code
+   * rank 47 Failed: ...}. The status is Timeout if the proc does not reply within {@code
    * mesh.client.inspect-timeout}.
    */
   public CompletableFuture<StatusMesh> status() {
@@ -247,7 +248,7 @@ public final class ActorMesh<M> {
   /**
    * Stops the members and completes when the outcome for each member is known. Members that do not
    * stop within {@code mesh.client.stop-timeout} are interrupted. A member that ignores the
-   * interrupt continues to run, and is reported as such.
+   * interrupt keeps running and is reported as such.
    *
    * @return the outcome for each member
    */
@@ -261,32 +262,32 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Lets this mesh follow its world, whose size has changed ({@link World#resize}). Starts the
-   * actor on each rank that has none yet, with the same parameters. The name of the mesh, its
-   * {@link Ownership} and its listeners stay the same. Members on removed ranks have ended already,
-   * which is no failure.
+   * Adapts this actor mesh to a {@linkplain World#resize resized} world by spawning the actor on
+   * each new rank, with the same parameters. The name, the {@link Ownership} and the listeners are
+   * retained. Members on removed ranks have already stopped and do not count as failed.
    *
    * <pre>{@code
    * World bigger = world.resize("host", 4).join();
    * greeters = greeters.resize(bigger).join();
    * }</pre>
    *
-   * <p>This object keeps its members, and so do its casts and questions.
+   * <p>This object is unchanged: its casts and asks still address the previous members.
    *
-   * @param resized the world of this mesh with its new shape
-   * @return the mesh on all ranks of {@code resized}; fails with {@link MeshException} if the actor
-   *     can't be started on a rank or the mesh has ended
-   * @throws IllegalArgumentException if {@code resized} is another world
-   * @throws IllegalStateException if the mesh has only some ranks of its world, or if this node
-   *     does not own it, because another node or application spawned it
+   * @param resized the world of this actor mesh, with its new shape
+   * @return the actor mesh on all ranks of {@code resized}; fails with {@link MeshException} if the
+   *     actor cannot be spawned on a rank or the actor mesh has terminated
+   * @throws IllegalArgumentException if {@code resized} is a different world
+   * @throws IllegalStateException if the actor mesh covers only part of its world, or if another
+   *     node or application spawned it
    */
   public CompletableFuture<ActorMesh<M>> resize(World resized) {
     if (!resized.id().equals(world.id())) {
-      throw new IllegalArgumentException(this + ": it can't follow " + resized);
+      throw new IllegalArgumentException(
+          this + ": cannot be resized to a different world, " + resized);
     }
     if (!shared.whole().isAll()) {
       throw new IllegalStateException(
-          this + ": it has only some ranks of its world; spawn another mesh on the new ranks");
+          this + ": covers only part of its world; spawn another actor mesh on the new ranks");
     }
     Owned owned = owned();
     MemberSpawner spawner = owned.spawner().in(resized.client());
@@ -297,12 +298,11 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Completes when the mesh has failed according to its {@link FailurePolicy} and all members have
-   * been stopped. Never completes if the mesh ends normally.
+   * Completes when the actor mesh has failed according to its {@link FailurePolicy} and all members
+   * have been stopped. Never completes if it stops normally.
    *
    * @return fails with {@link MeshException} if the ActorSystem terminates first
-   * @throws IllegalStateException if this node does not own the mesh, because another node or
-   *     application spawned it
+   * @throws IllegalStateException if another node or application spawned the actor mesh
    */
   public CompletableFuture<MeshFailure> whenFailed() {
     return supervisor().failure().copy();
@@ -312,34 +312,31 @@ public final class ActorMesh<M> {
    * Calls the listener once per member failure, starting with past failures.
    *
    * @param listener called on an actor's thread; must not block
-   * @throws IllegalStateException if this node does not own the mesh, because another node or
-   *     application spawned it
+   * @throws IllegalStateException if another node or application spawned the actor mesh
    */
   public void onFailure(Consumer<MemberFailure> listener) {
     supervisor().onFailure(listener);
   }
 
   /**
-   * Calls the listener each time a failed member has been started again ({@link
-   * FailurePolicy#REPLACE_RANK}). Earlier replacements are not reported. The new member can already
-   * be reached by casts and questions.
+   * Calls the listener each time a failed member has been restarted ({@link
+   * FailurePolicy#REPLACE_RANK}). Earlier replacements are not reported. By then, casts and asks
+   * reach the new member.
    *
    * @param listener called on an actor's thread; must not block. The listener may cast state that
    *     the new member needs.
-   * @throws IllegalStateException if this node does not own the mesh, because another node or
-   *     application spawned it
+   * @throws IllegalStateException if another node or application spawned the actor mesh
    */
   public void onReplaced(Consumer<MemberReplacement> listener) {
     supervisor().onReplaced(listener);
   }
 
   /**
-   * Returns a reference that terminates when the mesh ends. An actor can watch it: {@code
-   * context.watch(mesh.lifecycleRef())}. An actor that watches it without handling its termination
-   * fails as well, so that the failure of a member propagates from owner to owner.
+   * Returns a reference that terminates together with this actor mesh, for use with {@code
+   * context.watch(mesh.lifecycleRef())}. A watcher that does not handle the {@code Terminated}
+   * signal fails as well, which escalates a member's failure from owner to owner.
    *
-   * @throws IllegalStateException if this node does not own the mesh, because another node or
-   *     application spawned it
+   * @throws IllegalStateException if another node or application spawned the actor mesh
    */
   public ActorRef<?> lifecycleRef() {
     return supervisor().ref();
@@ -355,7 +352,8 @@ public final class ActorMesh<M> {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    this + ": only the node that has spawned a mesh is notified of its failures"));
+                    this
+                        + ": only the node that spawned an actor mesh is notified of its failures"));
   }
 
   @Override

@@ -16,53 +16,55 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A question to the members of an actor mesh or slice. Nothing is sent until a method that collects
- * answers is called, such as {@link #gather}. Each such call sends the question again.
+ * A request to the members of an actor mesh or slice. Nothing is sent until a method that collects
+ * the replies is called, such as {@link #gather}. Each such call sends the request again.
+ * Immutable.
  *
- * <p>Each member is awaited until it has answered, has ended, or the timeout has expired. A {@link
- * Gathered} or {@link Reduced} result is complete even if members fail: it contains the reason for
- * each failed member, starting with the root cause.
+ * <p>An ask waits for each member until it replies, it terminates, or the timeout expires. Failed
+ * members do not fail a {@link Gathered} or {@link Reduced} result: it contains the reason for each
+ * of them, starting with the root cause.
  *
- * @param <R> type of the answers
+ * @param <R> type of the replies
  */
 public final class Ask<R> {
   private final ActorMesh<?> mesh;
-  private final AskMessages<?, R> inquiry;
+  private final AskMessages<?, R> messages;
   private final Duration timeout;
   private final Duration idleTimeout;
 
-  Ask(ActorMesh<?> mesh, AskMessages<?, R> inquiry, Duration timeout, Duration idleTimeout) {
+  Ask(ActorMesh<?> mesh, AskMessages<?, R> messages, Duration timeout, Duration idleTimeout) {
     Timeouts.checkPositive(timeout);
     Timeouts.checkPositive(idleTimeout);
     this.mesh = mesh;
-    this.inquiry = inquiry;
+    this.messages = messages;
     this.timeout = timeout;
     this.idleTimeout = idleTimeout;
   }
 
   /**
-   * Sets the maximum time to wait for all answers. The default is {@code mesh.client.ask-timeout}.
+   * Returns a copy with this timeout for all replies. The default is {@code
+   * mesh.client.ask-timeout}.
    *
-   * @param total more than zero, at most 10 days
+   * @param total positive, at most 10 days
    */
   public Ask<R> within(Duration total) {
     boolean hasIdleTimeout = idleTimeout.compareTo(timeout) < 0;
-    return new Ask<>(mesh, inquiry, total, hasIdleTimeout ? idleTimeout : total);
+    return new Ask<>(mesh, messages, total, hasIdleTimeout ? idleTimeout : total);
   }
 
   /**
-   * Sets the maximum time to wait for the next answer of any member.
+   * Returns a copy with this timeout for the next reply from any member.
    *
-   * @param idle more than zero
+   * @param idle must be positive
    */
   public Ask<R> idle(Duration idle) {
-    return new Ask<>(mesh, inquiry, timeout, idle);
+    return new Ask<>(mesh, messages, timeout, idle);
   }
 
   /**
-   * Returns the answer of the only member.
+   * Returns the reply of the only member.
    *
-   * @return the answer; fails with {@link MeshException} if the member does not answer. The message
+   * @return the reply; fails with {@link MeshException} if the member does not reply. The message
    *     starts with the root cause.
    * @throws IllegalStateException if the mesh has several members; select one with {@link
    *     ActorMesh#at}
@@ -75,16 +77,16 @@ public final class Ask<R> {
     return gather().thenApply(gathered -> gathered.valuesOrThrow().get(0));
   }
 
-  /** Collects the answer or failure of every member. */
+  /** Collects the reply or failure of every member. */
   public CompletableFuture<Gathered<R>> gather() {
     return ask(ReplySink.gather(mesh.size()), Optional.empty());
   }
 
   /**
-   * Passes each answer or failure to the consumer as it arrives, in any order. Completes after the
+   * Passes each reply or failure to the consumer as it arrives, in any order. Completes after the
    * last one.
    *
-   * @param consumer called with one answer at a time, on an actor's thread; must not block
+   * @param consumer called with one reply at a time, on an actor's thread; must not block
    * @return fails with any exception that the consumer throws
    */
   public CompletableFuture<Done> stream(ReplyConsumer<R> consumer) {
@@ -92,7 +94,7 @@ public final class Ask<R> {
   }
 
   /**
-   * Combines the answers in rank order. Each node combines the answers of its own members first, so
+   * Combines the replies in rank order. Each node combines the replies of its own members first, so
    * that only one value per node is sent.
    *
    * @return the combined value; fails with IllegalArgumentException if the reducer cannot be
@@ -109,14 +111,14 @@ public final class Ask<R> {
   }
 
   /**
-   * Combines the answers in rank order on this node. Every answer is sent here; use a {@link
-   * Reducer} to combine answers on the nodes of the members.
+   * Combines the replies in rank order on this node. Every reply crosses the network; use {@link
+   * #reduce(Reducer)} to combine replies on the members' nodes.
    *
-   * @param identity result if no member answers
+   * @param identity result if no member replies
    * @param op associative; called on an actor's thread, must not block
    */
   public CompletableFuture<Reduced<R>> reduce(R identity, BinaryOperator<R> op) {
-    Reducer<R> here = // stays on this node, and therefore need not be serializable
+    Reducer<R> local = // never leaves this node, so it need not be serializable
         new Reducer<>() {
           @Override
           public R identity() {
@@ -128,16 +130,15 @@ public final class Ask<R> {
             return op.apply(left, right);
           }
         };
-    return ask(ReplySink.reduce(here), Optional.empty());
+    return ask(ReplySink.reduce(local), Optional.empty());
   }
 
   /**
-   * Adds each answer to a running value as it arrives, in any order.
+   * Folds each reply into a running value as it arrives, in any order.
    *
    * @param start initial value
-   * @param op adds one answer to the value; called on an actor's thread, must not block
-   * @param running called with the new value after each answer, on an actor's thread; must not
-   *     block
+   * @param op folds one reply into the value; called on an actor's thread, must not block
+   * @param running called with the new value after each reply, on an actor's thread; must not block
    */
   public <A> CompletableFuture<Reduced<A>> accumulate(
       A start, Accumulator<A, R> op, Consumer<A> running) {
@@ -145,9 +146,9 @@ public final class Ask<R> {
   }
 
   /**
-   * Completes when every member has answered.
+   * Completes when every member has replied.
    *
-   * @return fails with {@link MeshException} if a member does not answer. The message lists these
+   * @return fails with {@link MeshException} if a member does not reply. The message lists these
    *     members and the reasons.
    */
   public CompletableFuture<Done> barrier() {
@@ -160,12 +161,12 @@ public final class Ask<R> {
   }
 
   /**
-   * Combines the answers as {@link #reduce(Reducer)} does, then casts the result to the same
+   * Combines the replies as {@link #reduce(Reducer)} does, then casts the result to the same
    * members.
    *
    * @param message creates the message from the combined value
    * @return the combined value, once it has been cast; fails with {@link MeshException}, without
-   *     casting, if a member does not answer
+   *     casting, if a member does not reply
    */
   public <M> CompletableFuture<R> allReduce(Reducer<R> reducer, Function<R, M> message) {
     return reduce(reducer)
@@ -181,7 +182,7 @@ public final class Ask<R> {
     return mesh.ask(
         new GatherActor.Request<>(
             mesh.recipients(),
-            inquiry,
+            messages,
             timeout,
             idleTimeout,
             reducer,

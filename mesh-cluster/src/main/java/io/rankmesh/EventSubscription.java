@@ -6,21 +6,21 @@ import java.util.concurrent.CompletableFuture;
 /** A subscription to world events or to the output of ranks, active until closed. Thread-safe. */
 public final class EventSubscription implements AutoCloseable {
   private final Runnable close;
-  private final CompletableFuture<Done> ended;
+  private final CompletableFuture<Done> terminated;
 
-  private EventSubscription(Runnable close, CompletableFuture<Done> ended) {
+  private EventSubscription(Runnable close, CompletableFuture<Done> terminated) {
     this.close = close;
-    this.ended = ended;
+    this.terminated = terminated;
   }
 
   /**
-   * Returns the subscription once it is established. Closes it if the caller has cancelled the
-   * result or let it time out.
+   * Returns the subscription once it is established. Closes it if the result is cancelled or times
+   * out.
    */
   static CompletableFuture<EventSubscription> whenEstablished(
-      CompletableFuture<Done> established, CompletableFuture<Done> ended, Runnable close) {
+      CompletableFuture<Done> established, CompletableFuture<Done> terminated, Runnable close) {
     CompletableFuture<EventSubscription> result =
-        established.thenApply(done -> new EventSubscription(close, ended));
+        established.thenApply(done -> new EventSubscription(close, terminated));
     result.whenComplete(
         (subscription, failure) -> {
           if (failure != null) {
@@ -31,19 +31,19 @@ public final class EventSubscription implements AutoCloseable {
   }
 
   /**
-   * Completes when the subscription was closed, has delivered everything, or the ActorSystem has
-   * terminated.
+   * Completes when the subscription is closed or has delivered everything, or when the ActorSystem
+   * terminates.
    *
    * @return fails with {@link MeshException} if the control plane does not respond for six times
    *     {@code mesh.client.subscription-renewal}, and with any exception that the consumer throws
    */
   public CompletableFuture<Done> whenTerminated() {
-    return ended.copy();
+    return terminated.copy();
   }
 
   /**
-   * Ends the subscription without blocking. The consumer may still receive an event that is being
-   * delivered.
+   * Cancels the subscription without blocking. The consumer may still receive an event that is
+   * being delivered.
    */
   @Override
   public void close() {

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The answers of all members to a question. Contains a failure for each member that did not answer.
+ * The replies of all members to an {@link Ask}, with a failure for each member that did not reply.
  *
  * @param replies a value or a failure for each rank of the mesh or slice
  */
 public record Gathered<R>(ValueMesh<Reply<R>> replies) {
-  /** Returns the reasons of all failures, in rank order. */
+  /** Returns the causes of all failures, in rank order. */
   public List<String> failures() {
     List<String> failures = new ArrayList<>();
-    for (Reply<R> answer : replies.values()) {
-      answer.fold(value -> true, failures::add);
+    for (Reply<R> reply : replies.values()) {
+      reply.fold(value -> true, failures::add);
     }
     return failures;
   }
@@ -27,18 +27,18 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
   /**
    * Returns the value of every rank.
    *
-   * @throws MeshException if a rank failed; the message lists the reasons, each with its ranks and
-   *     the probable cause first
+   * @throws MeshException if a rank failed; the message lists the reasons, each with its ranks,
+   *     starting with the probable root cause
    */
   public ValueMesh<R> valuesOrThrow() {
     List<String> failures = failures();
     if (!failures.isEmpty()) {
       throw new MeshException(String.join("\n", byCause(failures)));
     }
-    return replies.map(answer -> answer.fold(value -> value, failure -> unreachable()));
+    return replies.map(reply -> reply.fold(value -> value, failure -> unreachable()));
   }
 
-  /** Returns equal failures once, the probable cause first. */
+  /** Merges identical failures and puts the probable root cause first. */
   private static List<String> byCause(List<String> failures) {
     Map<RankFailure, String> ofRanks = new LinkedHashMap<>();
     List<String> others = new ArrayList<>();
@@ -54,6 +54,6 @@ public record Gathered<R>(ValueMesh<Reply<R>> replies) {
   }
 
   private static <T> T unreachable() {
-    throw new IllegalStateException("a failure among answers without failures");
+    throw new IllegalStateException("unexpected failure among successful replies");
   }
 }

@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * A complete mesh in this JVM. Runs the control plane, a client, and one or more hosts on free
- * ports of the loopback address. Tests use {@code TestMesh} of mesh-testkit, whose ranks can also
- * fail on request.
+ * ports of the loopback address. Tests use {@code TestMesh} from mesh-testkit, which adds fault
+ * injection.
  */
 public final class LocalMesh implements AutoCloseable {
   private static final long CLOSE_TIMEOUT_S = 30;
@@ -49,8 +49,8 @@ public final class LocalMesh implements AutoCloseable {
    * Starts a mesh with several hosts, so that a world can have as many hosts as in production.
    *
    * @param hosts number of hosts, at least 1
-   * @param settings override the defaults of the mesh; replace the {@code application.conf} on the
-   *     class path
+   * @param settings overrides for the mesh's defaults; used instead of the {@code application.conf}
+   *     on the class path
    * @param types actor types that can be spawned, in addition to those registered on the class path
    */
   public static LocalMesh start(int hosts, Config settings, ActorType<?, ?>... types) {
@@ -110,7 +110,7 @@ public final class LocalMesh implements AutoCloseable {
   }
 
   /**
-   * Stops every world and all nodes, and blocks until they have ended.
+   * Stops every world and all nodes, and blocks until they have terminated.
    *
    * @throws IllegalStateException if a node does not terminate within 30 seconds
    */
@@ -120,7 +120,7 @@ public final class LocalMesh implements AutoCloseable {
       try {
         mesh.admin().shutdown().join();
       } catch (CompletionException e) {
-        system().log().warn("the mesh did not stop in order: {}", e.getMessage());
+        system().log().warn("the mesh did not stop gracefully: {}", e.getMessage());
       }
     }
     nodes.forEach(ActorSystem::terminate);

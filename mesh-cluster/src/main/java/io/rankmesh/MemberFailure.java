@@ -9,13 +9,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The failure of one member of a mesh.
+ * The failure of one member of an actor mesh.
  *
  * @param actor the failed actor; includes its world, proc and rank
- * @param cause the exception of the actor, the end of its proc, or the end of its world. For a
- *     proc, this is the exit code or signal and the last output on stderr.
- * @param proc how the proc ended, if that caused the failure
- * @param at time of the failure on the clock of its host; if unknown, that of the previous failure
+ * @param cause the actor's exception, or why its proc or world terminated. For a proc, this is the
+ *     exit code or signal and the tail of stderr.
+ * @param proc the state of the proc, if its loss caused the failure
+ * @param at time of the failure on its host's clock; if unknown, the time of the previous failure
  */
 public record MemberFailure(ActorId actor, String cause, Optional<ProcHealth> proc, Instant at) {
   public WorldId world() {
@@ -27,14 +27,14 @@ public record MemberFailure(ActorId actor, String cause, Optional<ProcHealth> pr
     return actor.owner().rank().value();
   }
 
-  /** Returns the failure in the form in which causes are found. */
+  /** Converts this failure for root cause analysis. */
   RankFailure ofRank() {
     return proc.map(health -> RankFailure.ofProc(actor.owner(), health, at, "", 0))
         .orElseGet(
             () -> RankFailure.ofActor(actor, new StackTrace(cause, Optional.empty()), at, "", 0));
   }
 
-  /** Returns text such as {@code train[3].trainer[0]: proc train[3] was ended by signal 9}. */
+  /** Returns text such as {@code train[3].trainer[0]: proc train[3] was killed by signal 9}. */
   @Override
   public String toString() {
     return actor + ": " + cause;

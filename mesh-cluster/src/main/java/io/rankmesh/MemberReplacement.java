@@ -3,8 +3,8 @@ package io.rankmesh;
 import io.rankmesh.topology.ActorId;
 
 /**
- * The restart of a failed member of a mesh. The new member has the same name and parameters, but no
- * state of the old one; send it the state that it needs.
+ * The restart of a failed member of an actor mesh. The new member has the same name and parameters,
+ * but none of its predecessor's state.
  *
  * @param actor the new actor; includes its world, proc and rank
  * @param failure the failure that caused the restart
@@ -18,11 +18,11 @@ public record MemberReplacement(ActorId actor, MemberFailure failure, int restar
   }
 
   /**
-   * Returns text such as {@code train[3].trainer[0] was started again (1): proc train[3] was ended
-   * by signal 9}.
+   * Returns text such as {@code train[3].trainer[0] was restarted (1): proc train[3] was killed by
+   * signal 9}.
    */
   @Override
   public String toString() {
-    return actor + " was started again (" + restarts + "): " + failure.cause();
+    return actor + " was restarted (" + restarts + "): " + failure.cause();
   }
 }

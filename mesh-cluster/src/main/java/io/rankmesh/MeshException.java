@@ -1,8 +1,7 @@
 package io.rankmesh;
 
 /**
- * Thrown when an operation of the mesh fails. The message starts with the world, rank or actor
- * concerned.
+ * Thrown when a mesh operation fails. The message starts with the world, rank or actor concerned.
  */
 public final class MeshException extends RuntimeException {
   private static final long serialVersionUID = 1L;

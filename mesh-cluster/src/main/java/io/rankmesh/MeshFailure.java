@@ -12,25 +12,25 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The failure of a mesh according to its {@link FailurePolicy}, after all members have been
+ * The failure of an actor mesh according to its {@link FailurePolicy}, after all members have been
  * stopped. The message starts with the member failure that probably caused the others.
  */
 public final class MeshFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Maximum number of further kinds of failures in the message. */
+  /** Maximum number of additional kinds of failure that the message lists. */
   private static final int MAX_LISTED = 10;
 
   private final String mesh;
   private final transient List<MemberFailure> failures;
 
-  /** Creates a failure of a mesh, such as {@code train.trainer}. */
+  /** Creates the failure of an actor mesh, such as {@code train.trainer}. */
   public MeshFailure(String mesh, List<MemberFailure> failures) {
     this(mesh, "", byKind(failures, Optional.empty()));
   }
 
   /**
-   * Creates the failure of a mesh with a member that failed too often.
+   * Creates the failure of an actor mesh in which a member exceeded the restart limit.
    *
    * @param why text that follows "has failed" in the message
    * @param rank the rank of that member; causes that concern it come first
@@ -45,7 +45,7 @@ public final class MeshFailure extends RuntimeException {
     this.failures = failures.values().stream().flatMap(List::stream).toList();
   }
 
-  /** Returns the names of the world and the mesh, such as {@code train.trainer}. */
+  /** Returns the names of the world and the actor mesh, such as {@code train.trainer}. */
   public String mesh() {
     return mesh;
   }
@@ -56,14 +56,14 @@ public final class MeshFailure extends RuntimeException {
   }
 
   /**
-   * Returns the failures of all members. The probable cause comes first, and equal failures follow
-   * each other. A member that was restarted has several failures.
+   * Returns the failures of all members. The probable root cause comes first, and identical
+   * failures are adjacent. A member that was restarted has several failures.
    */
   public List<MemberFailure> failures() {
     return failures;
   }
 
-  /** Groups equal failures, the probable cause first. */
+  /** Groups identical failures, with the probable root cause first. */
   private static Map<FailureGroup, List<MemberFailure>> byKind(
       List<MemberFailure> failures, Optional<Integer> rank) {
     Map<String, List<MemberFailure>> equal =

@@ -30,7 +30,7 @@ public final class MeshRoles {
   /**
    * Returns the world and rank for which a host was started; empty if any world may use the host.
    *
-   * @throws IllegalArgumentException if the role exists but names no host
+   * @throws IllegalArgumentException if the role exists but does not name a host
    */
   public static Optional<HostId> dedicated(Collection<String> roles) {
     return roles.stream()

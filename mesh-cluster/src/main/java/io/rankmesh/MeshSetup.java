@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * What the mesh on this node gets from its program: actor types for procs inside this JVM, and a
- * receiver for the output of processes. Pass it to the ActorSystem as part of an {@link
+ * Programmatic settings for a node: actor types for procs inside this JVM, and a receiver for the
+ * output of child processes. Pass it to the ActorSystem as part of an {@link
  * akka.actor.setup.ActorSystemSetup}.
  *
- * <p>Procs in their own JVM only know the types that an {@link io.rankmesh.actor.ActorTypeProvider}
- * registers.
+ * <p>Procs in their own JVM can spawn only the types that an {@link
+ * io.rankmesh.actor.ActorTypeProvider} registers.
  */
 public final class MeshSetup extends Setup {
   private final List<ActorType<?, ?>> actorTypes;
   private final Optional<Output> output;
 
-  /** Receives the lines that the processes of this node's host write. */
+  /** Receives the output lines of the processes that this node's host has started. */
   public record Output(BiConsumer<ProcId, String> stdout, BiConsumer<ProcId, String> stderr) {}
 
   private MeshSetup(List<ActorType<?, ?>> actorTypes, Optional<Output> output) {
@@ -32,11 +32,11 @@ public final class MeshSetup extends Setup {
   }
 
   /**
-   * Passes the output of processes to {@code receiver}. By default, the host prints it with the
-   * name of the proc in front of each line.
+   * Passes the output of processes to {@code receiver}. By default, the host prints each line,
+   * prefixed with the name of the proc.
    *
    * @param receiver called by one thread at a time. While a call blocks, the processes wait for up
-   *     to {@code mesh.host.output-timeout}, then lines are dropped.
+   *     to {@code mesh.host.output-timeout}; after that, lines are dropped.
    */
   public MeshSetup output(Output receiver) {
     return new MeshSetup(actorTypes, Optional.of(receiver));

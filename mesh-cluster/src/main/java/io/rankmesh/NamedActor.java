@@ -46,7 +46,7 @@ public final class NamedActor {
 
   /**
    * Starts the actor on its ranks and completes when all are running. If a rank fails, the actors
-   * that this call has started are stopped again.
+   * that this call has already started are stopped.
    *
    * @param type name under which the actor type is registered with the procs
    * @param params parameters of the type as JSON; {@code {}} for none
@@ -69,7 +69,7 @@ public final class NamedActor {
   /**
    * Stops the actor on its ranks.
    *
-   * @param timeout time to stop, at most 10 days; actors that take longer are interrupted
+   * @param timeout grace period, at most 10 days; actors that take longer are interrupted
    * @return the result for each proc, in rank order; fails with {@link MeshException} if a proc is
    *     not running
    */

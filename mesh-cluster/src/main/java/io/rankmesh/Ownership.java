@@ -9,17 +9,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Defines how a mesh of actors depends on its owner. The owner is notified when members fail. The
- * members are stopped if the owner's node is lost.
+ * Ties an actor mesh to its owner. The owner is notified when members fail, and the members are
+ * stopped if the owner's node is lost.
  *
- * @param policy determines what happens to the mesh when a member fails
- * @param lease time after which members stop if they receive no renewal from the owner's node. They
- *     may stop up to {@code mesh.proc.orphan-timeout} later. Default: {@code
- *     mesh.client.actor-lease}.
- * @param owner receives the failure of the mesh; its termination stops the mesh. If empty, the mesh
- *     runs until it is stopped explicitly. Set by {@link #ownedBy}.
- * @param restarts limit for replacing a member, used with {@link FailurePolicy#REPLACE_RANK}.
- *     Default: {@code mesh.client.max-restarts} times within {@code mesh.client.restart-window}.
+ * @param policy what happens to the actor mesh when a member fails
+ * @param lease time after which members stop unless the owner's node renews the lease. They may
+ *     stop up to {@code mesh.proc.orphan-timeout} later. Default: {@code mesh.client.actor-lease}.
+ * @param owner receives the failure of the actor mesh; the members are stopped when it terminates.
+ *     If empty, the actor mesh runs until it is stopped explicitly. Set by {@link #ownedBy}.
+ * @param restarts restart limit per member, for {@link FailurePolicy#REPLACE_RANK}. Default: {@code
+ *     mesh.client.max-restarts} within {@code mesh.client.restart-window}.
  */
 public record Ownership(
     FailurePolicy policy,
@@ -33,7 +32,7 @@ public record Ownership(
     requireNonNull(restarts, "restarts");
   }
 
-  /** Creates an ownership with the default limit for restarts. */
+  /** Creates an ownership with the default restart limit. */
   public Ownership(
       FailurePolicy policy, Optional<Duration> lease, Optional<ActorRef<MeshFailure>> owner) {
     this(policy, lease, owner, Optional.empty());
@@ -44,28 +43,28 @@ public record Ownership(
     return new Ownership(FailurePolicy.FAIL_MESH, Optional.empty(), Optional.empty());
   }
 
-  /** Lets the other members continue when one fails. */
+  /** Keeps the other members running when one fails. */
   public static Ownership continueOnFailure() {
     return new Ownership(FailurePolicy.FAIL_RANK, Optional.empty(), Optional.empty());
   }
 
   /**
-   * Restarts a failed member on its rank, with the same parameters. The member restarts at once if
-   * its proc is alive. If the proc is lost, the member restarts when the proc has been replaced,
+   * Restarts a failed member on its rank, with the same parameters. The member restarts immediately
+   * if its proc is alive. If the proc is lost, the member restarts when the proc has been replaced,
    * which requires a world with {@link WorldSpec#respawn()}.
    *
-   * <p>The mesh fails if a member fails more than {@code mesh.client.max-restarts} times within
-   * {@code mesh.client.restart-window}.
+   * <p>The actor mesh fails if a member fails more than {@code mesh.client.max-restarts} times
+   * within {@code mesh.client.restart-window}.
    */
   public static Ownership restartOnFailure() {
     return new Ownership(FailurePolicy.REPLACE_RANK, Optional.empty(), Optional.empty());
   }
 
   /**
-   * Restarts failed members as {@link #restartOnFailure()} does, with its own limit.
+   * Restarts failed members like {@link #restartOnFailure()}, with a custom limit.
    *
    * @param maxRestarts maximum number of restarts of one member within {@code window}; at least 1
-   * @param window period in which restarts are counted; more than zero
+   * @param window period in which restarts are counted; positive
    */
   public static Ownership restartOnFailure(int maxRestarts, Duration window) {
     return new Ownership(
@@ -76,19 +75,19 @@ public record Ownership(
   }
 
   /**
-   * Returns a copy with this lease. The owner's node renews the lease three times in its duration.
+   * Returns a copy with this lease. The owner's node renews the lease three times per period.
    *
-   * @param length more than zero
+   * @param length must be positive
    */
   public Ownership withLease(Duration length) {
     return new Ownership(policy, Optional.of(length), owner, restarts);
   }
 
   /**
-   * Returns a copy that ties one mesh to an actor. The mesh is stopped when the actor terminates.
-   * If the mesh fails, the actor receives a {@link akka.actor.typed.ChildFailed} signal with the
-   * {@link MeshFailure}. An actor that does not handle this signal fails as well, and so on up to
-   * the root.
+   * Returns a copy that ties one actor mesh to an actor. The members are stopped when the actor
+   * terminates. If the actor mesh fails, the actor receives a {@link akka.actor.typed.ChildFailed}
+   * signal with the {@link MeshFailure}. An actor that does not handle this signal fails as well,
+   * which escalates the failure to its parent.
    *
    * @param actor context of the owner; call this method on the owner's thread
    */

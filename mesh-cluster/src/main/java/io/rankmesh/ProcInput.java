@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The standard input of a program, if its {@link io.rankmesh.admin.Environment.Exec} has an input.
- * The program reads until {@link #close} is called.
+ * The standard input of a program whose {@link io.rankmesh.admin.Environment.Exec} accepts input.
+ * The program sees end-of-file after {@link #close}.
  *
- * <p>Wait for the completion of each call before the next one. A call completes when the program
- * has room for the bytes, so it takes as long as the program does not read, or its host does not
- * answer. To give up, cancel the future. The program may then have received a part of the bytes.
+ * <p>Wait for each call to complete before making the next one. Writes are back-pressured: a call
+ * does not complete while the program is not reading or its host is unresponsive. To give up,
+ * cancel the future; the program may already have received some of the bytes.
  */
 public final class ProcInput {
   private final ControlPlaneClient client;
@@ -41,16 +41,16 @@ public final class ProcInput {
   }
 
   /**
-   * Writes bytes.
+   * Writes bytes to the program's standard input.
    *
-   * @param bytes must not change before the completion
-   * @return fails with {@link MeshException} if the program has ended or closed its input
+   * @param bytes must not be modified until the result completes
+   * @return fails with {@link MeshException} if the program has exited or closed its input
    */
   public CompletableFuture<Done> write(byte[] bytes) {
     return bytes.length == 0 ? CompletableFuture.completedFuture(Done.getInstance()) : send(bytes);
   }
 
-  /** Ends the input. Fails as {@link #write} does. */
+  /** Closes the program's standard input. Fails for the same reasons as {@link #write}. */
   public CompletableFuture<Done> close() {
     return send(new byte[0]);
   }
@@ -61,7 +61,7 @@ public final class ProcInput {
     return written;
   }
 
-  /** Sends the next part, again until it is answered, and then the rest. */
+  /** Sends the next chunk, retransmitting it until it is acknowledged, and then the rest. */
   private void send(byte[] bytes, int from, CompletableFuture<Done> written) {
     if (written.isDone()) { // cancelled, or the ActorSystem is terminated
       return;
@@ -74,12 +74,12 @@ public final class ProcInput {
             client.settings().retryInterval(),
             client.system().scheduler())
         .whenComplete(
-            (answer, failure) -> {
+            (reply, failure) -> {
               if (failure instanceof TimeoutException) {
                 send(bytes, from, written);
-              } else if (failure != null || !answer.isOpen()) {
+              } else if (failure != null || !reply.isOpen()) {
                 written.completeExceptionally(
-                    new MeshException("proc " + proc() + ": it does not read its standard input"));
+                    new MeshException("proc " + proc() + ": its standard input is closed"));
               } else {
                 position += part.length;
                 if (end == bytes.length) {

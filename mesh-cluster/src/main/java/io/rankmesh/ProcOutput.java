@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The output of a proc on stdout and stderr, from its start to its end. The host that started the
- * proc keeps the latest lines. A rank that is started again has a new output.
+ * The stdout and stderr of one incarnation of a proc. The host that started the proc keeps the most
+ * recent lines. A restarted rank has a new output.
  */
 public final class ProcOutput {
   private final ControlPlaneClient client;
@@ -34,13 +34,13 @@ public final class ProcOutput {
   }
 
   /**
-   * Reads some lines of the output. To continue, pass {@link ProcLog.Lines#next()} to the next
-   * call: at once if more lines are available, or after a pause to follow the output.
+   * Reads a batch of lines. To continue, pass {@link ProcLog.Lines#next()} to the next call:
+   * immediately if more lines are available, or after a pause to follow the output.
    *
    * @param from number of the first line to read, starting at 0. A negative number counts from the
    *     end: -10 starts with the last 10 lines.
-   * @return the lines; fails with {@link MeshException} if the host has no output of the proc, or
-   *     does not answer within {@code mesh.client.inspect-timeout}
+   * @return the lines; fails with {@link MeshException} if the host has no output for the proc, or
+   *     does not reply within {@code mesh.client.inspect-timeout}
    */
   public CompletableFuture<ProcLog.Lines> read(long from) {
     Duration timeout = client.settings().inspectTimeout();

@@ -13,23 +13,25 @@ import java.util.concurrent.CompletionException;
 final class ProgramMesh {
   private static final String SEEDS = "akka.cluster.seed-nodes";
 
-  /** System property with the ID of a process. This JVM ends when that process has ended. */
+  /** System property that holds a process id. This JVM halts when that process exits. */
   private static final String PARENT = "mesh.program.parent";
 
-  /** A program that does not close the mesh ends with its main method. */
+  /**
+   * Lets the JVM exit when the main method returns, even if the program does not close the mesh.
+   */
   private static final Config DAEMONIC = ConfigFactory.parseString("akka.daemonic = on");
 
   private ProgramMesh() {}
 
   /** Connects to the mesh of the configured seed nodes, or starts one if there are none. */
   static Mesh connect(Config application) {
-    Optional.ofNullable(Long.getLong(PARENT)).ifPresent(ProgramMesh::endWith);
+    Optional.ofNullable(Long.getLong(PARENT)).ifPresent(ProgramMesh::haltWith);
     Config config = NodeConfig.detached().over(application.withFallback(DAEMONIC));
     List<String> seeds = config.getStringList(SEEDS);
     return seeds.isEmpty() ? start() : attach(config, seeds);
   }
 
-  private static void endWith(long process) {
+  private static void haltWith(long process) {
     ProcessHandle.of(process)
         .map(ProcessHandle::onExit)
         .orElseGet(() -> CompletableFuture.completedFuture(null))
@@ -39,9 +41,9 @@ final class ProgramMesh {
   private static Mesh attach(Config config, List<String> seeds) {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "mesh-program", config);
     try {
-      return Mesh.attach(system, seeds).join().onClose(() -> end(system));
+      return Mesh.attach(system, seeds).join().onClose(() -> terminate(system));
     } catch (CompletionException e) {
-      end(system);
+      terminate(system);
       throw e.getCause() instanceof MeshException cause ? cause : e;
     }
   }
@@ -52,7 +54,7 @@ final class ProgramMesh {
     return local.mesh().onClose(local::close);
   }
 
-  private static void end(ActorSystem<?> system) {
+  private static void terminate(ActorSystem<?> system) {
     system.terminate();
     system.getWhenTerminated().toCompletableFuture().join();
   }

@@ -3,12 +3,12 @@ package io.rankmesh;
 import io.rankmesh.actor.FailureKind;
 import java.util.function.Function;
 
-/** The result of a question for one rank: a value or a failure. */
+/** The result of an {@link Ask} for one rank: a value or a failure. */
 public sealed interface Reply<R> {
-  /** Applies {@code onValue} to the value, or {@code onFailure} to the reason of the failure. */
+  /** Applies {@code onValue} to the value, or {@code onFailure} to the cause of the failure. */
   <T> T fold(Function<R, T> onValue, Function<String, T> onFailure);
 
-  /** The rank answered. */
+  /** The rank replied. */
   record Value<R>(R value) implements Reply<R> {
     @Override
     public <T> T fold(Function<R, T> onValue, Function<String, T> onFailure) {
@@ -22,7 +22,7 @@ public sealed interface Reply<R> {
   }
 
   /**
-   * The rank did not answer.
+   * The rank did not reply.
    *
    * @param cause the reason; starts with the name of the actor or proc
    */

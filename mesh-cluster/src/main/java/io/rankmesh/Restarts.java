@@ -8,7 +8,7 @@ import java.time.Duration;
  * Limits how often a rank is restarted.
  *
  * @param max maximum number of restarts within {@code window}; at least 1
- * @param window period in which restarts are counted; more than zero
+ * @param window period in which restarts are counted; positive
  */
 public record Restarts(int max, Duration window) {
   public Restarts {

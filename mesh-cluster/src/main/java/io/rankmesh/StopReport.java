@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * The result of stopping a mesh, at the time of the report.
+ * The result of stopping an actor mesh, at the time of the report.
  *
  * @param ranks outcome for each member, by rank in the mesh or slice
- * @param causes reasons for members that were killed, did not answer or continue to run, in rank
- *     order
+ * @param causes explanations for members that were killed, did not reply or are still running, in
+ *     rank order
  */
 public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
   /** Maximum number of causes in the text. */
@@ -25,15 +25,15 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
   public enum Outcome {
     /** The member stopped in time. */
     STOPPED("stopped"),
-    /** The member did not stop in time, and ended after it was interrupted. */
+    /** The member did not stop in time, but terminated after it was interrupted. */
     ABORTED("aborted"),
-    /** The member ended because its proc or world ended. */
+    /** The member terminated together with its proc or world. */
     KILLED("killed"),
-    /** The proc of the member did not answer. */
-    NO_REPLY("did not answer"),
-    /** The member continues to run although it was interrupted. */
-    RUNS_ON("runs on"),
-    /** The member had ended before the stop. */
+    /** The proc of the member did not reply. */
+    NO_REPLY("did not reply"),
+    /** The member is still running although it was interrupted. */
+    STILL_RUNNING("still running"),
+    /** The member had already terminated. */
     NOT_RUNNING("was not running");
 
     private final String text;
@@ -55,28 +55,28 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
   /**
    * Creates a report.
    *
-   * @param answers outcome for each member, or the reason why it is unknown
+   * @param replies outcome for each member, or the reason why it is unknown
    * @param member returns the member at a rank
    * @param timeout time that the members had to stop
    */
   public static StopReport of(
-      ValueMesh<Reply<Outcome>> answers, IntFunction<ActorId> member, Duration timeout) {
+      ValueMesh<Reply<Outcome>> replies, IntFunction<ActorId> member, Duration timeout) {
     List<String> causes = new ArrayList<>();
     ValueMesh<Outcome> ranks =
         ValueMesh.of(
-            answers.size(),
+            replies.size(),
             rank -> {
-              if (answers.get(rank) instanceof Reply.Failure<Outcome> failure) {
+              if (replies.get(rank) instanceof Reply.Failure<Outcome> failure) {
                 causes.add(failure.cause());
                 return failure.kind() == FailureKind.PROC_LOST
                         || failure.kind() == FailureKind.WORLD_TERMINATED
                     ? Outcome.KILLED
                     : Outcome.NO_REPLY;
               }
-              Outcome outcome = ((Reply.Value<Outcome>) answers.get(rank)).value();
-              if (outcome == Outcome.RUNS_ON) {
+              Outcome outcome = ((Reply.Value<Outcome>) replies.get(rank)).value();
+              if (outcome == Outcome.STILL_RUNNING) {
                 causes.add(
-                    "%s: was interrupted after %s ms and runs on"
+                    "%s: was interrupted after %s ms but is still running"
                         .formatted(member.apply(rank), timeout.toMillis()));
               }
               return outcome;
@@ -84,11 +84,14 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
     return new StopReport(ranks, causes);
   }
 
-  /** Returns true if no member is known to run, and every proc that is still alive has answered. */
+  /**
+   * Returns true if no member is known to be running, and every proc that is still alive has
+   * replied.
+   */
   public boolean isComplete() {
     return ranks.runs().stream()
         .map(Run::value)
-        .noneMatch(outcome -> outcome == Outcome.NO_REPLY || outcome == Outcome.RUNS_ON);
+        .noneMatch(outcome -> outcome == Outcome.NO_REPLY || outcome == Outcome.STILL_RUNNING);
   }
 
   /**

@@ -23,7 +23,7 @@ import java.util.UUID;
 
 /**
  * The keys for Artery's mutual TLS: a directory with one key pair and its self-signed certificate.
- * All nodes of a mesh share them and trust no others, so they are valid for any address. Whoever
+ * All nodes of a mesh share them and trust no others, so they are valid for any address. Anyone who
  * can read them can run programs on the hosts.
  *
  * <p>{@link NodeConfig} applies them. An application with its own ActorSystem uses {@link
@@ -33,8 +33,8 @@ import java.util.UUID;
  * Config config = TlsKeys.ofUser().settings().withFallback(ConfigFactory.load());
  * }</pre>
  *
- * <p>The static methods block. They throw an {@link IllegalArgumentException} with the remedy if
- * the keys are missing, damaged or open to other users.
+ * <p>The static methods block. They throw an {@link IllegalArgumentException} that states the
+ * remedy if the keys are missing, damaged or accessible to other users.
  */
 public final class TlsKeys {
   private static final String FILE = "mesh.p12";
@@ -44,8 +44,8 @@ public final class TlsKeys {
   private static final String PASSWORD = "rankmesh";
 
   /**
-   * Neither a wrong clock nor age invalidates the certificate. Stretching the public password would
-   * only delay the start of each node.
+   * Neither a wrong clock nor age invalidates the certificate. Key stretching for a public password
+   * would only delay the start of each node.
    */
   private static final String KEYTOOL_OPTIONS =
       "-genkeypair -keyalg EC -groupname secp256r1 -dname CN=Rankmesh -storetype PKCS12"
@@ -61,9 +61,9 @@ public final class TlsKeys {
   }
 
   /**
-   * Returns the keys of this user, and creates them at the first call. They are in {@code
-   * rankmesh/keys} below {@code $XDG_STATE_HOME} or {@code ~/.local/state}. If that directory can't
-   * be created, they are in {@code /tmp/rankmesh-keys-USER}.
+   * Returns the keys of this user, creating them on first use. They are in {@code rankmesh/keys}
+   * under {@code $XDG_STATE_HOME} or {@code ~/.local/state}. If that directory cannot be created,
+   * they are in {@code /tmp/rankmesh-keys-USER}.
    */
   public static TlsKeys ofUser() {
     return ofUser(System.getenv(), Path.of(System.getProperty("java.io.tmpdir")));
@@ -101,7 +101,7 @@ public final class TlsKeys {
 
   /**
    * Returns the keys in a directory, and creates them if it is empty or does not exist. Concurrent
-   * callers get the same keys, also on several machines with a shared file system.
+   * callers get the same keys, even on different machines with a shared file system.
    */
   public static TlsKeys create(Path directory) {
     Path file = directory.toAbsolutePath().resolve(FILE);
@@ -124,11 +124,11 @@ public final class TlsKeys {
     if (Files.exists(directory)
         && PrivateDirectory.list(directory, "[!.]*").stream()
             .anyMatch(file -> !file.endsWith(FILE))) {
-      throw new IOException("the directory has other files");
+      throw new IOException("the directory contains other files");
     }
   }
 
-  /** A link publishes the complete file and, unlike a rename, never replaces another one. */
+  /** A hard link publishes the complete file and, unlike a rename, never replaces another one. */
   private static void generate(Path file) throws IOException {
     Path part = file.resolveSibling("." + UUID.randomUUID() + ".part");
     try {
@@ -139,7 +139,7 @@ public final class TlsKeys {
       }
       Files.createLink(file, part);
     } catch (FileAlreadyExistsException e) {
-      // Another process was faster, so its keys apply.
+      // Another process won the race; use its keys.
     } finally {
       Files.deleteIfExists(part);
     }
@@ -151,7 +151,9 @@ public final class TlsKeys {
     command.addAll(List.of(KEYTOOL_OPTIONS.split(" ")));
     command.addAll(List.of("-alias", ALIAS, "-storepass", PASSWORD, "-keystore", file.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().remove("JAVA_TOOL_OPTIONS"); // may start an agent on a port of this JVM
+    builder
+        .environment()
+        .remove("JAVA_TOOL_OPTIONS"); // could start an agent on a port that this JVM uses
     Process keytool = builder.start();
     keytool.getOutputStream().close();
     String output = new String(keytool.getInputStream().readAllBytes(), Charset.defaultCharset());
@@ -175,7 +177,7 @@ public final class TlsKeys {
       Path real = file.toRealPath();
       if (!PrivateDirectory.isPrivate(real.getParent()) && !PrivateDirectory.isSharedByRoot(real)) {
         throw new IllegalArgumentException(
-            ("keys %s: the directory belongs to, or is open to, other users; if the keys are yours"
+            ("keys %s: the directory is owned by or accessible to other users; if the keys are yours"
                     + " and still secret, run `chown -R %s %s && chmod -R go= %3$s`")
                 .formatted(directory, PrivateDirectory.user(), real.getParent()));
       }
@@ -191,7 +193,10 @@ public final class TlsKeys {
     }
   }
 
-  /** Checks certificates from elsewhere, which can expire. Peers would only close connections. */
+  /**
+   * Checks user-supplied certificates, which can expire. Peers would just close the connection
+   * without giving a reason.
+   */
   static void checkConfigured(Config ssl) {
     if (!ssl.getString("ssl-engine-provider").endsWith(".ConfigSSLEngineProvider")) {
       return;

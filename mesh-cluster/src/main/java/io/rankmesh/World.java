@@ -29,7 +29,7 @@ public final class World extends WorldSlice {
    *
    * <p>The list starts with the procs that the world had when this object was created. Replacements
    * of lost procs are included as soon as this node is notified, which requires that an actor mesh
-   * of this world has been used.
+   * has been created on this world.
    */
   public List<ProcInfo> procs() {
     return client().placement().procs().stream()
@@ -38,37 +38,38 @@ public final class World extends WorldSlice {
   }
 
   /**
-   * Returns how the {@linkplain WorldSpec#program programs} of this world have ended, as soon as
-   * all have. Rank i is at index i. A rank that is restarted has not ended.
+   * Returns the exit status of this world's {@linkplain WorldSpec#program programs}, once all have
+   * exited. Rank i is at index i. A rank that will be restarted does not count as exited.
    *
-   * @return fails with {@link MeshException} if the world is stopped or evicted before that; the
-   *     message of an eviction names the failed ranks
+   * @return fails with {@link MeshException} if the world is stopped or evicted first; after an
+   *     eviction, the message names the failed ranks
    */
   public CompletableFuture<ValueMesh<ProcExit>> exits() {
     return ProgramExits.of(client());
   }
 
   /**
-   * Changes the size of this world while its other ranks continue. Ranks are added or removed at
-   * the end of the outermost dimension, so that all others keep their numbers and hosts.
+   * Resizes this world while its other ranks keep running. Ranks are added or removed at the end of
+   * the outermost dimension, so that all others keep their numbers and hosts.
    *
    * <pre>{@code
    * World bigger = world.resize("host", 4).join();
    * }</pre>
    *
-   * <p>This object and its meshes keep their shape, and so do their casts and questions. Messages
-   * to removed ranks are returned. {@link ActorMesh#resize} lets a mesh follow. In a world that
-   * restarts jointly ({@link WorldSpec#restartAll}), all ranks restart with the new size.
+   * <p>This object and its actor meshes keep their shape, so their casts and asks still address the
+   * previous ranks. Messages to removed ranks are returned. Use {@link ActorMesh#resize} to adapt
+   * an actor mesh. In a world that restarts jointly ({@link WorldSpec#restartAll}), all ranks
+   * restart with the new size.
    *
-   * <p>If new ranks do not run, because hosts are missing or a rank fails, the world gets its
-   * previous size again.
+   * <p>If the new ranks do not start, because hosts are missing or a rank fails, the world is
+   * rolled back to its previous size.
    *
    * @param dimension name of the outermost dimension
    * @param size its new size, at least 1
-   * @return the world with its new shape, once new ranks run and removed ones have ended; fails
-   *     with {@link MeshException} if the dimension is another one, the world already has this
-   *     size, an earlier change is not complete, a new rank fails, or nothing has changed for
-   *     {@code mesh.client.create-world-timeout}
+   * @return the world with its new shape, once new ranks are running and removed ones have stopped;
+   *     fails with {@link MeshException} if the dimension is not the outermost one, the world
+   *     already has this size, an earlier resize is still in progress, a new rank fails, or there
+   *     is no progress for {@code mesh.client.create-world-timeout}
    */
   public CompletableFuture<World> resize(String dimension, int size) {
     ControlPlaneClient controlPlane = client().controlPlaneClient();
@@ -79,7 +80,7 @@ public final class World extends WorldSlice {
   /**
    * Stops this world: its actors, its procs, and the hosts that were started for it.
    *
-   * @return the report, once the world has ended
+   * @return the report, once the world has stopped
    */
   public CompletableFuture<ShutdownReport> stop() {
     return client().controlPlaneClient().stop(id());

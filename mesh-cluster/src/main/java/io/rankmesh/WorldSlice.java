@@ -19,7 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Some ranks of a world, to start actors on. Thread-safe.
+ * A subset of a world's ranks on which actors can be spawned. Thread-safe.
  *
  * <p>Indices and ranks are relative to this slice: ranks are 0 to size - 1, in row-major order of
  * its {@link #shape}.
@@ -72,8 +72,8 @@ public sealed class WorldSlice permits World {
    * Returns the ranks whose procs have a label, such as {@code zone} = {@code a}. The labels are
    * those of {@link WorldSpec#procLabel} and of the host ({@code mesh.host.labels}).
    *
-   * @throws IllegalArgumentException if no proc has the label, or if these ranks are not all those
-   *     at some positions of each dimension
+   * @throws IllegalArgumentException if no proc has the label, or if the matching ranks do not form
+   *     a slice, that is, a product of selected indices of each dimension
    */
   public WorldSlice withLabel(String key, String value) {
     return new WorldSlice(client, senders, client.placement().withLabel(slice, key, value));
@@ -89,8 +89,8 @@ public sealed class WorldSlice permits World {
   }
 
   /**
-   * Starts an actor on every rank and completes when all are running. If one cannot be started, the
-   * others are stopped again.
+   * Spawns an actor on every rank and completes when all are running. If one cannot be started, the
+   * others are stopped.
    *
    * <p>This node owns the actors. If one fails, the others are stopped. If this node is lost, all
    * are stopped. Pass an {@link Ownership} to change this.
@@ -111,7 +111,7 @@ public sealed class WorldSlice permits World {
     return spawn(name, type, params, Ownership.stopAllOnFailure());
   }
 
-  /** Starts an actor on every rank, with the given failure policy, lease and owner. */
+  /** Spawns an actor on every rank, with the given failure policy, lease and owner. */
   public <M, P> CompletableFuture<ActorMesh<M>> spawn(
       String name, ActorType<M, P> type, P params, Ownership ownership) {
     Payload payload;
@@ -129,8 +129,8 @@ public sealed class WorldSlice permits World {
   }
 
   /**
-   * Restarts the ranks of this slice, as {@link MeshAdmin#restart} does. For owners of actors, a
-   * restarted rank is a lost one ({@link Ownership#restartOnFailure}).
+   * Restarts the ranks of this slice, as {@link MeshAdmin#restart} does. The owner of an actor mesh
+   * sees a restarted rank as a lost rank ({@link Ownership#restartOnFailure}).
    *
    * @return the new procs, once all have joined
    */

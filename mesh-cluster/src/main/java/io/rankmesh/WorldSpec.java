@@ -39,11 +39,11 @@ public final class WorldSpec {
   private boolean restartsAll;
   private Optional<Restarts> restarts = Optional.empty();
 
-  /** What the loss of a world means for the mesh. */
+  /** Determines how the mesh reacts when a world loses ranks. */
   public enum Importance {
-    /** The world is never evicted, whatever ranks it loses. */
+    /** The world is never evicted, no matter how many ranks it loses. */
     OPTIONAL,
-    /** The world is evicted if lost ranks do not return in time. */
+    /** The world is evicted if lost ranks do not recover in time. */
     NORMAL,
     /** The whole mesh stops when the world loses a rank that is not restarted. */
     ESSENTIAL
@@ -90,7 +90,7 @@ public final class WorldSpec {
     return with(copy -> copy.procsPerHost = Optional.of(procs));
   }
 
-  /** Runs procs inside their hosts' JVMs. Such procs are cheap, but end with their host. */
+  /** Runs procs inside their hosts' JVMs. Such procs are cheap, but terminate with their host. */
   public WorldSpec local() {
     return environment(new Environment.Local());
   }
@@ -98,18 +98,18 @@ public final class WorldSpec {
   /**
    * Runs each proc in its own JVM, with these options in addition to {@code mesh.host.jvm.options}.
    *
-   * <p>The procs are no members of the Akka cluster. Actors that use Akka Cluster themselves, such
-   * as sharding, need the option {@code -Dmesh.proc.cluster-member=on}.
+   * <p>Procs do not join the Akka cluster. Actors that use Akka Cluster themselves, for example for
+   * sharding, need the option {@code -Dmesh.proc.cluster-member=on}.
    */
   public WorldSpec jvm(String... options) {
     return environment(new Environment.Jvm(List.of(options)));
   }
 
   /**
-   * Runs a program for each rank, such as a Python script. The program need not know the mesh. The
-   * world is LIVE when the programs run, and COMPLETED when all have exited with code 0. {@link
-   * World#exits} returns how they have ended. When a program has failed, the others continue,
-   * unless {@link #restartAll} is set.
+   * Runs a program for each rank, such as a Python script. The program need not be aware of the
+   * mesh. The world is LIVE when the programs are running, and COMPLETED when all have exited with
+   * code 0. {@link World#exits} returns their exit status. If one program fails, the others keep
+   * running, unless {@link #restartAll} is set.
    *
    * <p>{@link Environment.Exec} has more options, such as environment variables.
    */
@@ -122,17 +122,17 @@ public final class WorldSpec {
   }
 
   /**
-   * Sends code to the hosts, which then need nothing of the application. Requires {@link #jvm} or
-   * {@link #program}. The nodes of the control plane keep the code for restarts of lost ranks, and
-   * only files that a node does not have are sent.
+   * Ships code to the hosts, so that the application need not be installed there. Requires {@link
+   * #jvm} or {@link #program}. The control plane nodes keep the code for restarting lost ranks.
+   * Only files that a node does not have yet are transferred.
    *
-   * <p>With {@code jvm}, the code is a class path: jars, with those that their manifests name, and
-   * directories with classes. It follows the class path of the host. So a library of the mesh, such
-   * as Jackson, has the version of the mesh.
+   * <p>With {@code jvm}, the code is a class path: jars, including those listed in their manifests,
+   * and class directories. It is appended to the host's class path, so the mesh's version of a
+   * library such as Jackson takes precedence.
    *
-   * <p>With {@code program}, the code is the files of the working directory. Each program runs in a
-   * new directory with its own copies, executable and under their names. The directory is deleted
-   * when the program has ended.
+   * <p>With {@code program}, the code populates the working directory. Each program runs in a new
+   * directory with its own executable copies of the files, under their original names. The
+   * directory is deleted when the program exits.
    *
    * @param code files and directories
    */
@@ -150,28 +150,28 @@ public final class WorldSpec {
     return with(copy -> copy.procLabels = procLabels.with(key, value));
   }
 
-  /** Sets what the loss of this world means for the mesh. The default is {@code NORMAL}. */
+  /** Sets how the mesh reacts when this world loses ranks. The default is {@code NORMAL}. */
   public WorldSpec importance(Importance importance) {
     return with(copy -> copy.importance = importance);
   }
 
   /**
-   * Ends the world with the application that creates it by {@link Mesh#createWorld}: when its
-   * ActorSystem shuts down, or when the control plane has not heard from it for {@code
-   * mesh.system.subscription-lease}. By default, a world continues until it is stopped.
+   * Stops the world together with the application that creates it with {@link Mesh#createWorld}:
+   * when the application's ActorSystem terminates, or when it has not renewed its lease for {@code
+   * mesh.system.subscription-lease}. By default, a world runs until it is stopped explicitly.
    *
-   * <p>If the world is also {@link Importance#ESSENTIAL}, the whole mesh ends with the application.
+   * <p>If the world is also {@link Importance#ESSENTIAL}, the whole mesh shuts down with it.
    */
   public WorldSpec stopWithCreator() {
     return with(copy -> copy.stopsWithCreator = true);
   }
 
   /**
-   * Sets the total time for the world to become LIVE. By default, a world may take as long as it
-   * makes progress: its creation fails when no rank joins for {@code
+   * Sets the overall timeout for the world to become LIVE. By default, a world may take as long as
+   * it makes progress: its creation fails when no rank joins for {@code
    * mesh.client.create-world-timeout}.
    *
-   * @param timeout more than zero, at most 10 days
+   * @param timeout positive, at most 10 days
    */
   public WorldSpec within(Duration timeout) {
     Timeouts.checkPositive(timeout);
@@ -191,28 +191,28 @@ public final class WorldSpec {
   }
 
   /**
-   * Restarts lost ranks as {@link #respawn()} does, with its own limit.
+   * Restarts lost ranks like {@link #respawn()}, with a custom limit.
    *
    * @param maxRestarts maximum number of restarts of one rank within {@code window}; at least 1
-   * @param window period in which restarts are counted; more than zero
+   * @param window period in which restarts are counted; positive
    */
   public WorldSpec respawn(int maxRestarts, Duration window) {
     return respawn(false, Optional.of(new Restarts(maxRestarts, window)));
   }
 
   /**
-   * Restarts all ranks when one is lost, for programs that can only work together, such as
-   * data-parallel training. Limited as {@link #respawn()} is, but for the world as a whole.
+   * Restarts all ranks when one is lost, for tightly coupled programs, such as data-parallel
+   * training. The restart limit of {@link #respawn()} applies to the world as a whole.
    */
   public WorldSpec restartAll() {
     return respawn(true, Optional.empty());
   }
 
   /**
-   * Restarts all ranks when one is lost, with its own limit.
+   * Restarts all ranks when one is lost, with a custom limit.
    *
    * @param maxRestarts maximum number of restarts of the world within {@code window}; at least 1
-   * @param window period in which restarts are counted; more than zero
+   * @param window period in which restarts are counted; positive
    */
   public WorldSpec restartAll(int maxRestarts, Duration window) {
     return respawn(true, Optional.of(new Restarts(maxRestarts, window)));
@@ -246,7 +246,7 @@ public final class WorldSpec {
     return environment;
   }
 
-  /** Returns the code to send to the hosts. */
+  /** Returns the code to ship to the hosts. */
   public List<Path> code() {
     return code;
   }
@@ -268,9 +268,9 @@ public final class WorldSpec {
   }
 
   /**
-   * Returns the limit for restarts of lost ranks; empty if lost ranks are not restarted.
+   * Returns the restart limit for lost ranks; empty if lost ranks are not restarted.
    *
-   * @param defaults limit if this specification has none of its own
+   * @param defaults the limit to use if this specification does not set one
    */
   public Optional<Restarts> restarts(Restarts defaults) {
     return isRespawned ? Optional.of(restarts.orElse(defaults)) : Optional.empty();
@@ -281,7 +281,7 @@ public final class WorldSpec {
     return restartsAll;
   }
 
-  /** Returns the time for the world to become LIVE, if it is not the default. */
+  /** Returns the timeout for the world to become LIVE, if it is not the default. */
   public Optional<Duration> timeout() {
     return timeout;
   }

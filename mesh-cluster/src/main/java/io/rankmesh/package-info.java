@@ -1,9 +1,9 @@
 /**
  * The API for applications.
  *
- * <p>{@link io.rankmesh.Mesh} is the entry point: {@code connect} for a program of its own, {@code
+ * <p>{@link io.rankmesh.Mesh} is the entry point: {@code connect} for a standalone program, {@code
  * get} for a node of an Akka cluster, {@code attach} for an ActorSystem outside the cluster. {@link
- * io.rankmesh.LocalMesh} is a mesh for tests.
+ * io.rankmesh.LocalMesh} runs a complete mesh in one JVM.
  *
  * <ul>
  *   <li>{@link io.rankmesh.Mesh#createWorld} starts the procs that a {@link io.rankmesh.WorldSpec}
@@ -11,7 +11,7 @@
  *   <li>{@link io.rankmesh.World#spawn} starts an actor on every rank, and returns an {@link
  *       io.rankmesh.ActorMesh}.
  *   <li>{@link io.rankmesh.ActorMesh#cast} sends a message to all members. {@link
- *       io.rankmesh.ActorMesh#ask} asks a {@link io.rankmesh.Question} whose answers can be
+ *       io.rankmesh.ActorMesh#ask} creates an {@link io.rankmesh.Ask} whose replies can be
  *       gathered, reduced or streamed.
  *   <li>{@link io.rankmesh.Ownership} determines what happens when a member fails.
  *   <li>{@link io.rankmesh.MeshAdmin} operates the mesh: inspection, output, restarts and drains.

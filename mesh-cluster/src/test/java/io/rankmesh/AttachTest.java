@@ -171,7 +171,7 @@ class AttachTest {
         .isEqualTo(2);
     assertThatThrownBy(() -> get(mesh.world(new WorldId("ours"))))
         .isInstanceOf(MeshException.class)
-        .hasMessage("world ours: there is no such world; there are theirs");
+        .hasMessage("world ours: there is no such world; existing worlds: theirs");
     get(world.stop());
   }
 
@@ -212,7 +212,7 @@ class AttachTest {
     assertThatThrownBy(() -> get(Mesh.attach(client, List.of(NOBODY, "akka://mesh@127.0.0.1:2"))))
         .isInstanceOf(MeshException.class)
         .hasMessage(
-            "no mesh answers at akka://mesh@127.0.0.1:1 or akka://mesh@127.0.0.1:2, where nothing"
+            "no mesh responds at akka://mesh@127.0.0.1:1 or akka://mesh@127.0.0.1:2, where nothing"
                 + " listens yet; start `mesh system` there, or correct the address");
   }
 
@@ -226,7 +226,7 @@ class AttachTest {
     ActorSystem<Void> client = outside.client("remote", "mesh.client.attach-timeout = 300ms");
 
     String expected =
-        "no mesh answers at " + contact + ", whose node has another address; use " + address;
+        "no mesh responds at " + contact + ", whose node has another address; use " + address;
     Waiting.until( // a busy node may not answer in time, which the error can't explain
         "the error '" + expected + "'",
         () ->
@@ -249,7 +249,8 @@ class AttachTest {
       String first = "akka://mesh@127.0.0.1:" + silent.getLocalPort();
       String second = "akka://mesh@127.0.0.1:" + closing.getLocalPort();
       assertThatThrownBy(() -> get(Mesh.attach(client, List.of(first, second))))
-          .hasMessageStartingWith("no mesh answers at " + first + ", which does not answer; a seed")
+          .hasMessageStartingWith(
+              "no mesh responds at " + first + ", which does not answer; a seed")
           .hasMessageContaining(
               "; or " + second + ", which accepts only connections with TLS, or is no node");
     }

@@ -110,7 +110,7 @@ class AttachedEventsTest {
 
     assertThatThrownBy(() -> get(subscription.thenCompose(EventSubscription::whenTerminated)))
         .isInstanceOf(MeshException.class)
-        .hasMessageStartingWith("system: the control plane did not answer");
+        .hasMessageStartingWith("system: the control plane did not reply");
   }
 
   private static List<WorldEvent> changesUntilStopped(ConcurrentLinkedQueue<WorldEvent> events) {

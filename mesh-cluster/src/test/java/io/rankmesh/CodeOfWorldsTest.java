@@ -102,7 +102,7 @@ class CodeOfWorldsTest {
     isRefused(program.code(classes, classes), "program python3: two files are named classes");
     isRefused(
         program.environment(new Environment.Exec("python3", List.of()).directory("/tmp")),
-        "program python3: files are sent to a new directory, so it can't run in /tmp");
+        "program python3: shipped files are placed in a new directory, so it cannot run in /tmp");
     isRefused(JVM.code(Path.of("missing.jar")), "/missing.jar does not exist");
     assertThat(directory.resolve("cache")).doesNotExist();
   }

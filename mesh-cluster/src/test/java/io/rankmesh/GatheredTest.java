@@ -14,18 +14,18 @@ class GatheredTest {
   void theErrorStartsWithTheCause() {
     List<Reply<String>> answers =
         List.of(
-            failure("train[0].a[0]: did not answer within 5000 ms"),
+            failure("train[0].a[0]: did not reply within 5000 ms"),
             new Reply.Value<>("fine"),
-            failure("train[2].a[0]: did not answer within 5001 ms"),
-            failure("proc train[3] was ended by signal 9\n  so train[3].a[0]: did not answer"),
+            failure("train[2].a[0]: did not reply within 5001 ms"),
+            failure("proc train[3] was killed by signal 9\n  so train[3].a[0]: did not reply"),
             failure("something else"));
 
     assertThatThrownBy(new Gathered<>(ValueMesh.of(5, answers::get))::valuesOrThrow)
         .hasMessage(
             """
-            proc train[3] was ended by signal 9
-              so train[3].a[0]: did not answer
-            train[0].a[0]: did not answer within 5000 ms, and 1 more rank (2)
+            proc train[3] was killed by signal 9
+              so train[3].a[0]: did not reply
+            train[0].a[0]: did not reply within 5000 ms, and 1 more rank (2)
             something else""");
   }
 

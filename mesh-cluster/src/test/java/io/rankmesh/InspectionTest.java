@@ -106,8 +106,8 @@ class InspectionTest {
     assertThat(get(inspection).system()).isEqualTo(snapshot);
     assertThat(get(inspection).procs()).containsOnly(Map.entry(rank(0), said));
     assertThat(get(inspection).hosts()).containsOnly(Map.entry(node, procs));
-    assertThat(get(inspection).silence()).isEqualTo("no answer within 300 ms");
-    assertThat(Inspection.silence(Duration.ofSeconds(2))).isEqualTo("no answer within 2 s");
+    assertThat(get(inspection).silence()).isEqualTo("no reply within 300 ms");
+    assertThat(Inspection.silence(Duration.ofSeconds(2))).isEqualTo("no reply within 2 s");
     agent.expectNoMessage();
   }
 
@@ -132,8 +132,8 @@ class InspectionTest {
     assertThat(get(status))
         .hasToString(
             "{train[0]=ACTOR_TERMINATED: echo is not known,"
-                + " train[1]=NO_REPLY: train[1]: no answer within 300 ms,"
-                + " train[2]=PROC_LOST: proc train[2] was ended by signal 9,"
+                + " train[1]=NO_REPLY: train[1]: no reply within 300 ms,"
+                + " train[2]=PROC_LOST: proc train[2] was killed by signal 9,"
                 + " train[3]=PROC_LOST: train[3] to train[7]: waiting for a host}");
   }
 
@@ -163,7 +163,7 @@ class InspectionTest {
     var silence = output.read(0).toCompletableFuture();
     assertThatThrownBy(() -> get(silence))
         .isInstanceOf(MeshException.class)
-        .hasMessage("proc train[0]: no answer within 300 ms from its host at " + node);
+        .hasMessage("proc train[0]: no reply within 300 ms from its host at " + node);
     host.expectMessageClass(HostMessage.ReadLog.class);
   }
 
@@ -175,14 +175,14 @@ class InspectionTest {
     assertThatThrownBy(() -> outputWithoutHost(rank(9)))
         .hasMessage("proc train[9]: no host of its world has its output: its ranks are 0 to 7");
     assertThatThrownBy(() -> outputWithoutHost(rank(0)))
-        .hasMessageEndingWith(": no answer within 300 ms from " + NOWHERE);
+        .hasMessageEndingWith(": no reply within 300 ms from " + NOWHERE);
     assertThatThrownBy(() -> outputWithoutHost(rank(5))).hasMessageEndingWith(": waiting");
 
     var gone = new OutputLookup(client, rank(0)).find().toCompletableFuture();
     answerNothing();
     answerNothing();
     assertThatThrownBy(() -> get(gone))
-        .hasMessage("world train: there is no such world; there is none at all; create it first");
+        .hasMessage("world train: there is no such world; no worlds exist; create it first");
   }
 
   private void outputWithoutHost(ProcId proc) {

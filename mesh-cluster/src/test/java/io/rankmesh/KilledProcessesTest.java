@@ -51,8 +51,8 @@ class KilledProcessesTest {
     assertThat(reduced.value().texts()).containsExactly("0", "3");
     assertThat(reduced.failed()).containsOnlyKeys(1, 2);
     assertThat(reduced.failures().get(0))
-        .startsWith("proc prey[1] was ended by signal 9; last lines of stderr:\n")
-        .endsWith("  out of luck on 1\n  so prey[1].echo[0] can't answer");
+        .startsWith("proc prey[1] was killed by signal 9; last lines of stderr:\n")
+        .endsWith("  out of luck on 1\n  so prey[1].echo[0] cannot reply");
     get(world.stop());
   }
 
@@ -69,7 +69,7 @@ class KilledProcessesTest {
 
     assertThat(get(mesh.whenFailed()))
         .hasMessageStartingWith(
-            "killed[0].echo[0]: proc killed[0] was ended by signal 9; last lines of stderr")
+            "killed[0].echo[0]: proc killed[0] was killed by signal 9; last lines of stderr")
         .hasMessageContaining("out of luck");
     assertThat(get(mesh.stop()).ranks()).isEqualTo(ValueMesh.filled(1, Outcome.KILLED));
   }
@@ -95,7 +95,7 @@ class KilledProcessesTest {
     assertThat(get(open).failures())
         .singleElement()
         .asString()
-        .startsWith("proc phoenix[1] was ended by signal 9");
+        .startsWith("proc phoenix[1] was killed by signal 9");
     Waiting.until("replacement", () -> !replaced.isEmpty());
     assertThat(replaced).extracting(MemberReplacement::rank).containsExactly(1);
     assertThat(world.procs().get(1).pid()).isNotEqualTo(pid);

@@ -166,7 +166,7 @@ class NamedActorTest {
 
     assertThatThrownBy(() -> actor(new WorldId("gone"), "echo"))
         .isInstanceOf(MeshException.class)
-        .hasMessageStartingWith("world gone: there is no such world; there are ")
+        .hasMessageStartingWith("world gone: there is no such world; existing worlds: ")
         .hasMessageContaining("here");
   }
 

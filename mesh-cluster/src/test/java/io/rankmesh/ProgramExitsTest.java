@@ -122,7 +122,7 @@ class ProgramExitsTest {
 
     assertThatThrownBy(() -> get(exits))
         .isInstanceOf(MeshException.class)
-        .hasMessage("world stopped: its programs have not all ended: it was stopped");
+        .hasMessage("world stopped: not all of its programs have exited: it was stopped");
     assertThatThrownBy(() -> get(world.exits())).hasMessageEndingWith("it was stopped");
   }
 
@@ -146,7 +146,7 @@ class ProgramExitsTest {
     assertThat(directory.resolve("0")).hasBinaryContent(all);
     assertThat(directory.resolve("1")).isEmptyFile();
     assertThatThrownBy(() -> get(input.write(bytes)))
-        .hasMessage("proc readers[0]: it does not read its standard input");
+        .hasMessage("proc readers[0]: its standard input is closed");
   }
 
   @Test

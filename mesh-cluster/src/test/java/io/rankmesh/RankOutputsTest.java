@@ -123,7 +123,7 @@ class RankOutputsTest {
     assertThatThrownBy(() -> get(read("slice[host=1]", 1, false).whenTerminated()))
         .isInstanceOf(MeshException.class)
         .hasMessageEndingWith(
-            "so the ranks of slice[host=1] are unknown; select all or one, such as slice[0]");
+            "so the ranks of slice[host=1] are unknown; select all ranks or a single one, such as slice[0]");
   }
 
   @Test

@@ -133,7 +133,7 @@ class ResizedWorldsTest {
     assertThat(answers.replies().size()).isEqualTo(4);
     assertThat(answers.failures())
         .hasSize(2)
-        .allMatch(why -> why.contains("was removed: its world has become smaller"));
+        .allMatch(why -> why.contains("was removed: its world was scaled down"));
     Waiting.until("returned casts", () -> returned.size() == 2);
     assertThat(returned)
         .extracting(back -> back.destination().owner().owner().toString())
@@ -175,7 +175,7 @@ class ResizedWorldsTest {
     assertThat(ranks(whole)).containsExactly(0, 1, 2, 3);
     get(whole.stop());
     assertThatThrownBy(() -> get(mesh.resize(again)))
-        .hasMessageContaining("again.echo: the mesh has ended; spawn it again");
+        .hasMessageContaining("again.echo: the actor mesh has terminated; spawn it again");
     get(two.stop());
   }
 
@@ -186,15 +186,15 @@ class ResizedWorldsTest {
 
     assertThatThrownBy(() -> get(world.resize("slot", 4)))
         .hasMessageContaining(
-            "world fixed: another size of slot would change the numbers of its ranks; only the"
-                + " outermost dimension of host=1,slot=2 can change, which is host");
+            "world fixed: resizing slot would renumber its ranks; only the"
+                + " outermost dimension of host=1,slot=2 can be resized, which is host");
     assertThatThrownBy(() -> get(world.resize("gpu", 4)))
         .hasMessageContaining("world fixed: it has no dimension gpu; only");
     assertThatThrownBy(() -> get(world.resize("host", 0)))
         .hasMessageContaining("must be >= 1, was 0; stop the world to remove all its ranks");
     assertThatThrownBy(() -> get(world.resize("host", 1)))
         .hasMessageContaining(
-            "world fixed: it already has the shape host=1,slot=2; choose another size");
+            "world fixed: it already has the shape host=1,slot=2; choose a different size");
     assertThat(snapshot(world).shape()).isEqualTo(world.shape());
     get(world.stop());
   }
@@ -235,7 +235,7 @@ class ResizedWorldsTest {
 
       assertThatThrownBy(() -> get(world.resize("host", 2)))
           .hasMessageContaining(
-              "world alone: new ranks do not run, and it keeps the shape host=1,slot=2;")
+              "world alone: the new ranks did not start, and it keeps the shape host=1,slot=2;")
           .hasMessageContaining("1 more host is needed")
           .hasMessageContaining("alone[2] to alone[3]: waiting for a host");
 

@@ -31,8 +31,8 @@ class StopReportTest {
                     new Reply.Failure<>(FailureKind.PROC_LOST, loss),
                     value(Outcome.NOT_RUNNING),
                     new Reply.Failure<>(
-                        FailureKind.NO_REPLY, "train[5]: did not answer within 10000 ms"),
-                    value(Outcome.RUNS_ON))),
+                        FailureKind.NO_REPLY, "train[5]: did not reply within 10000 ms"),
+                    value(Outcome.STILL_RUNNING))),
             StopReportTest::actor,
             Duration.ofSeconds(5));
 
@@ -44,16 +44,16 @@ class StopReportTest {
             Outcome.KILLED,
             Outcome.NOT_RUNNING,
             Outcome.NO_REPLY,
-            Outcome.RUNS_ON);
+            Outcome.STILL_RUNNING);
     assertThat(report)
         .hasToString(
             """
             ranks 0-1 stopped, rank 2 aborted, rank 3 killed, rank 4 was not running, rank 5 did \
-            not answer, rank 6 runs on
-              proc train[3] was ended by signal 9
-                so train[3].a[0] can't answer
-              train[5]: did not answer within 10000 ms
-              train[6].a[0]: was interrupted after 5000 ms and runs on""");
+            not reply, rank 6 still running
+              proc train[3] was killed by signal 9
+                so train[3].a[0] cannot reply
+              train[5]: did not reply within 10000 ms
+              train[6].a[0]: was interrupted after 5000 ms but is still running""");
     assertThat(report.isComplete()).isFalse();
   }
 

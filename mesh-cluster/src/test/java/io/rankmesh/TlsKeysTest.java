@@ -62,7 +62,7 @@ class TlsKeysTest {
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TlsKeys.create(directory))
-        .withMessageContaining("is open to, other users");
+        .withMessageContaining("accessible to other users");
   }
 
   @Test
@@ -81,7 +81,7 @@ class TlsKeysTest {
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TlsKeys.create(directory))
-        .withMessageContaining("has other files");
+        .withMessageContaining("contains other files");
   }
 
   @Test

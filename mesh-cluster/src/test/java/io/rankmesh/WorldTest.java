@@ -148,7 +148,7 @@ class WorldTest {
                         rank == 1 ? new Echo.StaySilent(replyTo) : new Echo.Recall(replyTo))
                 .within(Duration.ofMillis(200))
                 .gather());
-    assertThat(gathered.failures()).contains("silent[1].echo[0]: did not answer within 200 ms");
+    assertThat(gathered.failures()).contains("silent[1].echo[0]: did not reply within 200 ms");
     assertThatThrownBy(gathered::valuesOrThrow).isInstanceOf(MeshException.class);
   }
 
@@ -259,7 +259,7 @@ class WorldTest {
     World world = create("over", "slot=2");
     ActorMesh<Command> mesh = spawn(world);
     get(world.stop());
-    get(world.client().watch().end());
+    get(world.client().watch().termination());
     assertThat(recall(mesh).failures())
         .containsExactly(
             "over[0].echo[0]: the world was stopped", "over[1].echo[0]: the world was stopped");

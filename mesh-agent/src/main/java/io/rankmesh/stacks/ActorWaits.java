@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which actors of a world wait for which others: for an answer, or for a lock. If {@code train[3]}
- * waits for {@code train[7]}, and that for {@code train[12]}, the last one holds up both. An actor
- * that computes waits for no other, even if its questions are open.
+ * The wait-for graph of a world: which actors wait for a reply or a lock from which others. If
+ * {@code train[3]} waits for {@code train[7]}, which waits for {@code train[12]}, the last one
+ * holds up both. A busy actor does not count as waiting, even if it has outstanding asks.
  */
 public final class ActorWaits {
-  /** Younger questions are normal work. */
+  /** Asks younger than this are normal work. */
   private static final Duration LONG = Duration.ofSeconds(1);
 
   private final WorldId world;
@@ -39,18 +39,16 @@ public final class ActorWaits {
     return new ActorWaits(stacks.world(), stacks.activities(), stacks.asks());
   }
 
-  ActorWaits(
-      WorldId world, Collection<RankActivity> activities, Collection<AskProgress> questions) {
+  ActorWaits(WorldId world, Collection<RankActivity> activities, Collection<AskProgress> asks) {
     this.world = world;
-    for (AskProgress question : questions) {
-      if (question.isOpen() && question.age().compareTo(LONG) >= 0) {
-        question
-            .caller()
+    for (AskProgress ask : asks) {
+      if (ask.isOpen() && ask.age().compareTo(LONG) >= 0) {
+        ask.caller()
             .filter(caller -> caller.world().equals(world))
             .ifPresent(
                 caller ->
-                    question.missing().stream()
-                        .mapToObj(rank -> actor(question.actor(), rank))
+                    ask.missing().stream()
+                        .mapToObj(rank -> actor(ask.actor(), rank))
                         .forEach(debtor -> add(caller, debtor)));
       }
     }
@@ -59,14 +57,14 @@ public final class ActorWaits {
         switch (actor.state()) {
           case BUSY -> actors(one).forEach(awaited::remove);
           case BLOCKED -> actors(one).forEach(self -> waitForLock(self, actor.lockedBy()));
-          case IDLE, WORKING -> actors(one).forEach(self -> remove(self, self)); // it can answer
+          case IDLE, WORKING -> actors(one).forEach(self -> remove(self, self)); // it can reply
           case WAITING -> {}
         }
       }
     }
   }
 
-  /** An actor that waits for a lock can't receive answers. */
+  /** An actor that waits for a lock cannot receive replies. */
   private void waitForLock(ActorId actor, Optional<ActorId> holder) {
     awaited.remove(actor);
     holder.filter(its -> its.world().equals(world)).ifPresent(its -> add(actor, its));
@@ -91,7 +89,10 @@ public final class ActorWaits {
         : Stream.of();
   }
 
-  /** Separates the ranks that wait for others from those that do the same but wait for none. */
+  /**
+   * Separates the ranks that wait for others from those with the same activity that wait for
+   * nobody.
+   */
   Stream<RankActivity> separate(RankActivity one) {
     if (awaited.isEmpty() || !(one.activity() instanceof Activity.Actor actor)) {
       return Stream.of(one);
@@ -122,8 +123,7 @@ public final class ActorWaits {
   }
 
   /**
-   * Returns the actors for which those of this entry wait. Returns none if one of them waits for no
-   * other.
+   * Returns the actors that the actors of this entry wait for; empty if any of them is not waiting.
    */
   public Set<ActorId> awaitedBy(RankActivity one) {
     return isWaiting(one)
@@ -133,7 +133,7 @@ public final class ActorWaits {
         : Set.of();
   }
 
-  /** Returns the actors that wait for these, directly or for one that waits. */
+  /** Returns the actors that wait for these, directly or transitively. */
   public Set<ActorId> heldUpBy(RankActivity one) {
     Set<ActorId> holders = actors(one).collect(Collectors.toCollection(HashSet::new));
     Set<ActorId> heldUp = new TreeSet<>();
@@ -152,13 +152,13 @@ public final class ActorWaits {
   }
 
   /**
-   * Returns actors that wait for each other: each for the next one, and the last one for the first.
-   * Returns an empty list if there are none.
+   * Returns a cycle in the graph: each actor waits for the next one, and the last one for the
+   * first. Returns an empty list if there is no deadlock.
    */
   public List<ActorId> deadlock() {
     Set<ActorId> stuck = new TreeSet<>(awaited.keySet());
     boolean isSmaller;
-    do { // without actors that only wait for others outside the set, cycles remain
+    do { // removing actors that only wait for others outside the set leaves the cycles
       isSmaller = stuck.removeIf(actor -> Collections.disjoint(awaited.get(actor), stuck));
     } while (isSmaller);
     Set<ActorId> path = new LinkedHashSet<>();

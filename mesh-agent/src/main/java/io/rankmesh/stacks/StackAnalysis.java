@@ -28,18 +28,18 @@ public final class StackAnalysis {
 
   private static final Duration LONG = Duration.ofSeconds(10);
 
-  /** A rank counts as slow if it was the last to answer at least this many questions. */
+  /** A rank counts as slow if it was the last to reply to at least this many asks. */
   private static final int MIN_LAST = 5;
 
   private StackAnalysis() {}
 
   /**
-   * A rank that is the last to answer most questions.
+   * A straggler: a rank that is the last to reply to most asks.
    *
-   * @param times number of questions that it was the last to answer
-   * @param of number of questions that were counted
-   * @param time how long it typically takes
-   * @param othersTime how long half of the members typically take
+   * @param times number of asks to which it was the last to reply
+   * @param of number of asks that were counted
+   * @param time its typical reply time
+   * @param othersTime the typical median reply time of all members
    */
   public record SlowestRank(
       int rank, String actor, int times, int of, Duration time, Duration othersTime) {}
@@ -106,8 +106,8 @@ public final class StackAnalysis {
   }
 
   /**
-   * Returns what few ranks are doing that may hold up the others: for 10 s or longer, or with a
-   * long queue. Ranks that only wait for another one are left out.
+   * Returns the activities of a minority of ranks that may hold up the others, because they have
+   * lasted 10 s or longer or have a long queue. Ranks that only wait for another rank are omitted.
    */
   public static List<RankActivity> outliers(WorldStacks stacks) {
     int all = ranks(stacks.activities());
@@ -164,14 +164,14 @@ public final class StackAnalysis {
     return new WorldStacks(stacks.world(), kept, stacks.asks());
   }
 
-  /** Returns the rank that is the last to answer at least half of the questions, if any. */
+  /** Returns the rank that is the last to reply to at least half of the asks, if any. */
   public static Optional<SlowestRank> slowest(WorldStacks stacks) {
     Map<List<Object>, List<AskProgress>> byRank =
         stacks.asks().stream()
-            .filter(question -> question.asked() > 1 && question.missing().isEmpty())
+            .filter(ask -> ask.asked() > 1 && ask.missing().isEmpty())
             .collect(
                 Collectors.groupingBy(
-                    question -> List.of(question.actor(), question.slowest()),
+                    ask -> List.of(ask.actor(), ask.slowest()),
                     LinkedHashMap::new,
                     Collectors.toList()));
     int all = byRank.values().stream().mapToInt(List::size).sum();
@@ -225,7 +225,7 @@ public final class StackAnalysis {
   /**
    * Returns how likely these ranks hold up others; the most likely ones have the lowest number.
    *
-   * @param isWaiting whether all of them wait for an answer or a lock of another actor
+   * @param isWaiting whether all of them wait for a reply or a lock of another actor
    */
   private static int order(RankActivity one, boolean isWaiting) {
     Activity activity = one.activity();
@@ -250,7 +250,7 @@ public final class StackAnalysis {
       case WAITING -> 7;
       case BLOCKED -> 8;
       case WORKING, IDLE -> {
-        boolean isSuspect = !actor.frames().isEmpty(); // it may have a lock
+        boolean isSuspect = !actor.frames().isEmpty(); // it may hold a lock
         yield one.hasLongQueue() ? 5 : actor.unanswered().isPresent() ? 6 : isSuspect ? 8 : 10;
       }
     };
@@ -262,7 +262,9 @@ public final class StackAnalysis {
             && thread.state() == Activity.State.BLOCKED;
   }
 
-  /** Returns whether these ranks may hold up others: for at least the given time, or at once. */
+  /**
+   * Returns whether these ranks may hold up others: for at least the given time, or immediately.
+   */
   private static boolean needsAttention(RankActivity one, Duration time) {
     Activity activity = one.activity();
     if (activity instanceof Activity.Other other) {

@@ -239,7 +239,7 @@ class MainTest {
         .isEqualTo(
             "mesh "
                 + name
-                + ": no mesh answers at akka://mesh@127.0.0.1:1; start one with `mesh system`, or"
+                + ": no mesh responds at akka://mesh@127.0.0.1:1; start one with `mesh system`, or"
                 + " give the address of one of its nodes with --seed"
                 + System.lineSeparator());
     assertThat(text(out)).isEmpty();
@@ -256,7 +256,7 @@ class MainTest {
     assertThat(Main.run(command.split(" "))).isEqualTo(1);
     assertThat(text(err))
         .isEqualTo(
-            "mesh ps: no mesh answers at akka://mesh@127.0.0.1:1, which config:mine lists; start one"
+            "mesh ps: no mesh responds at akka://mesh@127.0.0.1:1, which config:mine lists; start one"
                 + " with `mesh system --discover config:mine`"
                 + System.lineSeparator());
   }

@@ -116,7 +116,7 @@ public final class ActorReport {
     switch (outcome) {
       case STOPPED -> add(proc, State.stopped(Optional.empty()));
       case ABORTED -> add(proc, State.stopped(Optional.of("interrupted after the timeout")));
-      case RUNS_ON -> addProblem(proc, "TIMEOUT", "still runs; see `mesh tree " + proc + "`");
+      case STILL_RUNNING -> addProblem(proc, "TIMEOUT", "still runs; see `mesh tree " + proc + "`");
       case NOT_RUNNING -> addProblem(proc, "NOT_EXIST", outcome.toString());
       default -> addProblem(proc, "UNKNOWN", outcome.toString());
     }

@@ -154,7 +154,7 @@ public final class SystemProjection {
       }
     }
 
-    /** Ranks that the shape no longer has are omitted, although they may still be ending. */
+    /** Ranks outside the new shape are omitted, although they may still be stopping. */
     private void resize(Shape next) {
       shape = next;
       procs.keySet().removeIf(rank -> rank >= next.size());

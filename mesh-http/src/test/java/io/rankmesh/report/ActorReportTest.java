@@ -47,7 +47,7 @@ class ActorReportTest {
             new TreeMap<>(
                 Map.of(
                     FIRST, new Reply.Value<>(Outcome.STOPPED),
-                    SECOND, new Reply.Value<>(Outcome.RUNS_ON),
+                    SECOND, new Reply.Value<>(Outcome.STILL_RUNNING),
                     THIRD, new Reply.Value<>(Outcome.NOT_RUNNING))));
 
     assertThat(report.text())
@@ -87,7 +87,7 @@ class ActorReportTest {
                     new Reply.Value<>(
                         Inspections.actor("c", new Status.Running(), "handling Learn for 12 s")),
                     THIRD,
-                    new Reply.Failure<>(FailureKind.PROC_LOST, "train[2]: no answer within 2 s"))));
+                    new Reply.Failure<>(FailureKind.PROC_LOST, "train[2]: no reply within 2 s"))));
 
     assertThat(report.text())
         .isEqualTo(
@@ -95,12 +95,12 @@ class ActorReportTest {
             PROC      ACTOR        STATUS
             train[0]  c (learner)  FAILED: boom
             train[1]  c (learner)  RUNNING, handling Learn for 12 s
-            train[2]  c            UNKNOWN: train[2]: no answer within 2 s""");
+            train[2]  c            UNKNOWN: train[2]: no reply within 2 s""");
     assertThat(report.problems())
         .containsExactly(
             """
             world train: c has failed or is unknown on some ranks:
               train[0].c: failed: boom
-              train[2]: no answer within 2 s""");
+              train[2]: no reply within 2 s""");
   }
 }

@@ -49,7 +49,7 @@ class LinksReportTest {
 
 
             akka://mesh@10.0.0.1:25521: lost 4 envelopes that had no sender
-            akka://mesh@10.0.0.2:25521: no answer within 2 s""");
+            akka://mesh@10.0.0.2:25521: no reply within 2 s""");
     assertThat(LinksReport.of(links(List.of(), BUSY_ONLY)).text())
         .doesNotContain("lost", "no answer");
   }
@@ -73,7 +73,7 @@ class LinksReportTest {
   void reportsAnEmptyResult() {
     assertThat(LinksReport.of(links(List.of())).text()).isEqualTo("there are no links");
     assertThat(LinksReport.of(links(List.of(B), new NodeLinks(A, List.of(), 0))).text())
-        .isEqualTo("there are no links\n\nakka://mesh@10.0.0.2:25521: no answer within 2 s");
+        .isEqualTo("there are no links\n\nakka://mesh@10.0.0.2:25521: no reply within 2 s");
   }
 
   @Test

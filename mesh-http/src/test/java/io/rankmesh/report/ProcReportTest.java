@@ -30,11 +30,11 @@ class ProcReportTest {
         .isEqualTo(
             """
             PROC      HOST           PID  UPTIME  ACTORS  STATUS
-            train[0]  hosttrain[0]  4711  -       -       ALIVE, no answer within 2 s
+            train[0]  hosttrain[0]  4711  -       -       ALIVE, no reply within 2 s
             train[1]  hosttrain[0]    12  -       -       EXITED: exited with code 3
             train[2]  -                -  -       -       waiting for a host
 
-            hosttrain[0] at akka://mesh@10.0.0.1:25521: no answer within 2 s""");
+            hosttrain[0] at akka://mesh@10.0.0.1:25521: no reply within 2 s""");
   }
 
   @Test
@@ -120,8 +120,8 @@ class ProcReportTest {
         .isEqualTo(
             """
             world train is UNHEALTHY, shape host=1,slot=3
-            ├── hosttrain[0]  akka://mesh@10.0.0.1:25521: no answer within 2 s
-            │   ├── train[0]  pid 4711, ALIVE, no answer within 2 s
+            ├── hosttrain[0]  akka://mesh@10.0.0.1:25521: no reply within 2 s
+            │   ├── train[0]  pid 4711, ALIVE, no reply within 2 s
             │   └── train[1]  pid 12, EXITED: exited with code 3
             └── not joined
                 └── train[2]: waiting for a host""");

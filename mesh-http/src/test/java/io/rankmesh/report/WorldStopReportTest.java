@@ -33,7 +33,7 @@ class StopReportTest {
             "{\"system\":false,\"worlds\":[\"other\",\"train\"],\"stopped\":[\"train[0]\"],"
                 + "\"actorsStopped\":[\"train[0].a[0]\"],\"actorsAborted\":[\"train[0].b[0]\"],"
                 + "\"ended\":[{\"proc\":\"train[0]\",\"step\":\"KILLED\","
-                + "\"outcome\":\"was ended by signal 9\"}],\"unanswered\":[\"train[1]\"]}");
+                + "\"outcome\":\"was killed by signal 9\"}],\"unanswered\":[\"train[1]\"]}");
   }
 
   @Test

@@ -7,7 +7,7 @@ import io.rankmesh.topology.ActorId;
 import java.util.function.BiFunction;
 
 /**
- * A type of actor that a mesh can start by name on every rank.
+ * A type of actor that a mesh can spawn by name on every rank.
  *
  * <pre>{@code
  * static final ActorType<Greeter.Command, Greeter.Params> TYPE =
@@ -57,7 +57,7 @@ public final class ActorType<M, P> {
    * ActorTypeProvider}.
    *
    * @param name the name of the type, {@code [A-Za-z_][A-Za-z0-9_-]*}
-   * @throws IllegalArgumentException when the name has another form
+   * @throws IllegalArgumentException if the name does not match this pattern
    */
   public static <M, P> ActorType<M, P> of(
       String name,
@@ -72,7 +72,7 @@ public final class ActorType<M, P> {
   }
 
   /**
-   * Returns the name of this type with the class that defines it, such as {@code
+   * Returns the name of this type, qualified by the class that defines it, such as {@code
    * com.example.Greeter#greeter}.
    */
   public String qualifiedName() {
@@ -90,7 +90,7 @@ public final class ActorType<M, P> {
   /**
    * Returns the behaviour of one new actor.
    *
-   * @throws ClassCastException when {@code parameters} is not an instance of {@link #params()}
+   * @throws ClassCastException if {@code parameters} is not an instance of {@link #params()}
    */
   public Behavior<M> create(SpawnContext context, Object parameters) {
     return factory.apply(context, params.cast(parameters));

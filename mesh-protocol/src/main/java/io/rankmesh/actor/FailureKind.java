@@ -1,10 +1,10 @@
 package io.rankmesh.actor;
 
-/** The kind of reason why a member has no answer. */
+/** Why a member did not reply. */
 public enum FailureKind {
-  /** The member did not answer in time. */
+  /** The member did not reply in time. */
   NO_REPLY,
-  /** The question could not be delivered to the member. */
+  /** The request could not be delivered to the member. */
   UNDELIVERABLE,
   /** The actor has terminated. */
   ACTOR_TERMINATED,
@@ -12,6 +12,6 @@ public enum FailureKind {
   PROC_LOST,
   /** The world was stopped or evicted. */
   WORLD_TERMINATED,
-  /** The answer can't be serialized or has the wrong type. */
+  /** The reply cannot be serialized or has the wrong type. */
   INVALID_REPLY
 }

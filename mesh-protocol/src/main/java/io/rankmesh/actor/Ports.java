@@ -28,14 +28,14 @@ public interface Ports {
    * <p>A receiver on another node gets a copy. The message is serialized during this call, with the
    * serializer bound for its class. A receiver on this node gets the message object itself.
    *
-   * @throws IllegalArgumentException when no serializer is bound for the message; names its class
+   * @throws IllegalArgumentException if no serializer is bound for the message; names its class
    */
   void send(PortId destination, Object message);
 
   /**
-   * Sends a message with headers, such as a trace id. They replace those of the message that is
-   * being handled. Without this method, a message has the headers of the message during whose
-   * handling it is sent. The same applies to casts, and to actors that are started meanwhile.
+   * Sends a message with headers, such as a trace id. By default, a message inherits the headers of
+   * the message that is being handled, and so do casts and newly spawned actors. The given headers
+   * replace the inherited ones.
    *
    * @param headers count towards the maximum size of the message
    */
@@ -51,7 +51,7 @@ public interface Ports {
    * the receiver may get the message twice. A message can be resent 64 times; after that it is
    * returned as {@code HopsExhausted}.
    *
-   * @throws IllegalArgumentException when another actor sent the message
+   * @throws IllegalArgumentException if another actor sent the message
    */
   void sendAgain(Undeliverable undeliverable);
 
@@ -78,7 +78,7 @@ public interface Ports {
 
   /**
    * Returns the headers of the message that this actor is handling now. While the actor starts,
-   * these are the headers of the message during whose handling it was started.
+   * these are the headers that it inherited from its spawner.
    */
   Labels currentHeaders();
 }

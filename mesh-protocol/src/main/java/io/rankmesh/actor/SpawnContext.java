@@ -7,11 +7,11 @@ import io.rankmesh.topology.Shape;
 import java.util.Optional;
 
 /**
- * What a new actor knows about its place in the mesh: its id, its rank and the shape of its world.
+ * Describes a new actor's place in the mesh: its id, its rank and the shape of its world.
  *
  * @param actor the id of the new actor, such as {@code train[3].trainer[0]}
  * @param shape the shape of its world
- * @param startNumber identifies the incarnation of the actor's rank, and is larger after each
+ * @param startNumber identifies the incarnation of the actor's rank, and increases with each
  *     restart of that rank. Use it as a fencing token for external storage.
  * @param ports sends messages by name, and opens ports that receive them
  */

@@ -21,7 +21,7 @@ public sealed interface Status {
         .indexOf(getClass());
   }
 
-  /** Returns true when this status satisfies a wait for {@code wanted}. Unknown satisfies none. */
+  /** Returns true if this status satisfies a wait for {@code wanted}. Unknown satisfies none. */
   default boolean isAtLeast(Status wanted) {
     return !(this instanceof Unknown) && stage() >= wanted.stage();
   }
@@ -50,7 +50,7 @@ public sealed interface Status {
     }
   }
 
-  /** The actor was notified to stop, but has not stopped yet. */
+  /** The actor was asked to stop, but has not stopped yet. */
   record Stopping() implements Status {
     @Override
     public String toString() {
@@ -58,7 +58,7 @@ public sealed interface Status {
     }
   }
 
-  /** The actor stopped in an orderly way. */
+  /** The actor stopped gracefully. */
   record Stopped() implements Status {
     @Override
     public String toString() {
@@ -74,7 +74,7 @@ public sealed interface Status {
     }
   }
 
-  /** No answer arrived within this time. */
+  /** No reply arrived within this time. */
   record Timeout(Duration after) implements Status {
     @Override
     public String toString() {

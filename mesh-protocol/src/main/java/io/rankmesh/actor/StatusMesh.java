@@ -37,7 +37,7 @@ public record StatusMesh(@JsonValue ValueMesh<Status> statuses) {
    * Returns the worst status of all ranks: the latest stage, where Unknown comes after Stopped and
    * before Failed. Among equal stages, the status of the lowest rank is returned.
    *
-   * @throws NoSuchElementException when the mesh has no ranks
+   * @throws NoSuchElementException if the mesh has no ranks
    */
   public Status worst() {
     return statuses.runs().stream()
@@ -46,7 +46,7 @@ public record StatusMesh(@JsonValue ValueMesh<Status> statuses) {
         .orElseThrow();
   }
 
-  /** Returns true when every rank satisfies a wait for {@code wanted}. */
+  /** Returns true if every rank satisfies a wait for {@code wanted}. */
   public boolean isAtLeast(Status wanted) {
     return statuses.runs().stream().allMatch(run -> run.value().isAtLeast(wanted));
   }

@@ -7,7 +7,7 @@ import java.time.Duration;
 /** The reason why a message was returned to its sender. {@code toString} returns readable text. */
 public sealed interface UndeliverableReason {
   /**
-   * Returns true when the message was certainly not delivered. Only {@link Unknown} returns false:
+   * Returns true if the message was certainly not delivered. Only {@link Unknown} returns false:
    * the message may have been delivered before it was returned, but is never delivered afterwards.
    */
   default boolean isCertain() {
@@ -29,7 +29,7 @@ public sealed interface UndeliverableReason {
   record StaleIncarnation(Incarnation current) implements UndeliverableReason {
     @Override
     public String toString() {
-      return "the proc was started again";
+      return "the proc was restarted";
     }
   }
 
@@ -41,7 +41,7 @@ public sealed interface UndeliverableReason {
     }
   }
 
-  /** The node of the destination was removed from the cluster and does not return. */
+  /** The node of the destination was removed from the cluster and will not return. */
   record NodeRemoved(String node) implements UndeliverableReason {
     @Override
     public String toString() {

@@ -8,29 +8,32 @@ import java.util.Optional;
 public sealed interface Activity {
   /** What a thread or an actor is doing. */
   enum State {
-    /** Runs code, reads, writes or sleeps. An actor has handled its message for 1 s or longer. */
+    /**
+     * Running code, doing I/O or sleeping. For an actor: has been handling one message for 1 s or
+     * longer.
+     */
     BUSY,
-    /** Waits until another thread or actor wakes it up, for example for a future or a latch. */
+    /** Waiting for another thread or actor, for example on a future or a latch. */
     WAITING,
-    /** Waits for a lock that another thread holds. */
+    /** Waiting for a lock that another thread holds. */
     BLOCKED,
-    /** Handles messages that take less than 1 s. */
+    /** Handling messages that each take less than 1 s. */
     WORKING,
-    /** Waits for messages. */
+    /** Waiting for messages. */
     IDLE
   }
 
   /**
    * An actor.
    *
-   * @param message type of the message that it handles or has handled last; empty before the first
-   * @param frames innermost frame, then those of the user's code. For an idle actor that owes an
-   *     answer, has a long queue, or may have a lock that others wait for, the source lines that
+   * @param message type of the message that it is handling or handled last; empty before the first
+   * @param frames innermost frame, then those of the user's code. For an idle actor that owes a
+   *     reply, has a long queue, or may hold a lock that others wait for, the source lines that
    *     handle the message, if known.
    * @param waitsFor the lock or condition that its thread waits for, and who holds the lock
-   * @param lockedBy the actor that holds this lock, if it is certain
+   * @param lockedBy the actor that holds this lock, if known for certain
    * @param blocksOthers whether it holds a lock that other threads wait for
-   * @param unanswered type of a question that it has not answered
+   * @param unanswered type of a request that it has not replied to
    */
   record Actor(
       String name,
@@ -63,9 +66,9 @@ public sealed interface Activity {
   /**
    * A process, as seen by the operating system of its host.
    *
-   * @param command name of the process; of a child if the process waits for it
+   * @param command name of the process, or of the child that it is waiting for
    * @param doing for example {@code reads /data/part-7}
-   * @param isSuspended whether a signal or debugger has stopped it, so that it does nothing
+   * @param isSuspended whether a signal or debugger has stopped it
    * @param lastLine the last line of its output; empty if there is none
    */
   record Program(String command, String doing, boolean isSuspended, String lastLine)

@@ -3,8 +3,8 @@ package io.rankmesh.admin;
 import java.util.List;
 
 /**
- * The live children that an actor has spawned with its {@code ActorContext}, without their own
- * children. A child that stops while its parent handles a message counts until that handler
+ * The live children that an actor has spawned with its {@code ActorContext}, excluding their
+ * descendants. A child that stops while its parent handles a message counts until that handler
  * returns.
  *
  * @param count number of children

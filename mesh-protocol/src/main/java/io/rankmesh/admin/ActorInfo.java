@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * A live or terminated actor.
  *
- * @param activity set when the actor takes long to handle a message: which message, for how long,
- *     and the position in its code
+ * @param activity set when the actor takes a long time to handle a message: which message, for how
+ *     long, and the position in its code
  * @param children set when the actor has live children
  */
 public record ActorInfo(

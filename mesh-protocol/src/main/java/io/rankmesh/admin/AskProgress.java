@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How the members of a mesh have answered a question.
+ * The progress of an ask to the members of an actor mesh.
  *
- * @param id identifies the question in the whole mesh
+ * @param id identifies the ask across the whole mesh
  * @param actor name of the actors that were asked
- * @param message type of the question
+ * @param message type of the request
  * @param asked number of members that were asked, as far as known
- * @param missing ranks that have not answered
- * @param isOpen false if no answer is awaited any more: all have arrived, or the time was up
- * @param age time since the question has reached the members
- * @param slowest the rank that has answered last; -1 if none has
- * @param slowestTime how long that rank has taken
- * @param medianTime how long half of the members have taken, approximately
- * @param caller the actor that waits for the answers, if known
+ * @param missing ranks that have not replied
+ * @param isOpen false once all replies have arrived or the ask has timed out
+ * @param age time since the request reached the members
+ * @param slowest the rank that replied last; -1 if none has replied
+ * @param slowestTime reply time of that rank
+ * @param medianTime approximate median reply time
+ * @param caller the actor that is waiting for the replies, if known
  */
 public record AskProgress(
     String id,
@@ -35,7 +35,7 @@ public record AskProgress(
     Duration medianTime,
     Optional<ActorId> caller) {
 
-  /** Merges the reports of several nodes about one question. */
+  /** Merges the reports of several nodes about one ask. */
   public static AskProgress merge(List<AskProgress> parts) {
     AskProgress first = parts.get(0);
     AskProgress last =

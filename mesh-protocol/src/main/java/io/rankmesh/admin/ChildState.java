@@ -8,20 +8,19 @@ public enum ChildState {
   RUNNING,
   /** The proc has joined the mesh. */
   READY,
-  /** The proc has been notified to stop. */
+  /** The proc has been asked to stop. */
   STOPPING,
-  /** The process has ended with code 0, by itself or after a request to stop. */
+  /** The process exited with code 0, on its own or after a stop request. */
   STOPPED,
-  /** The host ended the process after a request to stop, for example with a signal. */
+  /** The host terminated the process after a stop request, for example with a signal. */
   KILLED,
   /**
-   * The proc has failed. Its process ended with a code other than 0, by itself or after a request
-   * to stop, or by a signal that the host did not send. Or the host gave it up because it did not
-   * join in time.
+   * The proc has failed: its process exited with a non-zero code, on its own or after a stop
+   * request; it was killed by a signal that the host did not send; or it did not join in time.
    */
   FAILED;
 
-  /** Returns true when the proc has ended. */
+  /** Returns true if the proc has terminated. */
   public boolean isOver() {
     return this == STOPPED || this == KILLED || this == FAILED;
   }

@@ -5,9 +5,9 @@ import java.util.regex.Pattern;
 /**
  * A jar that procs need, or a file of a program, identified by its content.
  *
- * @param name file name at the sender. That of a directory, whose content is sent as a jar, ends
- *     with a slash.
- * @param sha256 SHA-256 hash of the content, as 64 hexadecimal digits in lower case
+ * @param name file name at the sender. A directory is shipped as a jar, and its name ends with a
+ *     slash.
+ * @param sha256 SHA-256 hash of the content, as 64 lowercase hexadecimal digits
  * @param bytes size of the content
  */
 public record CodeJar(String name, String sha256, long bytes) {

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The way in which a host runs the procs of a world. */
+/** How a host runs the procs of a world. */
 public sealed interface Environment {
   /**
    * Runs the procs inside the host's own JVM. This is cheap enough for thousands of procs, but they
-   * end when the host's JVM ends.
+   * terminate with the host's JVM.
    */
   record Local() implements Environment {}
 
@@ -23,8 +23,8 @@ public sealed interface Environment {
    *
    * @param options JVM options such as {@code -Xmx1g}, in addition to those that the host sets for
    *     all procs
-   * @param code jars that follow the host's own class path. The nodes of the control plane must
-   *     have them.
+   * @param code jars that are appended to the host's class path. They must have been uploaded to
+   *     the control plane nodes.
    */
   record Jvm(List<String> options, List<CodeJar> code) implements Environment {
     public Jvm {
@@ -32,28 +32,28 @@ public sealed interface Environment {
       code = List.copyOf(code);
     }
 
-    /** Creates an environment without code in addition to that of the host. */
+    /** Creates an environment without shipped code. */
     public Jvm(List<String> options) {
       this(options, List.of());
     }
   }
 
   /**
-   * Runs any program, such as a Python script. The program need not know the mesh. When it has
-   * exited with code 0, its rank is completed; any other end is a failure.
+   * Runs any program, such as a Python script. The program need not be aware of the mesh. Exit code
+   * 0 completes its rank; any other exit is a failure.
    *
    * <p>The program finds its rank in environment variables: {@code RANK}, {@code WORLD_SIZE} and
    * others, as {@code torchrun} sets them, and {@code MESH_*}. Its agent, which runs actors for the
-   * rank, is in the JVM of its host.
+   * rank, lives in the host's JVM.
    *
    * @param program name or path of the program; run without a shell
    * @param variables environment variables in addition to those of the host
    * @param directory working directory on the hosts; by default, that of the host
    * @param ready when the rank is ready. A world is LIVE when all its ranks are.
    * @param hasInput whether rank 0 reads the input that a client sends. All other programs have an
-   *     empty standard input, and so has rank 0 after a restart.
-   * @param files files for the working directory, with different names. The nodes of the control
-   *     plane must have them. The program then runs in a new directory, which is deleted
+   *     empty standard input, and so does rank 0 after a restart.
+   * @param files files for the working directory, with distinct names. They must have been uploaded
+   *     to the control plane nodes. The program then runs in a new directory, which is deleted
    *     afterwards.
    */
   record Exec(
@@ -73,7 +73,7 @@ public sealed interface Environment {
         throw new IllegalArgumentException(
             "program "
                 + program
-                + ": files are sent to a new directory, so it can't run in "
+                + ": shipped files are placed in a new directory, so it cannot run in "
                 + directory.get());
       }
       Set<String> names = new HashSet<>();
@@ -86,7 +86,7 @@ public sealed interface Environment {
       }
     }
 
-    /** Runs a program that is ready as soon as it runs. */
+    /** Runs a program that is ready as soon as it has started. */
     public Exec(String program, List<String> arguments) {
       this(program, arguments, Map.of(), Optional.empty(), new Ready.Started(), false, List.of());
     }
@@ -120,9 +120,9 @@ public sealed interface Environment {
     }
   }
 
-  /** When the rank of a program is ready. */
+  /** The condition under which a program counts as ready. */
   sealed interface Ready {
-    /** As soon as the process runs. */
+    /** As soon as the process has started. */
     record Started() implements Ready {}
 
     /** When a line of the output contains a match of this regular expression. */
@@ -157,7 +157,7 @@ public sealed interface Environment {
     int bytes = arguments.stream().mapToInt(text -> text.getBytes(UTF_8).length).sum();
     if (bytes > MAX_ARGUMENT_BYTES) {
       throw new IllegalArgumentException(
-          "the arguments of a proc have %s bytes, but at most %s are possible; use a file instead"
+          "the arguments of a proc have %s bytes, but the limit is %s; use a file instead"
               .formatted(bytes, MAX_ARGUMENT_BYTES));
     }
     return List.copyOf(arguments);

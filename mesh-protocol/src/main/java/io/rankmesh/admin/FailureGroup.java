@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Ranks that have failed in the same way.
+ * Ranks that failed in the same way.
  *
  * @param first the earliest failure
  * @param ranks the failed ranks
  * @param last time of the latest failure
  */
 public record FailureGroup(RankFailure first, RankSet ranks, Instant last) {
-  /** Groups equal failures. The order of the failures has no effect. */
+  /** Groups identical failures. The order of the failures has no effect. */
   public static List<FailureGroup> of(Collection<RankFailure> failures) {
     Map<String, List<RankFailure>> byKind =
         failures.stream()

@@ -18,8 +18,8 @@ import java.util.Optional;
  * An event in the journal of a control plane node, which is a file with one entry per line.
  *
  * @param time when the node received the event
- * @param sequence number of the event since the node has started, from 0. If numbers are missing,
- *     the node could not write these events.
+ * @param sequence number of the event since the node started, from 0. If numbers are missing, the
+ *     node could not write these events.
  */
 public record JournalEntry(Instant time, long sequence, WorldEvent event) {
   private static final ObjectMapper MAPPER =
@@ -48,7 +48,7 @@ public record JournalEntry(Instant time, long sequence, WorldEvent event) {
     }
   }
 
-  /** Returns the entry as one line of JSON, without a line end. */
+  /** Returns the entry as one line of JSON, without a line terminator. */
   public String toJson() {
     try {
       return MAPPER.writeValueAsString(this);

@@ -10,14 +10,14 @@ import java.util.TreeMap;
  *
  * @param peer address of the other node
  * @param state whether envelopes can be sent now
- * @param epoch grows each time the link is reopened
+ * @param epoch increases each time the link is reopened
  * @param posted envelopes that were addressed to the other node
  * @param begun envelopes that a receiver on the other node has started to handle
  * @param returned number of returned envelopes by the name of the reason, in alphabetical order
  * @param frames messages of the link that carried the envelopes
  * @param bytes total size of the payloads, including retransmissions
  * @param resent envelopes that were retransmitted because a frame was lost
- * @param queued envelopes that wait on this node until the link has room
+ * @param queued envelopes that wait on this node because of back-pressure
  * @param inFlight envelopes that were sent and not yet acknowledged by the other node
  * @param waiting envelopes that wait in mailboxes on the other node
  * @param received envelopes that were received from the other node and accepted
@@ -48,9 +48,9 @@ public record LinkStats(
     IDLE,
     /** The first envelopes are in flight. */
     OPENING,
-    /** The other node answers. */
+    /** The other node is responding. */
     OPEN,
-    /** The other node does not answer. Envelopes are returned immediately until it does. */
+    /** The other node is not responding. Envelopes are returned immediately until it does. */
     DOWN,
     /** The other node is gone permanently. */
     CLOSED

@@ -13,21 +13,21 @@ import java.util.stream.Stream;
  * Procs inside a host's JVM share the links of the host. Programs that do not join the mesh have no
  * links.
  *
- * @param nodes reports of the nodes, sorted by address
- * @param silent addresses of nodes that did not answer, sorted
- * @param timeout time that nodes had to answer
+ * @param nodes reports from the nodes, sorted by address
+ * @param silent addresses of nodes that did not reply, sorted
+ * @param timeout time that nodes had to reply
  */
 public record MeshLinks(List<NodeLinks> nodes, List<String> silent, Duration timeout) {
   /** Creates the result of a query to the nodes with the given addresses. */
-  public static MeshLinks of(Set<String> asked, Collection<NodeLinks> answers, Duration timeout) {
-    Set<String> answered = answers.stream().map(NodeLinks::node).collect(Collectors.toSet());
+  public static MeshLinks of(Set<String> asked, Collection<NodeLinks> replies, Duration timeout) {
+    Set<String> answered = replies.stream().map(NodeLinks::node).collect(Collectors.toSet());
     return new MeshLinks(
-        answers.stream().sorted(Comparator.comparing(NodeLinks::node)).toList(),
+        replies.stream().sorted(Comparator.comparing(NodeLinks::node)).toList(),
         asked.stream().filter(node -> !answered.contains(node)).sorted().toList(),
         timeout);
   }
 
-  /** Returns the addresses of all nodes, including silent ones, sorted. */
+  /** Returns the addresses of all nodes, including unresponsive ones, sorted. */
   public List<String> addresses() {
     return Stream.concat(nodes.stream().map(NodeLinks::node), silent.stream()).sorted().toList();
   }
@@ -40,7 +40,7 @@ public record MeshLinks(List<NodeLinks> nodes, List<String> silent, Duration tim
         timeout);
   }
 
-  /** Returns the text for a silent node, such as {@code no answer within 2 s}. */
+  /** Returns the text for an unresponsive node, such as {@code no reply within 2 s}. */
   public String silence() {
     return Inspection.silence(timeout);
   }

@@ -1,7 +1,7 @@
 package io.rankmesh.admin;
 
 /**
- * The version of a control plane node or host, to follow an upgrade.
+ * The version of a control plane node or host, for tracking an upgrade.
  *
  * @param node address of the cluster node, {@code akka://mesh@10.0.0.1:25520}
  * @param isControlPlane whether the node belongs to the control plane; otherwise it is a host

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A cause of failures in a world.
+ * A root cause of failures in a world.
  *
- * @param cause the ranks that failed by themselves
- * @param followed the failures that probably follow from the cause, in order of time
+ * @param cause the ranks that failed on their own
+ * @param followed the failures that the cause probably triggered, in chronological order
  */
 public record Problem(FailureGroup cause, List<FailureGroup> followed) {
   public Problem {
@@ -21,12 +21,12 @@ public record Problem(FailureGroup cause, List<FailureGroup> followed) {
     return cause.first();
   }
 
-  /** Returns the cause and the failures that follow from it. */
+  /** Returns the cause and the failures that it triggered. */
   public Stream<FailureGroup> groups() {
     return Stream.concat(Stream.of(cause), followed.stream());
   }
 
-  /** Returns the number of further failed ranks, with the same cause or because of it. */
+  /** Returns the number of other failed ranks, with the same cause or because of it. */
   public int more() {
     return cause.ranks().size() - 1 + followed.stream().mapToInt(f -> f.ranks().size()).sum();
   }

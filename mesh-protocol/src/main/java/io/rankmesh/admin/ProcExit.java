@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How the process of a proc ended.
+ * How the process of a proc exited.
  *
  * @param stderrTail the last lines of standard error, oldest first
  * @param hasOutput false if the process is known to have printed nothing
- * @param at time at which the process ended by itself, on the clock of its host; empty if its host
- *     has ended it or if there was no process
+ * @param at when the process exited on its own, on its host's clock; empty if the host terminated
+ *     it or there was no process
  */
 public record ProcExit(
     Outcome outcome, List<String> stderrTail, boolean hasOutput, Optional<Instant> at) {
@@ -29,14 +29,14 @@ public record ProcExit(
     return new ProcExit(outcome, stderrTail, hasOutput, Optional.empty());
   }
 
-  /** Returns true when the process exited with code 0. */
+  /** Returns true if the process exited with code 0. */
   public boolean isClean() {
     return outcome instanceof Outcome.Exited exited && exited.code() == 0;
   }
 
   /**
    * Returns the exit code as a shell reports it: 128 + n for signal n, and 1 if there is no exit
-   * code because the process was not started or its end was not observed.
+   * code because the process was not started or its exit was not observed.
    */
   public int code() {
     if (outcome instanceof Outcome.Exited exited) {
@@ -56,7 +56,7 @@ public record ProcExit(
         : outcome + "; last lines of stderr:\n  " + String.join("\n  ", stderrTail);
   }
 
-  /** The way in which the process ended. */
+  /** How the process exited. */
   public sealed interface Outcome {
     /** The process exited with this code. */
     record Exited(int code) implements Outcome {
@@ -66,15 +66,15 @@ public record ProcExit(
       }
     }
 
-    /** A signal ended the process. */
+    /** A signal killed the process. */
     record Signaled(int signal) implements Outcome {
       @Override
       public String toString() {
-        return "was ended by signal " + signal;
+        return "was killed by signal " + signal;
       }
     }
 
-    /** The kernel killed the process because the machine or its cgroup had no memory left. */
+    /** The kernel killed the process because the machine or its cgroup ran out of memory. */
     record OutOfMemory() implements Outcome {
       static final int SIGNAL = 9;
 
@@ -85,21 +85,22 @@ public record ProcExit(
     }
 
     /**
-     * The proc was started but did not join within the given time. The host gives it up and ends
-     * its process.
+     * The proc was started but did not join within the given time. The host terminates its process.
      */
     record NeverJoined(Duration after) implements Outcome {
       @Override
       public String toString() {
-        return "was started but did not join within " + after.toMillis() + " ms; its host ends it";
+        return "was started but did not join within "
+            + after.toMillis()
+            + " ms; its host is terminating it";
       }
     }
 
-    /** The process did not answer its host for the given time, and the host has killed it. */
+    /** The process did not respond to its host for the given time, so the host killed it. */
     record Silent(Duration after) implements Outcome {
       @Override
       public String toString() {
-        return "did not answer its host for " + after.toMillis() + " ms and was killed";
+        return "did not respond to its host for " + after.toMillis() + " ms and was killed";
       }
     }
 
@@ -112,21 +113,21 @@ public record ProcExit(
     }
 
     /**
-     * The proc could not be ended inside its host's JVM. It continues to run there until the JVM
-     * ends, and nothing waits for it.
+     * The proc could not be stopped inside its host's JVM. It keeps running there until the JVM
+     * exits, and nothing waits for it.
      */
     record Abandoned() implements Outcome {
       @Override
       public String toString() {
-        return "did not stop; it ends with its host's JVM";
+        return "did not stop and keeps running until its host's JVM exits";
       }
     }
 
-    /** The proc ended so long ago that the host has discarded the details. */
+    /** The proc exited so long ago that the host has discarded the details. */
     record Forgotten() implements Outcome {
       @Override
       public String toString() {
-        return "has ended; its host no longer knows how";
+        return "has exited; its host no longer has the details";
       }
     }
 

@@ -5,7 +5,7 @@ package io.rankmesh.admin;
  * starts with the proc's name.
  */
 public sealed interface ProcHealth {
-  /** Returns whether the proc was ended because of a request for its rank, which is no failure. */
+  /** Returns whether the proc was stopped by a restart, move or resize, which is not a failure. */
   default boolean isStoppedOnRequest() {
     return this instanceof Restarting || this instanceof Removed;
   }
@@ -21,7 +21,7 @@ public sealed interface ProcHealth {
   /**
    * The node of the proc is unreachable or was removed.
    *
-   * @param isPermanent true when the node was downed or removed and can't return
+   * @param isPermanent true when the node was downed or removed and cannot return
    */
   record Expired(boolean isPermanent) implements ProcHealth {
     @Override
@@ -32,7 +32,7 @@ public sealed interface ProcHealth {
     }
   }
 
-  /** The proc does not answer, for the given reason. */
+  /** The proc is not responding, for the given reason. */
   record ConnectionFailure(String why) implements ProcHealth {
     @Override
     public String toString() {
@@ -41,7 +41,7 @@ public sealed interface ProcHealth {
   }
 
   /**
-   * The program of the proc has exited with code 0, which is no failure.
+   * The program of the proc has exited with code 0, which is not a failure.
    *
    * @param hasOutput false if the program is known to have printed nothing
    */
@@ -52,23 +52,23 @@ public sealed interface ProcHealth {
     }
   }
 
-  /** The proc was stopped on request and starts again, on this host or another one. */
+  /** The proc was stopped on request and is being restarted, on this host or another one. */
   record Restarting() implements ProcHealth {
     @Override
     public String toString() {
-      return "was stopped on request and starts again";
+      return "was stopped on request and is restarting";
     }
   }
 
-  /** The proc was stopped because its world has become smaller, which is no failure. */
+  /** The proc was stopped because its world was scaled down, which is not a failure. */
   record Removed() implements ProcHealth {
     @Override
     public String toString() {
-      return "was removed: its world has become smaller";
+      return "was removed: its world was scaled down";
     }
   }
 
-  /** The process of the proc has ended. */
+  /** The process of the proc has exited. */
   record Exited(ProcExit exit) implements ProcHealth {
     @Override
     public String toString() {

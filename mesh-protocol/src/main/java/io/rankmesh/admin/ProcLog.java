@@ -4,17 +4,17 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
 
-/** Answer to ReadLog: the part of a proc's output that the host has kept. */
+/** Reply to ReadLog: the part of a proc's output that the host has kept. */
 public sealed interface ProcLog extends MeshSerializable {
   ProcId proc();
 
   /**
    * Output lines in the order in which the host read them. Standard output and standard error are
-   * mixed.
+   * interleaved.
    *
    * @param first number of the first line in {@code lines}, counted from 0 at the start of the proc
    * @param hasMore true when more lines are already available
-   * @param ended true when the proc has ended. If {@code hasMore} is false too, the output is
+   * @param ended true when the proc has exited. If {@code hasMore} is false too, the output is
    *     complete.
    */
   record Lines(ProcId proc, long first, List<String> lines, boolean hasMore, boolean ended)
@@ -25,6 +25,6 @@ public sealed interface ProcLog extends MeshSerializable {
     }
   }
 
-  /** The host has no output of the proc, for the given reason. */
+  /** The host has no output for the proc, for the given reason. */
   record None(ProcId proc, String why) implements ProcLog {}
 }

@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The actors of a proc at the time of the answer.
+ * The actors of a proc at the time of the query.
  *
  * @param pid operating system process id; the LOCAL procs of a host share one
  * @param uptime time since the agent was started
- * @param liveActors number of running actors, without those of the mesh itself
+ * @param liveActors number of running actors, excluding those of the mesh itself
  * @param failedActors number of failed actors, including those that the proc no longer remembers
- * @param actors failed actors, then live ones, then others that have ended, each group by name; at
- *     most {@value #MAX_ACTORS}
+ * @param actors failed actors, then live ones, then stopped ones, each group by name; at most
+ *     {@value #MAX_ACTORS}
  */
 public record ProcSnapshot(
     ProcId proc,

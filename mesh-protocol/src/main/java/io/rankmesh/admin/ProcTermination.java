@@ -2,15 +2,15 @@ package io.rankmesh.admin;
 
 import io.rankmesh.topology.ProcId;
 
-/** The end of one proc. The last lines of its output are in the report of its exit. */
+/** How one proc terminated during a stop. The tail of its output is in its {@link ProcExit}. */
 public record ProcTermination(ProcId proc, ProcExit.Outcome outcome, Step step) {
-  /** The step that ended a proc. */
+  /** The escalation step that terminated the proc. */
   public enum Step {
-    /** The proc ended by itself after it was notified to stop. */
+    /** The proc exited on its own after it was asked to stop. */
     STOPPED,
     /** The host asked the operating system to terminate the process. */
     TERMINATED,
-    /** The host killed the process, or gave up the proc if it is inside the host's JVM. */
+    /** The host killed the process, or abandoned the proc if it is inside the host's JVM. */
     KILLED
   }
 }

@@ -4,12 +4,12 @@ import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 
 /**
- * Ranks that are doing the same.
+ * Ranks that are doing the same thing.
  *
  * @param ranks for a {@link Activity.UserThread}, the ranks that it may belong to
- * @param shortest how long the rank has been doing this that began last; for an idle actor, the
- *     time since it received its last message; zero if unknown
- * @param longest the same for the rank that began first
+ * @param shortest the shortest time that one of the ranks has been doing this; for an idle actor,
+ *     the time since its last message; zero if unknown
+ * @param longest the longest such time
  * @param fewestMessages length of the shortest mailbox of these actors
  * @param mostMessages length of the longest mailbox
  */
@@ -20,7 +20,7 @@ public record RankActivity(
     Duration longest,
     int fewestMessages,
     int mostMessages) {
-  /** A mailbox with this many messages is worth a look. */
+  /** Mailbox length at which an actor is considered to be falling behind. */
   public static final int LONG_QUEUE = 100;
 
   /** Creates the activity of ranks without mailboxes, whose duration is unknown. */
@@ -28,7 +28,7 @@ public record RankActivity(
     this(ranks, activity, Duration.ZERO, Duration.ZERO, 0, 0);
   }
 
-  /** Returns whether an actor has so many messages in its mailbox that it can't keep up. */
+  /** Returns whether an actor has so many messages in its mailbox that it cannot keep up. */
   public boolean hasLongQueue() {
     return mostMessages >= LONG_QUEUE;
   }

@@ -9,12 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One failure of a rank: its process has ended, its host is lost, or one of its actors has failed.
+ * One failure of a rank: its process has exited, its host is lost, or one of its actors has failed.
  *
  * @param at time of the failure on the clock of its host, or of the report if that is unknown
- * @param health how the proc ended; alive if only an actor has failed
+ * @param health how the proc exited; alive if only an actor has failed
  * @param actor the failed actor
- * @param thrown the exception that ended the actor, or that the program has printed at its end
+ * @param thrown the exception that crashed the actor, or that the program printed before it exited
  * @param node the node of its host; empty if unknown
  * @param pid the process ID; 0 if unknown
  */
@@ -39,8 +39,8 @@ public record RankFailure(
               + "|broken ?pipe|socket (is )?closed|closedchannel|(?-i:[Pp]eers?(?![a-z]))"
               + "|no route to host|(host|network) is unreachable"
               + "|connect(ion)?(exception|error|reseterror)|closed (the )?connection|disconnect"
-              + "|timed?[ -]?out|deadline.?exceeded|no answer|did not (answer|respond|join)"
-              + "|can't (answer|be reached)|could not be delivered"
+              + "|timed?[ -]?out|deadline.?exceeded|no (answer|reply)|did not (answer|reply|respond|join)"
+              + "|can('t|not) (answer|reply|be reached)|could not be delivered"
               + "|service unavailable|(?-i:UNAVAILABLE)|bad gateway"
               + "|\\bremote (end|side|host|process)|\\bcancell?ed|cancellation|interrupted"
               + "|\\b(worker|process|node|actor|rank|server)( \\S+)? (has |is |was )?"
@@ -54,12 +54,12 @@ public record RankFailure(
       Pattern.compile(
           "(proc |actor )?(?<name>(?<proc>[\\w-]+\\[\\d+])(\\.[\\w-]+\\[\\d+])?):? (?<why>.*)");
 
-  /** Numbers, addresses and hashes, which differ between equal failures. */
+  /** Numbers, addresses and hashes, which differ between otherwise identical failures. */
   private static final Pattern VARIABLE =
       Pattern.compile(
           "\\b(0x)?(?=[a-z-]*\\d)[0-9a-f][0-9a-f-]{7,}\\b|@[0-9a-f]+\\b|\\d+([.:,]\\d+)*");
 
-  /** Creates the failure of a proc. Its end may state the time and the exception. */
+  /** Creates the failure of a proc. Its exit report may provide the time and the exception. */
   public static RankFailure ofProc(
       ProcId proc, ProcHealth health, Instant reported, String node, long pid) {
     if (!(health instanceof ProcHealth.Exited exited)) {
@@ -95,11 +95,11 @@ public record RankFailure(
   }
 
   /**
-   * Creates the failure that an error describes. Its time is unknown, and counts as that of all
-   * other errors.
+   * Creates the failure that an error describes. Its time is unknown, so all such failures count as
+   * simultaneous.
    *
    * @param error text that starts with the name of an actor or proc
-   * @return empty if the text starts in another way
+   * @return empty if the text does not start with such a name
    */
   public static Optional<RankFailure> ofError(String error) {
     Matcher named = NAMED.matcher(error.lines().findFirst().orElse(""));
@@ -143,8 +143,8 @@ public record RankFailure(
   }
 
   /**
-   * Returns text that is the same for equal failures of different ranks. It contains no numbers and
-   * addresses from messages, and no place in the code for errors about a peer.
+   * Returns a key that is the same for identical failures on different ranks. It omits numbers and
+   * addresses in messages and, for errors about a peer, the stack frame.
    */
   public String kind() {
     return exitCode().map(String::valueOf).orElse("")
@@ -186,7 +186,7 @@ public record RankFailure(
         .orElse(output.isEmpty() ? "" : output.get(output.size() - 1));
   }
 
-  /** Returns text such as {@code train[3] was ended by signal 9}. */
+  /** Returns text such as {@code train[3] was killed by signal 9}. */
   @Override
   public String toString() {
     return actor.map(failed -> "actor " + failed).orElse("proc " + proc) + " " + cause();

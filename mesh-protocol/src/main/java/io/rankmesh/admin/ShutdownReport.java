@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The result of stopping worlds, once they have ended or their grace period has expired.
+ * The result of stopping worlds, once they have terminated or their grace period has expired.
  *
  * @param worlds the worlds that were stopped
  * @param stopped procs whose actors stopped or were aborted
  * @param actorsStopped actors that stopped in time
  * @param actorsAborted actors that were still running when their timeout expired
- * @param ended how the processes of the procs ended, as reported by their hosts
- * @param unanswered procs and hosts that did not answer; they may still run
+ * @param ended how the processes of the procs terminated, as reported by their hosts
+ * @param unanswered procs and hosts that did not reply; they may still be running
  */
 public record ShutdownReport(
     List<WorldId> worlds,

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The exception that ended a program or an actor.
+ * The exception that crashed a program or an actor.
  *
  * @param error type and message of the exception, in one line
  * @param frame the innermost call in the user's own code, such as {@code
@@ -20,7 +20,7 @@ public record StackTrace(String error, Optional<String> frame) {
   private static final int MAX_MESSAGE_LINES = 10;
 
   /**
-   * The JDK, Akka, Scala, the mesh, their libraries, and the classes that the JVM makes for
+   * The JDK, Akka, Scala, the mesh, their libraries, and the classes that the JVM generates for
    * lambdas.
    */
   private static final Pattern NOT_USERS =

@@ -11,18 +11,18 @@ import java.util.stream.Stream;
 /**
  * The matching worlds, ordered by name.
  *
- * <p>A large snapshot is sent in several parts, in order. All parts show the same moment. If a
+ * <p>A large snapshot is sent in several parts, in order. All parts describe the same instant. If a
  * world spans several parts, its hosts, procs and pending ranks are distributed over them. {@link
  * #join} combines the parts.
  *
  * @param idleHosts nodes of hosts that no world uses, in order. Only included when the filter
  *     selects all worlds.
  * @param executionId identifies this run of the system; does not change while the system runs
- * @param epoch the term of the control plane that has answered; grows each time the control plane
- *     starts or moves to another node
+ * @param epoch the term of the control plane that replied; increases each time the control plane
+ *     starts or fails over
  * @param last true for the last part
- * @param nodes the nodes of the control plane and the hosts, with their versions. Only included
- *     when the filter selects all worlds. Empty in a state that was computed from events.
+ * @param nodes the control plane nodes and the hosts, with their versions. Only included when the
+ *     filter selects all worlds. Empty in a state that was computed from events.
  */
 public record SystemSnapshot(
     List<WorldSnapshot> worlds,

@@ -30,8 +30,8 @@ public sealed interface WorldEvent extends MeshSerializable {
   }
 
   /**
-   * The size of a world has changed. New ranks join later. A rank that the shape no longer contains
-   * is lost with {@link ProcHealth.Removed} when it has ended, unless it was never started.
+   * A world was resized. New ranks join later. A removed rank is reported as lost with {@link
+   * ProcHealth.Removed} once it has stopped, unless it was never started.
    */
   record Resized(WorldId world, Shape shape) implements Change {
     @Override
@@ -55,7 +55,7 @@ public sealed interface WorldEvent extends MeshSerializable {
     }
   }
 
-  /** A rank was lost, or ended before it joined. */
+  /** A rank was lost, or exited before it joined. */
   record ProcLost(ProcId proc, ProcHealth health) implements Change {
     @Override
     public WorldId world() {
@@ -86,7 +86,7 @@ public sealed interface WorldEvent extends MeshSerializable {
   }
 
   /**
-   * An actor has failed. Sent once per failure, whatever the state of the world.
+   * An actor has failed. Sent once per failure, regardless of the state of the world.
    *
    * @param incarnation the incarnation of the proc in which the actor failed
    */
@@ -135,7 +135,7 @@ public sealed interface WorldEvent extends MeshSerializable {
   }
 
   /**
-   * The programs of all ranks have ended, at least one of them with a failure.
+   * The programs of all ranks have exited, at least one of them with a failure.
    *
    * @param causes one line per failed rank
    */

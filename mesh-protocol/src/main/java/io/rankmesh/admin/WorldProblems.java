@@ -12,11 +12,11 @@ import java.util.Optional;
  * these are the failures from which it has recovered.
  *
  * @param problems the causes, each with the failures that follow from it
- * @param omitted number of further failed ranks whose failures were discarded because there were
- *     too many different ones
+ * @param omitted number of additional failed ranks whose failures were discarded because there were
+ *     too many distinct ones
  * @param restarts the restarts of the first failed rank, or of the world if its ranks restart
  *     together; empty if ranks are not restarted
- * @param keptUntil time at which the world is evicted or, if its programs have ended, removed
+ * @param keptUntil time at which the world is evicted or, if its programs have exited, removed
  */
 public record WorldProblems(
     List<Problem> problems, int omitted, Optional<Restarts> restarts, Optional<Instant> keptUntil) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The state of one world at the time of the answer.
+ * The state of one world at the time of the query.
  *
  * @param hosts the hosts of the world, in order
  * @param procs the procs that have joined, in rank order

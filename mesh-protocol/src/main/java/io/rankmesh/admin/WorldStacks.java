@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param activities one entry for all ranks that are doing the same. The ranks that most likely
  *     hold up the others come first.
- * @param asks the open questions and the latest others, the oldest first
+ * @param asks the outstanding asks and the most recent completed ones, oldest first
  */
 public record WorldStacks(WorldId world, List<RankActivity> activities, List<AskProgress> asks)
     implements MeshSerializable {

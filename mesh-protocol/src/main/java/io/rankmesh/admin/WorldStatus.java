@@ -28,7 +28,7 @@ public sealed interface WorldStatus {
     }
   }
 
-  /** The programs of all ranks have ended, at least one of them with a failure. */
+  /** The programs of all ranks have exited, at least one of them with a failure. */
   record Failed() implements WorldStatus {
     @Override
     public String toString() {
@@ -36,7 +36,7 @@ public sealed interface WorldStatus {
     }
   }
 
-  /** Returns whether all programs of the world have ended. The state of such a world is final. */
+  /** Returns whether all programs of the world have exited. The state of such a world is final. */
   default boolean isOver() {
     return this instanceof Completed || this instanceof Failed;
   }

@@ -1,5 +1,6 @@
 /**
- * The state of a mesh, for tools: snapshots, events, reports of hosts and procs, links and output.
+ * The state of a mesh, for tools: snapshots, events, reports from hosts and procs, links and
+ * output.
  *
  * <p>{@code io.rankmesh.Mesh} returns these types. They are immutable.
  */

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * The term of the control plane that sent a command. The epoch grows with every take-over.
+ * The term of the control plane that sent a command. The epoch increases with every takeover.
  *
  * <p>Hosts and procs reject an epoch that is older than the newest one they have seen. A control
- * plane that was paused and replaced therefore can't issue commands when it resumes.
+ * plane that was paused and replaced therefore cannot issue commands when it resumes.
  */
 public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Checks timeouts. An actor fails when it starts a timer that is too long for Akka, so messages,
- * settings and the API refuse such timeouts.
+ * settings and the API reject such timeouts.
  */
 public final class Timeouts {
   /**
@@ -22,7 +22,8 @@ public final class Timeouts {
    */
   public static Duration check(Duration timeout) {
     if (timeout.isNegative() || timeout.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException("a timeout is 0 s to 10 days, was " + timeout);
+      throw new IllegalArgumentException(
+          "a timeout must be between 0 s and 10 days, was " + timeout);
     }
     return timeout;
   }

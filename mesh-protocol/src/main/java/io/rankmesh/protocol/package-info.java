@@ -2,7 +2,7 @@
  * All messages between the parts of a mesh.
  *
  * <p>The packages {@code system}, {@code host} and {@code proc} contain the messages that the
- * control plane, a host and a proc <em>receive</em>, with their answers. {@code routing} and {@code
+ * control plane, a host and a proc <em>receive</em>, with their replies. {@code routing} and {@code
  * cast} contain envelopes, and {@code wire} contains the serialization. This package contains no
  * decisions, blocking calls or I/O.
  */

@@ -29,7 +29,7 @@ public record ActorId(ProcId owner, String name, int pid) implements MeshName {
     return NameReader.all(text, NameReader::actor);
   }
 
-  /** Returns true when {@code name} is valid for an actor: {@code [A-Za-z_][A-Za-z0-9_-]*}. */
+  /** Returns true if {@code name} is valid for an actor: {@code [A-Za-z_][A-Za-z0-9_-]*}. */
   public static boolean isActorName(String name) {
     return NameReader.isName(name);
   }

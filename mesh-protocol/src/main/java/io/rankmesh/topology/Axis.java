@@ -33,12 +33,12 @@ final class Axis {
     return new Dimension(dimension.name(), count);
   }
 
-  /** Returns true when every position of the dimension is selected, in order. */
+  /** Returns true if every position of the dimension is selected, in order. */
   boolean isWhole() {
     return isWhole(dimension.size(), selection);
   }
 
-  /** Returns true when both axes select the same positions in the same order. */
+  /** Returns true if both axes select the same positions in the same order. */
   boolean hasPositionsOf(Axis other) {
     return selection.equals(other.selection)
         || (count == other.count

@@ -20,8 +20,7 @@ public record HostId(ProcId proc) implements Comparable<HostId> {
   /**
    * Parses a name such as {@code hosttrain[0]}.
    *
-   * @throws IllegalArgumentException when the text is not a proc id, or its world is not a host
-   *     world
+   * @throws IllegalArgumentException if the text is not a proc id, or its world is not a host world
    */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static HostId parse(String text) {

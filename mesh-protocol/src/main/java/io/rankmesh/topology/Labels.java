@@ -46,7 +46,7 @@ public record Labels(@JsonValue Map<String, String> entries) {
   }
 
   /**
-   * Returns true when {@code candidate} contains all of these labels. An empty set matches
+   * Returns true if {@code candidate} contains all of these labels. An empty set matches
    * everything.
    */
   public boolean matches(Labels candidate) {

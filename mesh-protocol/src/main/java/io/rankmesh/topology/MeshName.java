@@ -40,7 +40,7 @@ public sealed interface MeshName extends Comparable<MeshName>
   }
 
   /**
-   * Returns true when {@code other} equals this name or lies below it. A world contains its procs.
+   * Returns true if {@code other} equals this name or lies below it. A world contains its procs.
    */
   default boolean contains(MeshName other) {
     return world().equals(other.world())

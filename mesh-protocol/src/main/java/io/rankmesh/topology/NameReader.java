@@ -116,7 +116,7 @@ final class NameReader {
     return Selection.list(positions.stream().mapToInt(Integer::intValue).toArray());
   }
 
-  /** Returns true when the next token is a number. */
+  /** Returns true if the next token is a number. */
   boolean atNumber() {
     return !atEnd() && isDigit(text.charAt(position));
   }

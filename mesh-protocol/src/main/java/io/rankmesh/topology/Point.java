@@ -11,8 +11,8 @@ public record Point(Shape shape, int rank) {
   /**
    * Checks the rank.
    *
-   * @throws IndexOutOfBoundsException when {@code rank} is not in 0..size-1
-   * @throws IllegalStateException when the shape is unknown
+   * @throws IndexOutOfBoundsException if {@code rank} is not in 0..size-1
+   * @throws IllegalStateException if the shape is unknown
    */
   public Point {
     if (rank < 0 || rank >= shape.size()) {
@@ -23,7 +23,7 @@ public record Point(Shape shape, int rank) {
   /**
    * Returns the coordinate along the named dimension, from 0.
    *
-   * @throws IllegalArgumentException when the shape does not have the dimension
+   * @throws IllegalArgumentException if the shape does not have the dimension
    */
   public int coordinate(String dimension) {
     int stride = shape.size();

@@ -29,7 +29,7 @@ final class Positions implements Selection {
     for (int i = 1; i < sorted.length; i++) {
       if (positionIn(sorted[i]) == positionIn(sorted[i - 1])) {
         throw new IllegalArgumentException(
-            "position " + positionIn(sorted[i]) + " is twice in a list of positions");
+            "position " + positionIn(sorted[i]) + " occurs twice in a list of positions");
       }
     }
   }

@@ -27,8 +27,8 @@ public record ProcId(WorldId world, Rank rank) implements MeshName {
   }
 
   /**
-   * Same result as a record's own method, but faster. Procs are the keys of the control plane's
-   * maps.
+   * Equivalent to the record's generated method, but faster. Proc ids are the keys of the control
+   * plane's maps.
    */
   @Override
   public boolean equals(Object other) {

@@ -30,7 +30,8 @@ public record RankSet(@JsonValue List<Integer> runs) {
       end += runs.get(i);
     }
     if (runs.size() % 2 != 0 || end > Integer.MAX_VALUE) {
-      throw new IllegalArgumentException("ranks have an odd or too large end: " + runs);
+      throw new IllegalArgumentException(
+          "rank runs must have an even length and fit an int: " + runs);
     }
   }
 

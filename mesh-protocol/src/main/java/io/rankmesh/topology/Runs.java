@@ -18,7 +18,7 @@ final class Runs {
   /**
    * Merges equal neighbours.
    *
-   * @throws IllegalArgumentException when runs overlap or are not in ascending order
+   * @throws IllegalArgumentException if runs overlap or are not in ascending order
    */
   static <T> List<Run<T>> normalized(List<Run<T>> runs) {
     List<Run<T>> merged = new ArrayList<>(runs.size());

@@ -19,7 +19,7 @@ public sealed interface Selection permits Selection.Range, Positions {
   /**
    * Selects the positions {@code start}..{@code end - 1}.
    *
-   * @throws IllegalArgumentException when {@code start} is negative or {@code end <= start}
+   * @throws IllegalArgumentException if {@code start} is negative or {@code end <= start}
    */
   static Selection range(int start, int end) {
     return new Range(start, end, 1);
@@ -28,7 +28,7 @@ public sealed interface Selection permits Selection.Range, Positions {
   /**
    * Selects the positions {@code start}, {@code start + step}, … below {@code end}.
    *
-   * @throws IllegalArgumentException when {@code start} is negative, {@code end <= start} or {@code
+   * @throws IllegalArgumentException if {@code start} is negative, {@code end <= start} or {@code
    *     step < 1}
    */
   static Selection range(int start, int end, int step) {
@@ -38,7 +38,7 @@ public sealed interface Selection permits Selection.Range, Positions {
   /**
    * Selects the given positions in the given order.
    *
-   * @throws IllegalArgumentException when the list is empty, or contains a negative or duplicate
+   * @throws IllegalArgumentException if the list is empty, or contains a negative or duplicate
    *     position
    */
   static Selection list(int... positions) {
@@ -71,7 +71,7 @@ public sealed interface Selection permits Selection.Range, Positions {
    * Selects among the positions of this selection; {@code inner} contains indexes into it. A range
    * of a range is again a range.
    *
-   * @throws IllegalArgumentException when {@code inner} contains an index that this selection does
+   * @throws IllegalArgumentException if {@code inner} contains an index that this selection does
    *     not have
    */
   default Selection then(Selection inner) {

@@ -37,7 +37,7 @@ public final class Shape {
   /**
    * Creates a shape with the given dimensions, outermost first.
    *
-   * @throws IllegalArgumentException when the list is empty, two dimensions have the same name, or
+   * @throws IllegalArgumentException if the list is empty, two dimensions have the same name, or
    *     the product of the sizes does not fit an int
    */
   public static Shape of(List<Dimension> dimensions) {
@@ -90,14 +90,14 @@ public final class Shape {
   /**
    * Returns the number of ranks: the product of the dimensions' sizes.
    *
-   * @throws IllegalStateException when the shape is unknown
+   * @throws IllegalStateException if the shape is unknown
    */
   public int size() {
     requireKnown();
     return size;
   }
 
-  /** Returns true when {@code rank} is in 0..size-1. An unknown shape contains no ranks. */
+  /** Returns true if {@code rank} is in 0..size-1. An unknown shape contains no ranks. */
   public boolean contains(Rank rank) {
     return isKnown() && rank.value() < size;
   }
@@ -106,9 +106,9 @@ public final class Shape {
    * Returns this shape with another size of its outermost dimension. Each rank that both shapes
    * contain has the same coordinates in both.
    *
-   * @throws IllegalArgumentException when {@code size} is less than 1, or the product of the sizes
+   * @throws IllegalArgumentException if {@code size} is less than 1, or the product of the sizes
    *     does not fit an int
-   * @throws IllegalStateException when the shape is unknown
+   * @throws IllegalStateException if the shape is unknown
    */
   public Shape withOutermostSize(int size) {
     requireKnown();
@@ -120,8 +120,8 @@ public final class Shape {
   /**
    * Returns the coordinates of a rank.
    *
-   * @throws IndexOutOfBoundsException when {@code rank} is not in 0..size-1
-   * @throws IllegalStateException when the shape is unknown
+   * @throws IndexOutOfBoundsException if {@code rank} is not in 0..size-1
+   * @throws IllegalStateException if the shape is unknown
    */
   public Point point(int rank) {
     return new Point(this, rank);
@@ -130,9 +130,9 @@ public final class Shape {
   /**
    * Returns the rank at the given coordinates, one per dimension, outermost first.
    *
-   * @throws IndexOutOfBoundsException when a coordinate is not in 0..size-1 of its dimension
-   * @throws IllegalArgumentException when the number of coordinates is wrong
-   * @throws IllegalStateException when the shape is unknown
+   * @throws IndexOutOfBoundsException if a coordinate is not in 0..size-1 of its dimension
+   * @throws IllegalArgumentException if the number of coordinates is wrong
+   * @throws IllegalStateException if the shape is unknown
    */
   public int rank(int... coordinates) {
     requireKnown();
@@ -172,7 +172,8 @@ public final class Shape {
 
   private void requireKnown() {
     if (!isKnown()) {
-      throw new IllegalStateException("the shape of this world is unknown: it isn't created yet");
+      throw new IllegalStateException(
+          "the shape of this world is unknown: it has not been created yet");
     }
   }
 

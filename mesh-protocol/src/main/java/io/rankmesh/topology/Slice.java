@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * member is its rank in the base shape. Selecting from a slice selects among its members. Two
  * slices are equal when they have the same base and the same members in the same order.
  *
- * <p>Conversions between ranks and base ranks don't allocate.
+ * <p>Conversions between ranks and base ranks do not allocate.
  */
 public final class Slice {
   private final Shape base;
@@ -36,7 +36,7 @@ public final class Slice {
   /**
    * Returns a slice with all members of {@code base}.
    *
-   * @throws IllegalStateException when the shape is unknown
+   * @throws IllegalStateException if the shape is unknown
    */
   public static Slice all(Shape base) {
     int stride = requireNonNull(base, "base").size();
@@ -52,7 +52,7 @@ public final class Slice {
   /**
    * Returns a slice with one member of {@code base}.
    *
-   * @throws IndexOutOfBoundsException when {@code rank} is not in 0..size-1
+   * @throws IndexOutOfBoundsException if {@code rank} is not in 0..size-1
    */
   public static Slice ofRank(Shape base, int rank) {
     Point point = base.point(rank);
@@ -95,7 +95,7 @@ public final class Slice {
   /**
    * Selects the members at the given positions of a dimension of this slice's shape.
    *
-   * @throws IllegalArgumentException when the shape does not have the dimension or a position
+   * @throws IllegalArgumentException if the shape does not have the dimension or a position
    */
   public Slice select(String dimension, Selection selection) {
     int i = indexOf(dimension);
@@ -113,7 +113,7 @@ public final class Slice {
   /**
    * Returns the members at the given index of a dimension of this slice's shape.
    *
-   * @throws IllegalArgumentException when the shape does not have the dimension or the index
+   * @throws IllegalArgumentException if the shape does not have the dimension or the index
    */
   public Slice at(String dimension, int index) {
     return select(dimension, Selection.at(index));
@@ -122,8 +122,8 @@ public final class Slice {
   /**
    * Selects members by their ranks in this slice.
    *
-   * @throws IllegalArgumentException when no member is selected, or when the selected members are
-   *     not all those at some positions of each dimension
+   * @throws IllegalArgumentException if no member is selected, or when the selected members do not
+   *     form a slice, that is, a product of selected positions of each dimension
    */
   public Slice select(IntPredicate isSelected) {
     int[] selected = IntStream.range(0, size()).filter(isSelected).toArray();
@@ -178,7 +178,7 @@ public final class Slice {
   /**
    * Converts a rank of this slice to the rank in the base shape.
    *
-   * @throws IndexOutOfBoundsException when {@code rank} is not in 0..size-1
+   * @throws IndexOutOfBoundsException if {@code rank} is not in 0..size-1
    */
   public int baseRank(int rank) {
     if (rank < 0 || rank >= size()) {
@@ -215,7 +215,7 @@ public final class Slice {
     return rank;
   }
 
-  /** Returns true when the given rank of the base shape is in this slice. */
+  /** Returns true if the given rank of the base shape is in this slice. */
   public boolean contains(int baseRank) {
     return rankOf(baseRank) >= 0;
   }
@@ -228,13 +228,13 @@ public final class Slice {
   /**
    * Returns the coordinates of a member in this slice's own shape.
    *
-   * @throws IndexOutOfBoundsException when {@code rank} is not in 0..size-1
+   * @throws IndexOutOfBoundsException if {@code rank} is not in 0..size-1
    */
   public Point point(int rank) {
     return shape.point(rank);
   }
 
-  /** Returns true when this slice has all members of its base, in their order. */
+  /** Returns true if this slice has all members of its base, in their order. */
   public boolean isAll() {
     return Arrays.stream(axes).allMatch(Axis::isWhole);
   }

@@ -54,12 +54,12 @@ public record SliceName(WorldId world, String selections) {
     return new SliceName(world, selections);
   }
 
-  /** Returns true when this name stands for the whole world. */
+  /** Returns true if this name stands for the whole world. */
   public boolean isAll() {
     return selections.isEmpty();
   }
 
-  /** Returns the rank if this name has the number of one, as in {@code train[3]}. */
+  /** Returns the rank if this name selects a single rank by number, as in {@code train[3]}. */
   public OptionalInt rank() {
     NameReader in = new NameReader(selections);
     return in.atNumber() ? OptionalInt.of(in.number("a rank", 0)) : OptionalInt.empty();
@@ -68,9 +68,8 @@ public record SliceName(WorldId world, String selections) {
   /**
    * Returns these ranks as a slice of the given shape.
    *
-   * @throws IllegalArgumentException when the shape does not have the rank, a dimension or a
-   *     position
-   * @throws IllegalStateException when the shape is unknown
+   * @throws IllegalArgumentException if the shape does not have the rank, a dimension or a position
+   * @throws IllegalStateException if the shape is unknown
    */
   public Slice of(Shape shape) {
     OptionalInt rank = rank();

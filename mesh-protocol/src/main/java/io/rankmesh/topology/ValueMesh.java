@@ -17,7 +17,7 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
   /**
    * Creates a mesh from runs, which must start at rank 0 and have no gaps.
    *
-   * @throws IllegalArgumentException when runs overlap, are out of order, or leave a rank without a
+   * @throws IllegalArgumentException if runs overlap, are out of order, or leave a rank without a
    *     value
    */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
@@ -55,7 +55,7 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
   /**
    * Returns the value at {@code rank}.
    *
-   * @throws IndexOutOfBoundsException when {@code rank} is not in 0..size-1
+   * @throws IndexOutOfBoundsException if {@code rank} is not in 0..size-1
    */
   public T get(int rank) {
     int index = Runs.find(runs, rank);
@@ -98,7 +98,7 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
   /**
    * Returns a copy in which the values of {@code overlay} replace those of this mesh.
    *
-   * @throws IllegalArgumentException when a rank of the overlay is not in 0..size-1
+   * @throws IllegalArgumentException if a rank of the overlay is not in 0..size-1
    */
   public ValueMesh<T> with(ValueOverlay<T> overlay) {
     List<Run<T>> over = overlay.runs();
@@ -112,12 +112,12 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
   /**
    * Returns the values of a slice's members; rank i has the value of the slice's i-th member.
    *
-   * @throws IllegalArgumentException when the slice's base and this mesh differ in size
+   * @throws IllegalArgumentException if the slice's base and this mesh differ in size
    */
   public ValueMesh<T> slice(Slice slice) {
     if (slice.base().size() != size()) {
       throw new IllegalArgumentException(
-          slice.text() + " is no slice of a mesh of " + size() + " ranks");
+          slice.text() + " is not a slice of a mesh of " + size() + " ranks");
     }
     return of(slice.size(), rank -> get(slice.baseRank(rank)));
   }

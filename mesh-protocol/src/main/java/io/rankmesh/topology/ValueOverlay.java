@@ -17,7 +17,7 @@ public record ValueOverlay<T>(@JsonValue List<Run<T>> runs) {
   /**
    * Creates an overlay from runs in ascending order; equal neighbours are merged.
    *
-   * @throws IllegalArgumentException when runs overlap or are out of order
+   * @throws IllegalArgumentException if runs overlap or are out of order
    */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public ValueOverlay {
@@ -75,7 +75,7 @@ public record ValueOverlay<T>(@JsonValue List<Run<T>> runs) {
    * Returns a mesh with these values, and with {@code missing} at all other ranks.
    *
    * @param size number of ranks of the mesh
-   * @throws IllegalArgumentException when a rank of this overlay is not in 0..size-1
+   * @throws IllegalArgumentException if a rank of this overlay is not in 0..size-1
    */
   public ValueMesh<T> toMesh(int size, T missing) {
     return ValueMesh.filled(size, missing).with(this);

@@ -29,7 +29,7 @@ public record WorldId(@JsonValue String name) implements MeshName {
     return name.startsWith(HOST_PREFIX);
   }
 
-  /** Returns true when users can't create a world with this name. */
+  /** Returns true if users cannot create a world with this name. */
   public boolean isReserved() {
     return isHostWorld() || equals(SYSTEM) || equals(USER);
   }
@@ -47,8 +47,8 @@ public record WorldId(@JsonValue String name) implements MeshName {
   }
 
   /**
-   * Returns true when the rest of the name, after {@code host}, is a valid world name. {@code
-   * host1} is a host world by its name, but 1 is not a valid world name.
+   * Returns true if the rest of the name, after {@code host}, is a valid world name. {@code host1}
+   * is a host world by its name, but 1 is not a valid world name.
    */
   boolean servesAWorld() {
     return isHostWorld() && NameReader.isName(name.substring(HOST_PREFIX.length()));

@@ -17,7 +17,7 @@ class EnvironmentTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new Environment.Exec("echo", List.of(half, half, "x")))
         .withMessage(
-            "the arguments of a proc have 131073 bytes, but at most 131072 are possible;"
+            "the arguments of a proc have 131073 bytes, but the limit is 131072;"
                 + " use a file instead");
   }
 }

@@ -41,7 +41,7 @@ class TimeoutsTest {
       for (Duration refused : List.of(Timeouts.LONGEST.plusNanos(1), Duration.ofNanos(-1))) {
         assertThatIllegalArgumentException()
             .isThrownBy(() -> message.apply(refused))
-            .withMessage("a timeout is 0 s to 10 days, was " + refused);
+            .withMessage("a timeout must be between 0 s and 10 days, was " + refused);
       }
     }
   }

@@ -70,7 +70,7 @@ class SelectionTest {
   @DisplayName("SH-5: a list needs at least one position, and contains no position twice")
   void aListWithoutOrWithRepeatedPositionsIsRefused() {
     refused(() -> Selection.list(), "a list needs at least one position");
-    refused(() -> Selection.list(3, 1, 3), "position 3 is twice in a list of positions");
+    refused(() -> Selection.list(3, 1, 3), "position 3 occurs twice in a list of positions");
     refused(() -> Selection.list(3, -1), "position must be >= 0, was -1");
   }
 

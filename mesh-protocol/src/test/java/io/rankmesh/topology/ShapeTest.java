@@ -121,7 +121,7 @@ class ShapeTest {
     assertThat(unknown.contains(new Rank(0))).isFalse();
     assertThatThrownBy(unknown::size)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("the shape of this world is unknown: it isn't created yet");
+        .hasMessage("the shape of this world is unknown: it has not been created yet");
     assertThatThrownBy(() -> unknown.point(0)).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(unknown::rank).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> unknown.rank(0)).isInstanceOf(IllegalStateException.class);

@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The failures of one world since it was last LIVE. Equal failures share an entry, so that the size
- * does not depend on the number of ranks. Not thread-safe.
+ * The failures of one world since it was last LIVE. Identical failures share an entry, so that the
+ * size does not depend on the number of ranks. Not thread-safe.
  */
 public final class FailureHistory {
-  /** Maximum number of different failures, so that the record of the world fits into a message. */
+  /** Maximum number of distinct failures, so that the record of the world fits into a message. */
   public static final int MOST_KINDS = 20;
 
   private final Map<String, Entry> kinds = new HashMap<>();
@@ -60,7 +60,7 @@ public final class FailureHistory {
 
   /**
    * Adds a failure of a rank that has been restarted since. The report may be repeated when the
-   * world has recovered and failed again; it then concerns earlier failures.
+   * world has recovered and failed again; it then refers to an earlier incident and is ignored.
    */
   public void addLate(RankFailure failure) {
     if (hasRecovered || !failure.at().isBefore(recoveredAt)) {
@@ -69,8 +69,8 @@ public final class FailureHistory {
   }
 
   /**
-   * If there are too many different failures, the latest one is discarded, and errors about peers
-   * before others.
+   * If there are too many distinct failures, discards the latest one, preferring errors about
+   * peers.
    */
   private void store(RankFailure failure) {
     unreachable.remove(failure.rank());
@@ -96,7 +96,7 @@ public final class FailureHistory {
     unreachable.remove(rank);
   }
 
-  /** Returns since when the rank has not responded. */
+  /** Returns when the rank became unresponsive. */
   public Optional<Instant> unreachableSince(int rank) {
     return Optional.ofNullable(unreachable.get(rank)).map(RankFailure::at);
   }
@@ -107,7 +107,7 @@ public final class FailureHistory {
     recoveredAt = now;
   }
 
-  /** Returns the failures that the next control plane has to know. */
+  /** Returns the permanent failures, which must survive a control plane failover. */
   public List<FailureGroup> ended() {
     return kinds.values().stream()
         .map(Entry::group)
@@ -125,7 +125,7 @@ public final class FailureHistory {
     return omitted;
   }
 
-  /** Adds failures that another control plane or an earlier state knew. */
+  /** Adds failures from a previous control plane or an earlier state. */
   public void restore(List<FailureGroup> before) {
     for (FailureGroup group : before) {
       Entry entry = new Entry(group.first());

@@ -20,29 +20,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Distinguishes causes from the failures that follow from them.
+ * Distinguishes root causes from the failures that they trigger.
  *
- * <p>A failure is a <em>symptom</em> if its error is about another process: a broken connection, a
- * timeout, a collective operation of PyTorch, or another rank that has failed. Errors of a program
- * may have any text. If many ranks fail with errors of one type at the time when a single rank
- * fails in another way, those are symptoms, too, unless they are defects of the program or its
- * installation. All other failures are causes.
+ * <p>A failure is a <em>symptom</em> if its error refers to another process: a broken connection, a
+ * timeout, a PyTorch collective operation, or another rank that has failed. Programs can word their
+ * errors in any way, so there is a second rule: if many ranks fail with one type of error while a
+ * single rank fails differently, those are symptoms too, unless they point to a defect of the
+ * program or its installation. All other failures are causes.
  *
- * <p>A symptom follows from the failed rank that its error names, or else from the earliest cause
- * before it. Reports may be late, so a cause may also be a little younger than its symptom. A
+ * <p>A symptom is attributed to the failed rank that its error names, or else to the earliest cause
+ * before it. Reports may be late, so a cause may also be slightly more recent than its symptom. A
  * symptom without such a cause is a cause itself.
  *
- * <p>Causes are ordered by time. The loss of a host and a process that stands still are detected
- * late, so they count as earlier. No failure is left out.
+ * <p>Causes are ordered by time. Lost hosts and unresponsive processes are detected late, so they
+ * are backdated. No failure is omitted.
  */
 public final class RootCauses {
   /** How much later than its symptom a cause may be reported. */
   private static final Duration LATE = Duration.ofSeconds(10);
 
-  /** Time in which the loss of a host is detected. */
+  /** How long it takes to detect the loss of a host. */
   private static final Duration HOST_DETECTION = Duration.ofMinutes(1);
 
-  /** A failed actor does not end its proc, so it does not explain much later ends of procs. */
+  /** A failed actor does not crash its proc, so it does not explain procs that exit much later. */
   private static final Duration ACTOR_EFFECT = Duration.ofMinutes(1);
 
   /** Minimum ratio at which the more frequent of two kinds of errors may follow from the other. */
@@ -111,7 +111,7 @@ public final class RootCauses {
         .toList();
   }
 
-  /** Returns whether a failure of actors was long before the first proc ended. */
+  /** Returns whether actors failed long before the first proc exited. */
   private static boolean isOver(FailureGroup group, Optional<Instant> firstEnd) {
     return group.first().actor().isPresent()
         && firstEnd.filter(end -> group.last().plus(ACTOR_EFFECT).isBefore(end)).isPresent();
@@ -148,7 +148,10 @@ public final class RootCauses {
     return crowds;
   }
 
-  /** Texts of one type can differ in what they name, so only the other types are counted as one. */
+  /**
+   * Errors of one type can differ in their details, so counts are summed per type only when the
+   * types differ.
+   */
   private static boolean isFarRarer(
       FailureGroup rare, FailureGroup frequent, Map<String, Integer> byType) {
     return type(rare).equals(type(frequent))
@@ -156,7 +159,7 @@ public final class RootCauses {
         : CROWD * byType.get(type(rare)) <= byType.get(type(frequent));
   }
 
-  /** Returns the type of the exception. Without one, only equal failures are of one type. */
+  /** Returns the type of the exception. Without one, only identical failures are of one type. */
   private static String type(FailureGroup group) {
     return group
         .first()
@@ -165,7 +168,7 @@ public final class RootCauses {
         .orElseGet(group.first()::kind);
   }
 
-  /** Returns false if the group was ended from outside, or has a defect that others can't cause. */
+  /** Returns false if the group was killed, or has a defect that others cannot cause. */
   private static boolean mayFollow(FailureGroup group) {
     boolean hasEndedItself =
         group.first().actor().isPresent()

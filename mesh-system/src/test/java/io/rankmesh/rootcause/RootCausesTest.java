@@ -243,7 +243,7 @@ class RootCausesTest {
         "RuntimeError: Timed out waiting 1800000ms for recv operation to complete",
         "ConnectionRefusedError: [Errno 111] Connection refused",
         "BrokenPipeError: [Errno 32] Broken pipe",
-        "io.rankmesh.MeshException: train[9].a[0] did not answer within 5000 ms",
+        "io.rankmesh.MeshException: train[9].a[0] did not reply within 5000 ms",
         "http.client.RemoteDisconnected: Remote end closed connection without response",
         "urllib.error.HTTPError: HTTP Error 503: Service Unavailable",
         "io.grpc.StatusRuntimeException: DEADLINE_EXCEEDED: after 9.9 s",

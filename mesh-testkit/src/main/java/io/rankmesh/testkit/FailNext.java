@@ -6,7 +6,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 
-/** An actor that requests a failure on its rank when it starts. It then only has to be stopped. */
+/** An actor that arms a failure on its rank when it starts, and does nothing else. */
 final class FailNext {
   static final String NAME = "fail-next";
 

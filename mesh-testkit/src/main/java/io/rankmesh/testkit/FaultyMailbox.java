@@ -14,12 +14,12 @@ import java.util.regex.Pattern;
 import scala.Option;
 
 /**
- * The mailboxes of a test mesh. Those of user actors hold back messages while their rank is paused,
- * and make an actor fail on request. {@code mesh-testkit.conf} selects this type, also for ranks
+ * The mailbox type of a test mesh. Mailboxes of user actors hold back messages while their rank is
+ * paused, and inject failures. {@code mesh-testkit.conf} selects this type, including for ranks
  * with their own JVM.
  */
 final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
-  /** User actors are children of the agent of their rank. */
+  /** User actors are children of their rank's agent. */
   private static final Pattern USERS =
       Pattern.compile("/system/(mesh-proc|mesh-host/[^/]+)/[A-Za-z_][A-Za-z0-9_-]*");
 
@@ -58,7 +58,7 @@ final class FaultyMailbox implements MailboxType, ProducesMessageQueue<MessageQu
     }
   }
 
-  /** A message that can't be handled. The actual message stays in the mailbox. */
+  /** A message that throws when it is handled. The real message stays in the mailbox. */
   private static final class Failure extends Delivery {
     @Override
     public boolean begin() {

@@ -1,6 +1,6 @@
 package io.rankmesh.testkit;
 
-/** The exception of an actor that {@link TestMesh#failNext} has made fail. */
+/** The exception that {@link TestMesh#failNext} makes an actor throw. */
 public final class InjectedFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -64,7 +64,8 @@ final class Lockstep {
   }
 
   /**
-   * Returns a future that completes when the actor has handled all earlier messages, or is dead.
+   * Returns a future that completes when the actor has handled all earlier messages, or has
+   * terminated.
    */
   CompletableFuture<?> ping(ActorRef<?> actor) {
     return Patterns.ask(Adapter.toClassic(actor), new Identify(0), timeout).toCompletableFuture();
@@ -112,7 +113,7 @@ final class Lockstep {
       super(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     }
 
-    /** Timers fire on the thread that passes the time. Blocking that thread stops the clock. */
+    /** Timers fire on the thread that advances the time. Blocking that thread stops the clock. */
     @Override
     public void execute(Runnable mailbox) {
       super.execute(mailbox);

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Starts and closes the mesh of a class with {@link MeshTest}. */
+/** Starts and closes the mesh of a class annotated with {@link MeshTest}. */
 final class MeshExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
   @Override
   public void beforeAll(ExtensionContext context) {
-    // A nested class without the annotation uses the mesh of the class around it.
+    // A nested class without the annotation uses the mesh of the enclosing class.
     AnnotationSupport.findAnnotation(context.getRequiredTestClass(), MeshTest.class)
         .map(options -> TestMesh.start(options.hosts(), String.join("\n", options.settings())))
         .ifPresent(mesh -> store(context).put(TestMesh.class, mesh));

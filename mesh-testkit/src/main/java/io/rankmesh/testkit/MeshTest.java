@@ -35,8 +35,9 @@ public @interface MeshTest {
   int hosts() default 1;
 
   /**
-   * Settings, one each, such as {@code "mesh.system.world-eviction-timeout = 1s"}. They override
-   * the {@code application.conf} on the class path, and also apply to ranks with their own JVM.
+   * Settings, one per element, such as {@code "mesh.system.world-eviction-timeout = 1s"}. They
+   * override the {@code application.conf} on the class path, and also apply to ranks with their own
+   * JVM.
    */
   String[] settings() default {};
 }

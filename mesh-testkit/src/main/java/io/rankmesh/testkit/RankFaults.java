@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The requested faults of one rank in this JVM. Thread-safe. */
+/** The injected faults of one rank in this JVM. Thread-safe. */
 final class RankFaults {
   private static final Map<ProcAddress, RankFaults> ALL = new ConcurrentHashMap<>();
 
@@ -22,9 +22,7 @@ final class RankFaults {
     return ALL.computeIfAbsent(rank, address -> new RankFaults());
   }
 
-  /**
-   * Returns the faults of the rank to which an actor belongs. Its parent is the agent of the rank.
-   */
+  /** Returns the faults of the rank to which an actor belongs. Its parent is the rank's agent. */
   static RankFaults around(ActorRef actor, ActorSystem system) {
     return of(
         new ProcAddress(
@@ -54,7 +52,7 @@ final class RankFaults {
     failures.incrementAndGet();
   }
 
-  /** Returns true for each call of {@link #failNext} once. */
+  /** Returns true once for each call of {@link #failNext}. */
   boolean takeFailure() {
     return failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
   }

@@ -31,25 +31,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A mesh for tests, whose ranks can fail on request. The control plane and the hosts run in this
- * JVM. The specification of a world decides where its ranks run: in this JVM, which is fast, or
- * each in its own ({@link WorldSpec#jvm}), as in production. JUnit tests get a mesh by {@link
+ * A mesh for tests, with fault injection. The control plane and the hosts run in this JVM. The
+ * specification of a world decides where its ranks run: in this JVM, which is fast, or each in its
+ * own ({@link WorldSpec#jvm}), as in production. JUnit tests obtain a mesh through {@link
  * MeshTest}.
  *
  * <table>
- *   <caption>Faults</caption>
- *   <tr><th>method</th><th>rank in this JVM</th><th>rank with its own JVM</th></tr>
- *   <tr><td>{@link #kill}</td>
- *     <td>stops the actors, then reports the rank as lost</td>
- *     <td>kills the process (SIGKILL)</td></tr>
- *   <tr><td>{@link #pause}</td>
- *     <td>its actors handle no messages; the rank stays alive for the mesh</td>
- *     <td>suspends the process (SIGSTOP); the mesh loses the rank if it is paused for long</td></tr>
- *   <tr><td>{@link #failNext}</td>
- *     <td colspan="2">the next actor on the rank that has a message throws an exception</td></tr>
+ *  <caption>Faults</caption> <tr><th>method</th><th>rank in this JVM</th><th>rank with its own JVM</th></tr> <tr><td>{@link #kill}</td> <td>stops the actors, then reports the rank as lost</td> <td>kills the process (SIGKILL)</td></tr> <tr><td>{@link #pause}</td> <td>its actors handle no messages; the mesh still considers it alive</td> <td>suspends the process (SIGSTOP); the mesh loses the rank if it is paused for too long</td></tr> <tr><td>{@link #failNext}</td> <td colspan="2">the next actor on the rank to receive a message throws an exception</td></tr>
  * </table>
  *
- * <p>All methods block and may be called from any thread. Pausing a process needs the program
+ * <p>All methods block and may be called from any thread. Pausing a process requires the command
  * {@code kill}.
  */
 public final class TestMesh implements AutoCloseable {
@@ -83,7 +74,7 @@ public final class TestMesh implements AutoCloseable {
   /**
    * Starts a mesh with several hosts, and waits until all have joined.
    *
-   * @param settings in the format of {@code application.conf}, which they override
+   * @param settings HOCON that overrides {@code application.conf}
    */
   public static TestMesh start(int hosts, String settings, ActorType<?, ?>... types) {
     Config all =
@@ -105,7 +96,7 @@ public final class TestMesh implements AutoCloseable {
     while (value(mesh().snapshot(SnapshotFilter.all())).idleHosts().size() < hosts) {
       if (System.nanoTime() - start > TIMEOUT.toNanos()) {
         throw new IllegalStateException(
-            "not all %d hosts have joined within %d s".formatted(hosts, TIMEOUT.toSeconds()));
+            "not all %d hosts joined within %d s".formatted(hosts, TIMEOUT.toSeconds()));
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
@@ -145,12 +136,12 @@ public final class TestMesh implements AutoCloseable {
   }
 
   /**
-   * Ends a rank without a request of the mesh, and waits until it has ended. The mesh reports the
-   * loss a moment later. The actors of a rank in this JVM stop in order, because a thread can't be
-   * killed. A process ends at once (SIGKILL).
+   * Kills a rank, as a crash would, and waits until it has terminated. The mesh reports the loss a
+   * moment later. A process is killed with SIGKILL. The actors of a rank in this JVM stop
+   * gracefully, because a thread cannot be killed.
    *
    * @throws IllegalArgumentException if the rank does not exist
-   * @throws IllegalStateException if the rank has ended
+   * @throws IllegalStateException if the rank has already exited
    */
   public void kill(World world, int rank) {
     ProcInfo proc = proc(world, rank);
@@ -172,12 +163,12 @@ public final class TestMesh implements AutoCloseable {
    * Pauses a rank until {@link #resume}.
    *
    * <p>In this JVM, the actors of the rank finish their current message, and then handle no more.
-   * The rank remains alive for the mesh, however long it is paused. A process is suspended
-   * (SIGSTOP), with its connections open. The mesh loses the rank when the pause is longer than its
-   * failure detection, a minute by default; {@code mesh.detection = fast} shortens this to 2 s.
+   * The mesh considers the rank alive, however long it is paused. A process is suspended (SIGSTOP),
+   * with its connections open. The mesh loses the rank when the pause exceeds its failure detection
+   * timeout, a minute by default; {@code mesh.detection = fast} shortens this to 2 s.
    *
    * @throws IllegalArgumentException if the rank does not exist
-   * @throws IllegalStateException if the rank has ended
+   * @throws IllegalStateException if the rank has exited
    */
   public void pause(World world, int rank) {
     ProcInfo proc = proc(world, rank);
@@ -193,10 +184,10 @@ public final class TestMesh implements AutoCloseable {
   }
 
   /**
-   * Continues a paused rank. Does nothing if the rank is not paused.
+   * Resumes a paused rank. Does nothing if the rank is not paused.
    *
    * @throws IllegalArgumentException if the rank does not exist
-   * @throws IllegalStateException if the rank has ended
+   * @throws IllegalStateException if the rank has exited
    */
   public void resume(World world, int rank) {
     resume(proc(world, rank));
@@ -207,11 +198,12 @@ public final class TestMesh implements AutoCloseable {
   }
 
   /**
-   * Makes the next actor on a rank that has a message throw {@link InjectedFailure}, instead of
-   * handling the message. The actor may be started later. The rank and its other actors continue.
-   * Works in the same way in this JVM and in processes, whose class path must contain this library.
+   * Makes the next actor on a rank to receive a message throw {@link InjectedFailure} instead of
+   * handling it. The actor may be spawned after this call. The rank and its other actors keep
+   * running. Works for ranks in this JVM and for processes that have this library on their class
+   * path.
    *
-   * @throws io.rankmesh.MeshException if the rank does not exist or has ended
+   * @throws io.rankmesh.MeshException if the rank does not exist or has exited
    */
   public void failNext(World world, int rank) {
     value(value(world.at(rank).spawn(FailNext.NAME, FailNext.TYPE, new FailNext.Params())).stop());
@@ -227,7 +219,7 @@ public final class TestMesh implements AutoCloseable {
             .findFirst()
             .orElseThrow(() -> new IllegalArgumentException(proc + " does not exist in " + world));
     if (found.health() instanceof ProcHealth.Exited) {
-      throw new IllegalStateException(proc + " has ended");
+      throw new IllegalStateException(proc + " has exited");
     }
     return found;
   }
@@ -239,7 +231,7 @@ public final class TestMesh implements AutoCloseable {
   private static ProcessHandle process(ProcInfo proc) {
     return ProcessHandle.of(proc.pid())
         .filter(ProcessHandle::isAlive)
-        .orElseThrow(() -> new IllegalStateException(proc.proc() + " has ended"));
+        .orElseThrow(() -> new IllegalStateException(proc.proc() + " has exited"));
   }
 
   private static void signal(String name, long pid) {
@@ -258,7 +250,7 @@ public final class TestMesh implements AutoCloseable {
     }
   }
 
-  /** Resumes paused ranks, stops every world and the mesh, and waits until they have ended. */
+  /** Resumes paused ranks, stops every world and the mesh, and waits until they have terminated. */
   @Override
   public void close() {
     paused.values().forEach(Runnable::run);

@@ -50,7 +50,7 @@ import java.util.concurrent.CompletableFuture;
  * configuration of the kit, and stops with the kit. It does not watch the cluster: to report the
  * loss of another proc, send {@link MailboxAdminMessage.Unbind}, as the control plane does.
  *
- * <p>Methods block up to the timeouts of the kit, and then throw {@link AssertionError}. Not
+ * <p>Methods block for at most the kit's timeout, and then throw {@link AssertionError}. Not
  * thread-safe.
  */
 public final class TestProcAgent {
@@ -107,8 +107,8 @@ public final class TestProcAgent {
    * in one kit at the same time need different ids.
    *
    * @param shape shape of the world
-   * @param settings override {@code mesh.proc} and {@code mesh.host.labels} for this agent, in the
-   *     format of {@code application.conf}
+   * @param settings override {@code mesh.proc} and {@code mesh.host.labels} for this agent, as
+   *     HOCON
    * @throws IndexOutOfBoundsException if the world has no such rank
    */
   public static TestProcAgent spawn(
@@ -130,7 +130,7 @@ public final class TestProcAgent {
     return controlPlane;
   }
 
-  /** Returns the probe for the host that has started the proc. */
+  /** Returns the probe for the host that started the proc. */
   public TestProbe<HostMessage> host() {
     return host;
   }
@@ -146,8 +146,8 @@ public final class TestProcAgent {
    * due time.
    *
    * <p>This method does not wait for the actors that the agent has spawned, because they may block.
-   * If one must react before a timeout, wait for its reaction before that much time passes. The
-   * timeouts of {@code mesh.link} are measured in real time.
+   * If one must react before a timeout, wait for its reaction before advancing the time that far.
+   * The timeouts of {@code mesh.link} are measured in real time.
    */
   public void timePasses(Duration amount) {
     // An agent that has exited handles no messages, but stays alive while one of its actors blocks.

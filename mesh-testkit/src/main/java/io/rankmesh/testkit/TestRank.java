@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /**
  * A rank without a mesh, for unit tests of one actor with Akka's {@code BehaviorTestKit}. Records
- * what the actor sends by name, and can play a cast.
+ * what the actor sends by name, and can simulate a cast.
  *
  * <pre>{@code
  * TestRank rank = TestRank.of("rack=2,gpu=4", 5);
@@ -58,8 +58,8 @@ public final class TestRank {
   }
 
   /**
-   * Plays a cast: during {@code handling}, {@link SpawnContext#currentCast} returns the position of
-   * this rank among the recipients.
+   * Simulates a cast: during {@code handling}, {@link SpawnContext#currentCast} returns the
+   * position of this rank among the recipients.
    *
    * @param slice the ranks that receive the cast, such as {@code gpu=0..4:2}; all ranks if empty
    * @param handling passes the message to the actor

@@ -56,7 +56,7 @@ import java.util.function.Consumer;
  * the order in which the test makes them. It reads {@code mesh.system} from the configuration of
  * the kit, keeps its state in memory, and stops with the kit.
  *
- * <p>Methods block up to the timeouts of the kit, and then throw {@link AssertionError}. Those that
+ * <p>Methods block for at most the kit's timeout, and then throw {@link AssertionError}. Those that
  * name a host throw {@link IllegalArgumentException} if it is not a member. Not thread-safe.
  */
 public final class TestSystemActor {
@@ -82,7 +82,7 @@ public final class TestSystemActor {
   }
 
   /**
-   * Spawns a SystemActor of epoch 1, without hosts and worlds.
+   * Spawns a SystemActor in epoch 1, with no hosts or worlds.
    *
    * @throws IllegalArgumentException if the kit was not created with {@link ManualTime#config}
    */
@@ -114,14 +114,14 @@ public final class TestSystemActor {
    * Adds a host to the cluster, and replies to {@link HostMessage.Announce} for it. Any world may
    * use the host.
    *
-   * @param host any name; snapshots show it as the address of the node. With the name of a removed
-   *     host, this is a new incarnation.
+   * @param host any name; snapshots show it as the address of the node. Reusing the name of a
+   *     removed host creates a new incarnation.
    * @return receives all further messages to the host
-   * @throws IllegalArgumentException if the host is a member already
+   * @throws IllegalArgumentException if the host is already a member
    */
   public TestProbe<HostMessage> hostUp(String host) {
     if (membership.host(host).isPresent()) {
-      throw new IllegalArgumentException("host " + host + " is up already; remove it first");
+      throw new IllegalArgumentException("host " + host + " is already up; remove it first");
     }
     TestProbe<HostMessage> agent = kit.createTestProbe(HostMessage.class);
     String path = ActorRefResolver.get(kit.system()).toSerializationFormat(agent.ref());

@@ -89,7 +89,7 @@ class TestMeshTest {
         () ->
             assertThatIllegalStateException()
                 .isThrownBy(() -> mesh.kill(world, 1))
-                .withMessageEndingWith("[1] has ended"));
+                .withMessageEndingWith("[1] has exited"));
   }
 
   @Nested

@@ -388,7 +388,7 @@ class CommandsIT {
     Waiting.untilAsserted(
         () ->
             assertThat(mesh.run("world", "show", "last").succeeds().stdout())
-                .anyMatch(line -> line.matches("last\\[0] .* was ended by signal 9.*")));
+                .anyMatch(line -> line.matches("last\\[0] .* was killed by signal 9.*")));
 
     Ran ended = mesh.run("shutdown").succeeds();
 

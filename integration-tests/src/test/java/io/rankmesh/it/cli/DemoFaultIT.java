@@ -36,7 +36,7 @@ class DemoFaultIT {
 
       assertThat(demo.awaitExit()).isEqualTo(1);
       assertThat(demo.stderr().lines())
-          .anyMatch(line -> line.matches(name + ".* was ended by signal 9.*"));
+          .anyMatch(line -> line.matches(name + ".* was killed by signal 9.*"));
       assertThat(demo.stdout().lines()).isEmpty();
       assertThat(demo.left()).isEmpty();
     }
@@ -55,7 +55,7 @@ class DemoFaultIT {
 
       assertThat(demo.awaitExit()).isEqualTo(signal.exitCode());
       assertThat(demo.left()).isEmpty();
-      assertThat(demo.stderr().text()).doesNotContain("was ended by signal", "exited with code");
+      assertThat(demo.stderr().text()).doesNotContain("was killed by signal", "exited with code");
       assertThat(demo.stdout().lines()).isEmpty();
     }
   }

@@ -54,7 +54,7 @@ class TorchIT {
         Signal.KILL.sendTo(writer);
 
         assertThat(lastLine(training)).isEqualTo(undisturbed);
-        assertThat(training.stderr().text()).contains("was ended by signal 9");
+        assertThat(training.stderr().text()).contains("was killed by signal 9");
         assertThat(ranksThatPrinted(RESUMED, training)).containsExactly(0, 0, 1, 1, 2, 2, 3, 3);
       }
     }

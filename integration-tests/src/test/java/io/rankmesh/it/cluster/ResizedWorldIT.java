@@ -54,7 +54,7 @@ class ResizedWorldIT {
         assertThat(four).hasSize(4).startsWith(first.get(0), first.get(1));
 
         assertThat(mesh.run("world", "resize", "train", "host=1").succeeds().stderr())
-            .anyMatch(line -> line.contains("train[3] was removed: its world has become smaller"));
+            .anyMatch(line -> line.contains("train[3] was removed: its world was scaled down"));
         assertThat(pids(mesh.seed())).isEqualTo(first);
         assertThat(four.subList(2, 4)).noneMatch(ResizedWorldIT::isRunning);
         assertThat(world(mesh.seed()).get("hosts")).hasSize(1);

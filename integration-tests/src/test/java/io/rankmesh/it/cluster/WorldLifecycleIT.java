@@ -74,7 +74,7 @@ class WorldLifecycleIT {
       procs.get(1).destroyForcibly();
 
       assertThat(watch.stdout().awaitLine("\"event\":\"evicted\""))
-          .contains("losing[1]", "was ended by signal 9");
+          .contains("losing[1]", "was killed by signal 9");
       assertThat(watch.stdout().lines())
           .extracting(line -> MainInThisJvm.json(line).get("event").asText())
           .containsSubsequence("created", "live", "procLost", "unhealthy", "evicted");

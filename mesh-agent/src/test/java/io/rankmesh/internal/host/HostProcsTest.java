@@ -52,7 +52,7 @@ class HostProcsTest extends HostTest {
     stop.receiveMessage();
 
     assertThat(host.list())
-        .containsExactly(shown(ChildState.FAILED, pid, age, "was ended by signal 15"));
+        .containsExactly(shown(ChildState.FAILED, pid, age, "was killed by signal 15"));
   }
 
   @Test

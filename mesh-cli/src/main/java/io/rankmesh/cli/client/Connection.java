@@ -73,9 +73,9 @@ public final class Connection implements AutoCloseable {
       String nodes = String.join(" or ", seeds);
       throw new MeshException(
           source.equals(NodeOptions.OFF)
-              ? "no mesh answers at %s; start one with `mesh system`, or give the address of one of its nodes with --seed"
+              ? "no mesh responds at %s; start one with `mesh system`, or give the address of one of its nodes with --seed"
                   .formatted(nodes)
-              : "no mesh answers at %s, which %s lists; start one with `mesh system --discover %s`"
+              : "no mesh responds at %s, which %s lists; start one with `mesh system --discover %s`"
                   .formatted(nodes, source, source));
     }
   }

@@ -32,12 +32,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Starts, stops and inspects the actors of one name through the agents of a world.
+ * Spawns, stops and inspects all actors that have the same name, through the agents of a world.
  *
- * @param owner token of the owner whose actors are called; empty for the actors of any owner
+ * @param owner token of the owner whose actors are addressed; empty to address those of any owner
  */
 public record ActorCalls(WorldClient world, String name, Optional<String> owner) {
-  /** Calls the actors of any owner. */
+  /** Addresses the actors of any owner. */
   public ActorCalls(WorldClient world, String name) {
     this(world, name, Optional.empty());
   }
@@ -55,7 +55,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
   }
 
   /**
-   * Starts the actor on all agents or on none. If one start fails, the other actors are stopped.
+   * Spawns the actor on all agents or on none. If one spawn fails, the other actors are stopped.
    *
    * @param expiresAfter lease of the actor; empty if it runs until it is stopped
    */
@@ -88,13 +88,13 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
         .thenApply(stopped -> new Gathered<>(stopped.replies().map(ActorCalls::outcome)));
   }
 
-  private static Reply<StopReport.Outcome> outcome(Reply<StopActorResult> answer) {
-    if (answer instanceof Reply.Failure<StopActorResult> failure) {
+  private static Reply<StopReport.Outcome> outcome(Reply<StopActorResult> reply) {
+    if (reply instanceof Reply.Failure<StopActorResult> failure) {
       return new Reply.Failure<>(failure.kind(), failure.cause());
     }
-    StopActorResult result = ((Reply.Value<StopActorResult>) answer).value();
+    StopActorResult result = ((Reply.Value<StopActorResult>) reply).value();
     if (result instanceof StopActorResult.Timeout) {
-      return new Reply.Value<>(StopReport.Outcome.RUNS_ON);
+      return new Reply.Value<>(StopReport.Outcome.STILL_RUNNING);
     }
     if (result instanceof StopActorResult.NotFound) {
       return new Reply.Value<>(StopReport.Outcome.NOT_RUNNING);
@@ -105,7 +105,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
             : StopReport.Outcome.STOPPED);
   }
 
-  /** Stops the actor like {@link #stop} and returns a short result for each rank. */
+  /** Stops the actor like {@link #stop} and summarizes the outcomes. */
   public CompletableFuture<StopReport> stopReport(IntStream ranks, Duration timeout) {
     int[] chosen = ranks.sorted().toArray();
     return stop(IntStream.of(chosen), timeout)
@@ -122,7 +122,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
         .thenApply(
             known -> {
               List<Status> all = new ArrayList<>();
-              known.forEach((actor, answer) -> all.add(status(actor, answer, timeout)));
+              known.forEach((actor, reply) -> all.add(status(actor, reply, timeout)));
               return new StatusMesh(ValueMesh.of(all.size(), all::get));
             });
   }
@@ -161,12 +161,12 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
   }
 
   private <R> CompletableFuture<Gathered<R>> ask(
-      Recipients agents, AskMessages<ProcMessage, R> inquiry, Duration idleTimeout) {
+      Recipients agents, AskMessages<ProcMessage, R> messages, Duration idleTimeout) {
     return GatherActor.askOnly(
         world,
         new GatherActor.Request<>(
             agents,
-            inquiry,
+            messages,
             Timeouts.limited(idleTimeout.multipliedBy(ClientSettings.TOTAL_TO_IDLE_TIMEOUT)),
             Timeouts.limited(idleTimeout),
             Optional.empty(),
@@ -177,8 +177,8 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
   private CompletableFuture<List<GspawnResult.Success>> allOrNone(Gathered<GspawnResult> results) {
     List<String> errors = new ArrayList<>(results.failures());
     List<GspawnResult.Success> started = new ArrayList<>();
-    for (Reply<GspawnResult> answer : results.replies().values()) {
-      answer.fold(
+    for (Reply<GspawnResult> reply : results.replies().values()) {
+      reply.fold(
           result ->
               result instanceof GspawnResult.Success success
                   ? started.add(success)

@@ -16,7 +16,7 @@ import java.util.function.Function;
  * A request to many recipients: one message for all, or a separate message for each.
  *
  * @param <M> messages that the recipients accept
- * @param <R> answers of the recipients
+ * @param <R> replies of the recipients
  */
 public sealed interface AskMessages<M, R> {
   Class<R> replies();
@@ -32,7 +32,7 @@ public sealed interface AskMessages<M, R> {
       M template = message.apply(sender.replyTo());
       OptionalInt slot = Template.slot(template, sender.replyTo());
       if (slot.isPresent()) {
-        sender.caster().ask(sender.group(), template, sender.question(slot.getAsInt()));
+        sender.caster().ask(sender.group(), template, sender.castAsk(slot.getAsInt()));
       } else {
         new OfEach<M, R>(replies, (position, replyTo) -> message.apply(replyTo)).send(sender);
       }
@@ -66,15 +66,15 @@ public sealed interface AskMessages<M, R> {
             .askEach(
                 sender.group(),
                 rank -> messages[recipients.positions().applyAsInt(rank)],
-                sender.question(slot.getAsInt()));
+                sender.castAsk(slot.getAsInt()));
       }
     }
   }
 
   /**
-   * The sender of a request: how to send the request, and where to send the answers.
+   * The sender of a request: how to send the request, and where to send the replies.
    *
-   * @param gatherer receives replies of nodes and direct answers
+   * @param gatherer receives both the replies that nodes relay and direct replies
    */
   record Sender<R>(
       ActorSystem<?> system, GatherActor.Request<R, ?> request, ActorRef<Object> gatherer) {
@@ -87,22 +87,22 @@ public sealed interface AskMessages<M, R> {
     }
 
     /**
-     * Returns one reference for the answers of all recipients. The nodes report who has answered.
+     * Returns one reference for the replies of all recipients. The nodes report who has replied.
      */
     ActorRef<R> replyTo() {
       return gatherer.unsafeUpcast();
     }
 
-    /** Returns a reference for the answer of the recipient at this position. */
+    /** Returns a reference for the reply of the recipient at this position. */
     ActorRef<R> replyTo(int position) {
       return Template.replyTo(
           system,
           request.timeout(),
-          answer -> gatherer.tell(new GatherActor.Answered(position, answer)));
+          reply -> gatherer.tell(new GatherActor.Replied(position, reply)));
     }
 
-    /** Returns the information that nodes need to collect the answers. */
-    CastAsk question(int slot) {
+    /** Returns the information that nodes need to collect the replies. */
+    CastAsk castAsk(int slot) {
       return new CastAsk(
           slot,
           request.timeout(),

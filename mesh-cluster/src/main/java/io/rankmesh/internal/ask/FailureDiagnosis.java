@@ -21,27 +21,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Finds out why members failed, so that errors give the cause first. The control plane knows how a
- * proc ended; the agent of a proc knows how an actor ended. Queries only members whose cause is
- * unknown, and at most {@value #MOST} of them.
+ * Determines why members failed, so that errors can state the root cause first. The control plane
+ * knows how a proc exited; a proc's agent knows how an actor terminated. Queries only members whose
+ * cause is unknown, and at most {@value #MAX_QUERIED} of them.
  */
 record FailureDiagnosis(WorldClient world, Recipients recipients) {
-  private static final int MOST = 1000;
+  private static final int MAX_QUERIED = 1000;
 
-  /**
-   * Returns more precise failures by position among the recipients. Positions without one are left
-   * out.
-   */
+  /** Returns more precise failures, by recipient position. Positions without one are omitted. */
   <R> CompletionStage<Map<Integer, Reply.Failure<R>>> of(
       SortedMap<Integer, Reply.Failure<R>> unexplained) {
     if (unexplained.isEmpty()) {
       return CompletableFuture.completedStage(Map.of());
     }
-    int[] failed = unexplained.keySet().stream().mapToInt(i -> i).limit(MOST).toArray();
+    int[] failed = unexplained.keySet().stream().mapToInt(i -> i).limit(MAX_QUERIED).toArray();
     return deadProcs()
         .thenCombine(
-            endedActorsForSure(failed),
-            (dead, agents) -> explained(unexplained, failed, dead, agents));
+            queryAgents(failed), (dead, agents) -> explained(unexplained, failed, dead, agents));
   }
 
   private CompletionStage<Map<ProcId, ProcHealth>> deadProcs() {
@@ -65,11 +61,11 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
   }
 
   /**
-   * Queries the agents twice. An agent is notified of the end of its child no later than this
-   * client, but the first query may already be in its mailbox before the notification. After the
-   * first answer the agent has processed the notification.
+   * Queries the agents twice. An agent is notified of its child's termination no later than this
+   * client, but the first query may be ahead of the notification in its mailbox. After the first
+   * reply the agent has processed the notification.
    */
-  private CompletionStage<Map<ActorId, Reply<IntrospectReply>>> endedActorsForSure(int[] failed) {
+  private CompletionStage<Map<ActorId, Reply<IntrospectReply>>> queryAgents(int[] failed) {
     ActorCalls agents = new ActorCalls(world, recipients.group().actor());
     int[] ranks = IntStream.of(failed).map(i -> recipients.ranks()[i]).toArray();
     return agents
@@ -91,7 +87,7 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
         String cause = "proc " + member.owner() + " " + health + effect;
         explained.put(position, new Reply.Failure<>(FailureKind.PROC_LOST, cause));
       } else {
-        endOfActor(member, agents.get(member))
+        failureOf(member, agents.get(member))
             .map(cause -> new Reply.Failure<R>(FailureKind.ACTOR_TERMINATED, cause))
             .ifPresent(failure -> explained.put(position, failure));
       }
@@ -99,7 +95,7 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
     return explained;
   }
 
-  private static Optional<String> endOfActor(ActorId member, Reply<IntrospectReply> fromAgent) {
+  private static Optional<String> failureOf(ActorId member, Reply<IntrospectReply> fromAgent) {
     return fromAgent instanceof Reply.Value<IntrospectReply> value
             && value.value() instanceof IntrospectReply.ActorNode node
             && node.info().status() instanceof Status.Failed failed

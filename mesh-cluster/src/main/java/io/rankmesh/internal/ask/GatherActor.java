@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Sends one request to many recipients. Completes and stops when each recipient has answered, is
- * lost or has timed out. Nodes report the answers and terminations of their own members; the {@link
+ * Sends one request to many recipients. Completes and stops when each recipient has replied, been
+ * lost or timed out. Nodes report the replies and terminations of their own members; the {@link
  * WorldWatch} reports lost procs.
  */
 public final class GatherActor<R, T> {
@@ -40,14 +40,14 @@ public final class GatherActor<R, T> {
   /**
    * A request and its recipients.
    *
-   * @param timeout maximum time for all answers; at most {@link Timeouts#LONGEST}
-   * @param idleTimeout maximum time between two answers
-   * @param reducer the serialized reducer, if answers are combined on their way
-   * @param caller the actor that asks; empty if the caller is no actor of a proc
+   * @param timeout maximum time for all replies; at most {@link Timeouts#LONGEST}
+   * @param idleTimeout maximum time between two replies
+   * @param reducer the serialized reducer, if replies are combined in the cast tree
+   * @param caller the actor that asks; empty if the caller is not an actor on a proc
    */
   public record Request<R, T>(
       Recipients recipients,
-      AskMessages<?, R> inquiry,
+      AskMessages<?, R> messages,
       Duration timeout,
       Duration idleTimeout,
       Optional<Payload> reducer,
@@ -59,15 +59,15 @@ public final class GatherActor<R, T> {
     }
   }
 
-  /** The recipient at this position has answered. */
-  record Answered(int position, Object answer) {}
+  /** The recipient at this position has replied. */
+  record Replied(int position, Object reply) {}
 
-  /** The request can't be created or sent. */
+  /** The request cannot be created or sent. */
   private record NotSent(RuntimeException why) {}
 
-  private record WatchEnded() {}
+  private record WatchTerminated() {}
 
-  private record WorldEnded(TerminationCause cause) {}
+  private record WorldTerminated(TerminationCause cause) {}
 
   private record CausesOverdue() {}
 
@@ -89,12 +89,12 @@ public final class GatherActor<R, T> {
     this.state =
         new GatherState<>(
             request.recipients(),
-            request.inquiry().replies(),
+            request.messages().replies(),
             new PayloadCodec(context.getSystem()),
             request.sink());
   }
 
-  /** Sends a request to actors or agents of a world, and finds the root causes of failures. */
+  /** Sends a request to actors or agents of a world, and diagnoses failures. */
   public static <R, T> CompletableFuture<T> ask(WorldClient world, Request<R, T> request) {
     return send(world, request)
         .thenCompose(
@@ -102,7 +102,7 @@ public final class GatherActor<R, T> {
         .thenApply(request.sink()::result);
   }
 
-  /** Sends a request as {@link #ask} does, without looking for the root causes of failures. */
+  /** Sends a request like {@link #ask}, without diagnosing failures. */
   static <R, T> CompletableFuture<T> askOnly(WorldClient world, Request<R, T> request) {
     return send(world, request).thenApply(settled -> request.sink().result(Map.of()));
   }
@@ -119,7 +119,7 @@ public final class GatherActor<R, T> {
   }
 
   /**
-   * Sends the request in the calling thread, so that it keeps its order relative to that thread's
+   * Sends the request on the calling thread, so that it keeps its order relative to that thread's
    * casts.
    */
   static <R, T> CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> send(
@@ -137,9 +137,9 @@ public final class GatherActor<R, T> {
                         timers ->
                             new GatherActor<>(context, timers, request, world, lateReports, settled)
                                 .start())));
-    if (!world.end().isDone()) {
+    if (!world.termination().isDone()) {
       try {
-        request.inquiry().send(new AskMessages.Sender<>(system, request, gatherer));
+        request.messages().send(new AskMessages.Sender<>(system, request, gatherer));
       } catch (RuntimeException e) {
         gatherer.tell(new NotSent(e));
       }
@@ -147,41 +147,42 @@ public final class GatherActor<R, T> {
     return settled;
   }
 
-  /** Besides events, accepts replies of nodes, and answers whose sender is unknown. */
+  /** Besides its own events, accepts replies that nodes relay and replies from unknown senders. */
   private Behavior<Object> start() {
-    if (world.end().isDone()) {
-      return endWith(world.end().join());
+    if (world.termination().isDone()) {
+      return failOutstanding(world.termination().join());
     }
     state.failAbsent();
-    context.watchWith(world.watch(), new WatchEnded());
+    context.watchWith(world.watch(), new WatchTerminated());
     world
         .watch()
         .tell(new WorldWatch.Listen(context.getSelf().narrow(), WorldEvent.ProcLost.class));
     timers.startSingleTimer(
         "total",
-        new TimedOut("did not answer within " + text(request.timeout())),
+        new TimedOut("did not reply within " + text(request.timeout())),
         request.timeout());
     startIdleTimer();
     return state.isComplete()
         ? finish()
         : Behaviors.receive(Object.class)
-            .onMessage(CastReply.class, reply -> onAnswer(() -> state.onReply(reply)))
+            .onMessage(CastReply.class, reply -> onProgress(() -> state.onReply(reply)))
             .onMessage(
-                Answered.class, one -> onAnswer(() -> state.onAnswer(one.position(), one.answer())))
+                Replied.class,
+                one -> onProgress(() -> state.onDirectReply(one.position(), one.reply())))
             .onMessage(WorldWatch.News.class, news -> on(() -> onNews(news)))
-            .onMessage(CausesOverdue.class, overdue -> on(state::onEndings))
+            .onMessage(CausesOverdue.class, overdue -> on(state::releaseHeldBack))
             .onMessage(TimedOut.class, timedOut -> on(() -> state.onTimeout(timedOut.why())))
-            .onMessage(WatchEnded.class, ended -> onWatchEnded())
-            .onMessage(WorldEnded.class, ended -> endWith(ended.cause()))
+            .onMessage(WatchTerminated.class, terminated -> onWatchTerminated())
+            .onMessage(WorldTerminated.class, terminated -> failOutstanding(terminated.cause()))
             .onMessage(NotSent.class, notSent -> fail(notSent.why()))
             .onAnyMessage(this::onUnknown)
             .build();
   }
 
-  /** Restarts the idle time, unless the total time is shorter anyway. */
+  /** Restarts the idle timer, unless the total timeout is shorter anyway. */
   private void startIdleTimer() {
     if (request.idleTimeout().compareTo(request.timeout()) < 0) {
-      String why = "did not answer; no member has for " + text(request.idleTimeout());
+      String why = "did not reply; no member has replied for " + text(request.idleTimeout());
       timers.startSingleTimer("idle", new TimedOut(why), request.idleTimeout());
     }
   }
@@ -190,14 +191,14 @@ public final class GatherActor<R, T> {
     return time.toMillis() + " ms";
   }
 
-  private Behavior<Object> onAnswer(Runnable change) {
+  private Behavior<Object> onProgress(Runnable change) {
     startIdleTimer();
     return on(change);
   }
 
   /**
-   * Applies a change to the state, and ends when that is complete. The sink runs the caller's code.
-   * If that throws, the gather fails with the same exception.
+   * Applies a change to the state, and stops when no reply is outstanding. The sink runs the
+   * caller's code. If that throws, the gather fails with the same exception.
    */
   private Behavior<Object> on(Runnable change) {
     try {
@@ -205,9 +206,8 @@ public final class GatherActor<R, T> {
     } catch (RuntimeException e) {
       return fail(e);
     }
-    if (state.hasEndings() && !timers.isTimerActive(CausesOverdue.class)) {
-      // The watch waits once for the exit report of a lost proc, which takes a moment to arrive
-      // here.
+    if (state.hasHeldBack() && !timers.isTimerActive(CausesOverdue.class)) {
+      // The watch itself waits one timeout for a lost proc's exit report, so allow for two.
       timers.startSingleTimer(
           CausesOverdue.class, new CausesOverdue(), lateReports.multipliedBy(2));
     }
@@ -223,23 +223,23 @@ public final class GatherActor<R, T> {
   }
 
   private Behavior<Object> onUnknown(Object message) {
-    context.getLog().debug("ignored an answer from an unknown sender: {}", message);
+    context.getLog().debug("ignored a reply from an unknown sender: {}", message);
     return Behaviors.same();
   }
 
   /**
-   * Answers of a world that has ended may still be in transit, because they come from other nodes.
-   * If the world has not ended, the watch itself has failed and there is no loss to report.
+   * Replies from a terminated world may still be in transit, because they come from other nodes. If
+   * the world has not terminated, the watch itself has failed and there is no loss to report.
    */
-  private Behavior<Object> onWatchEnded() {
-    if (world.end().isDone()) {
-      timers.startSingleTimer(new WorldEnded(world.end().join()), lateReports);
+  private Behavior<Object> onWatchTerminated() {
+    if (world.termination().isDone()) {
+      timers.startSingleTimer(new WorldTerminated(world.termination().join()), lateReports);
     }
     return Behaviors.same();
   }
 
-  private Behavior<Object> endWith(TerminationCause cause) {
-    return on(() -> state.onEnd(cause));
+  private Behavior<Object> failOutstanding(TerminationCause cause) {
+    return on(() -> state.onWorldTerminated(cause));
   }
 
   private Behavior<Object> fail(RuntimeException why) {

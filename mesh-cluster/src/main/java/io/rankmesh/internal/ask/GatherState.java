@@ -21,8 +21,8 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Tracks which recipients have answered and which have failed. The first result of each recipient
- * counts.
+ * Tracks which recipients have replied and which have failed. The first result for each recipient
+ * wins.
  */
 final class GatherState<R> {
   private final Recipients recipients;
@@ -31,7 +31,7 @@ final class GatherState<R> {
   private final ReplySink<R, ?> sink;
   private final BitSet answered = new BitSet();
   private final SortedMap<Integer, Reply.Failure<R>> unexplained = new TreeMap<>();
-  private final Map<Integer, Reply.Failure<R>> ending = new HashMap<>();
+  private final Map<Integer, Reply.Failure<R>> heldBack = new HashMap<>();
   private int missing;
 
   GatherState(Recipients recipients, Class<R> type, PayloadCodec codec, ReplySink<R, ?> sink) {
@@ -51,7 +51,7 @@ final class GatherState<R> {
     return unexplained;
   }
 
-  /** Fails the recipients whose proc was on no node when the placement was read. */
+  /** Fails the recipients whose rank had no proc when the placement was read. */
   void failAbsent() {
     BitSet there = new BitSet();
     for (Branch node : recipients.group().nodes()) {
@@ -62,24 +62,24 @@ final class GatherState<R> {
     }
   }
 
-  /** Records an answer that a recipient sent directly. */
-  void onAnswer(int position, Object answer) {
+  /** Records a reply that a recipient sent directly. */
+  void onDirectReply(int position, Object result) {
     if (isNew(position)) {
       settle(
           position,
-          type.isInstance(answer)
-              ? new Reply.Value<>(type.cast(answer))
+          type.isInstance(result)
+              ? new Reply.Value<>(type.cast(result))
               : failure(
                   position,
                   FailureKind.INVALID_REPLY,
-                  "its answer is a " + answer.getClass().getName() + ", not a " + type.getName()));
+                  "its reply is a " + result.getClass().getName() + ", not a " + type.getName()));
     }
   }
 
-  /** Records the answers that a node reports for its members. */
+  /** Records the replies that a node reports for its members. */
   void onReply(CastReply reply) {
-    if (reply instanceof CastReply.Replies answers) {
-      answers.replies().runs().forEach(this::onRun);
+    if (reply instanceof CastReply.Replies batch) {
+      batch.replies().runs().forEach(this::onRun);
     } else if (reply instanceof CastReply.Combined combined) {
       onCombined(combined, sink::combined);
     } else if (reply instanceof CastReply.Resent resent) {
@@ -87,9 +87,9 @@ final class GatherState<R> {
     }
   }
 
-  private void onCombined(CastReply.Combined answers, BiConsumer<Piece, R> consumer) {
-    answers.pieces().forEach(piece -> onPiece(piece, consumer));
-    answers
+  private void onCombined(CastReply.Combined batch, BiConsumer<Piece, R> consumer) {
+    batch.pieces().forEach(piece -> onPiece(piece, consumer));
+    batch
         .failures()
         .forEach((failure, rank) -> onFailure(recipients.positionOf(rank), reported(failure)));
   }
@@ -113,7 +113,7 @@ final class GatherState<R> {
   }
 
   /**
-   * Records a combined answer. All recipients in its range have answered, except those reported as
+   * Records a combined reply. All recipients in its range have replied, except those reported as
    * failed.
    */
   private void onPiece(Piece piece, BiConsumer<Piece, R> consumer) {
@@ -141,7 +141,7 @@ final class GatherState<R> {
     }
   }
 
-  /** Fails the recipient on a lost proc, if there is one. */
+  /** Fails the recipient, if any, on a lost proc. */
   void onLost(ProcId proc, ProcHealth health) {
     int position = recipients.positions().applyAsInt(proc.rank().value());
     if (isNew(position)) {
@@ -150,8 +150,8 @@ final class GatherState<R> {
     }
   }
 
-  /** Fails all outstanding recipients, because the world has ended. */
-  void onEnd(TerminationCause loss) {
+  /** Fails all outstanding recipients, because the world has terminated. */
+  void onWorldTerminated(TerminationCause loss) {
     for (int i : outstanding()) {
       settle(i, new Reply.Failure<>(FailureKind.WORLD_TERMINATED, loss.of(recipients.member(i))));
     }
@@ -159,7 +159,7 @@ final class GatherState<R> {
 
   /** Fails all outstanding recipients, because the timeout has expired. */
   void onTimeout(String why) {
-    onEndings();
+    releaseHeldBack();
     for (int i : outstanding()) {
       Reply.Failure<R> failure = failure(i, FailureKind.NO_REPLY, why);
       unexplained.put(i, failure);
@@ -171,29 +171,29 @@ final class GatherState<R> {
     return IntStream.range(0, recipients.size()).filter(i -> !answered.get(i)).toArray();
   }
 
-  /** Returns whether agents have ended for which no cause was reported yet. */
-  boolean hasEndings() {
-    return !ending.isEmpty();
+  /** Returns whether failures of agents are being held back until their cause is reported. */
+  boolean hasHeldBack() {
+    return !heldBack.isEmpty();
   }
 
-  /** Stops waiting for the causes of agent terminations. */
-  void onEndings() {
-    ending.forEach(
+  /** Stops waiting for the causes of agent failures. */
+  void releaseHeldBack() {
+    heldBack.forEach(
         (position, failure) -> {
           if (isNew(position)) {
             settle(position, failure);
           }
         });
-    ending.clear();
+    heldBack.clear();
   }
 
   /**
-   * An agent ends with its proc. Its failure is held back, because the cause of the proc's loss
-   * follows soon and explains more.
+   * An agent terminates with its proc. Its failure is held back, because the cause of the proc's
+   * loss follows soon and explains more.
    */
   private void fail(int position, Reply.Failure<R> failure) {
     if (recipients.areAgents() && failure.kind() != FailureKind.INVALID_REPLY) {
-      ending.put(position, failure);
+      heldBack.put(position, failure);
       return;
     }
     if (failure.kind() != FailureKind.INVALID_REPLY) {
@@ -207,7 +207,7 @@ final class GatherState<R> {
   }
 
   private Reply.Failure<R> bad(int position, IllegalArgumentException e) {
-    return failure(position, FailureKind.INVALID_REPLY, "its answer: " + e.getMessage());
+    return failure(position, FailureKind.INVALID_REPLY, "its reply: " + e.getMessage());
   }
 
   private Reply.Failure<R> failure(int position, FailureKind kind, String why) {
@@ -218,9 +218,9 @@ final class GatherState<R> {
     return position >= 0 && position < recipients.size() && !answered.get(position);
   }
 
-  private void settle(int position, Reply<R> answer) {
+  private void settle(int position, Reply<R> result) {
     answered.set(position);
     missing--;
-    sink.answered(position, answer);
+    sink.answered(position, result);
   }
 }

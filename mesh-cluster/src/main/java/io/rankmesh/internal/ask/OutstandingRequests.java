@@ -15,7 +15,10 @@ public final class OutstandingRequests {
     this.open = new AtomicIntegerArray(ranks);
   }
 
-  /** Returns the rank in the slice with the fewest outstanding requests. Equal ranks take turns. */
+  /**
+   * Returns the rank in the slice with the fewest outstanding requests. Ties are broken
+   * round-robin.
+   */
   public int least(Slice slice) {
     int size = slice.size();
     int first = Math.floorMod(turn.getAndIncrement(), size);
@@ -36,12 +39,12 @@ public final class OutstandingRequests {
   /**
    * Sends a request and counts it until it completes. Requests to several members are not counted.
    */
-  public <T> CompletableFuture<T> during(Slice slice, Supplier<CompletableFuture<T>> question) {
+  public <T> CompletableFuture<T> during(Slice slice, Supplier<CompletableFuture<T>> request) {
     if (slice.size() != 1) {
-      return question.get();
+      return request.get();
     }
     int rank = slice.baseRank(0);
     open.incrementAndGet(rank);
-    return question.get().whenComplete((answer, failure) -> open.decrementAndGet(rank));
+    return request.get().whenComplete((reply, failure) -> open.decrementAndGet(rank));
   }
 }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  *
  * @param group recipients by node
  * @param ranks rank in the world for each position
- * @param positions position for each rank in the world; negative if the rank is no recipient
+ * @param positions position for each rank in the world; negative if the rank is not a recipient
  */
 public record Recipients(Group group, int[] ranks, IntUnaryOperator positions) {
   /** Returns the members of a slice. The position is the rank in the slice. */
@@ -35,7 +35,7 @@ public record Recipients(Group group, int[] ranks, IntUnaryOperator positions) {
     return ranks.length;
   }
 
-  /** Returns the member at the position. The name of an agent is that of its proc. */
+  /** Returns the member at the position. An agent is named after its proc. */
   public MeshName member(int position) {
     ActorId member = group.member(ranks[position]);
     return areAgents() ? member.owner() : member;
@@ -50,10 +50,10 @@ public record Recipients(Group group, int[] ranks, IntUnaryOperator positions) {
   }
 
   /**
-   * Returns the position for the rank in an answer. For a slice, that is already the rank in the
+   * Returns the position for the rank in a reply. For a slice, that is already the rank in the
    * slice.
    */
-  int positionOf(int answered) {
-    return group.slice().isPresent() ? answered : positions.applyAsInt(answered);
+  int positionOf(int rank) {
+    return group.slice().isPresent() ? rank : positions.applyAsInt(rank);
   }
 }

@@ -14,23 +14,23 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Processes the answers to a request. Receives exactly one answer per position, separately or as
+ * Processes the replies to a request. Receives exactly one reply per position, separately or as
  * part of a combined one. Called by one thread at a time.
  *
- * @param <R> type of the answers
+ * @param <R> type of the replies
  * @param <T> type of the result
  */
 public interface ReplySink<R, T> {
-  /** Processes the answer of the recipient at this position. */
-  void answered(int position, Reply<R> answer);
+  /** Processes the reply of the recipient at this position. */
+  void answered(int position, Reply<R> reply);
 
-  /** Processes a combined answer. Called only if the request has a reducer. */
+  /** Processes a combined reply. Called only if the request has a reducer. */
   default void combined(Piece piece, R value) {
-    throw new IllegalStateException("answers were combined without a reducer: " + piece);
+    throw new IllegalStateException("replies were combined without a reducer: " + piece);
   }
 
   /**
-   * Processes a combined answer that may also be contained in another one, before or after this
+   * Processes a combined reply that may also be contained in another one, before or after this
    * call. Called only if the request has a reducer.
    */
   default void resent(Piece piece, R value) {
@@ -38,36 +38,36 @@ public interface ReplySink<R, T> {
   }
 
   /**
-   * Returns the result when all recipients have answered or failed.
+   * Returns the result when all recipients have replied or failed.
    *
    * @param explained more precise failures for some of the recipients
    */
   T result(Map<Integer, Reply.Failure<R>> explained);
 
-  /** Collects each answer. */
+  /** Collects all replies. */
   static <R> ReplySink<R, Gathered<R>> gather(int size) {
     @SuppressWarnings("unchecked")
-    Reply<R>[] answers = (Reply<R>[]) new Reply<?>[size];
+    Reply<R>[] replies = (Reply<R>[]) new Reply<?>[size];
     return new ReplySink<>() {
       @Override
-      public void answered(int position, Reply<R> answer) {
-        answers[position] = answer;
+      public void answered(int position, Reply<R> reply) {
+        replies[position] = reply;
       }
 
       @Override
       public Gathered<R> result(Map<Integer, Reply.Failure<R>> explained) {
-        explained.forEach((position, failure) -> answers[position] = failure);
-        return new Gathered<>(ValueMesh.of(answers.length, position -> answers[position]));
+        explained.forEach((position, failure) -> replies[position] = failure);
+        return new Gathered<>(ValueMesh.of(replies.length, position -> replies[position]));
       }
     };
   }
 
-  /** Passes on each answer as it arrives. */
+  /** Passes on each reply as it arrives. */
   static <R> ReplySink<R, Done> stream(ReplyConsumer<R> consumer) {
     return new ReplySink<>() {
       @Override
-      public void answered(int position, Reply<R> answer) {
-        consumer.accept(position, answer);
+      public void answered(int position, Reply<R> reply) {
+        consumer.accept(position, reply);
       }
 
       @Override
@@ -77,7 +77,7 @@ public interface ReplySink<R, T> {
     };
   }
 
-  /** Adds the answers to a running value in order of arrival. */
+  /** Folds the replies into a running value in order of arrival. */
   static <R, A> ReplySink<R, Reduced<A>> accumulate(
       A start, Accumulator<A, R> op, Consumer<A> running) {
     return new ReplySink<>() {
@@ -85,11 +85,11 @@ public interface ReplySink<R, T> {
       private A value = start;
 
       @Override
-      public void answered(int position, Reply<R> answer) {
-        if (answer instanceof Reply.Failure<R> failure) {
+      public void answered(int position, Reply<R> reply) {
+        if (reply instanceof Reply.Failure<R> failure) {
           fail(position, failure);
         } else {
-          value = op.apply(value, position, ((Reply.Value<R>) answer).value());
+          value = op.apply(value, position, ((Reply.Value<R>) reply).value());
           running.accept(value);
         }
       }
@@ -106,14 +106,14 @@ public interface ReplySink<R, T> {
     };
   }
 
-  /** Combines the answers in rank order. */
+  /** Combines the replies in rank order. */
   static <R> ReplySink<R, Reduced<R>> reduce(Reducer<R> reducer) {
     return new Reduction<>(reducer);
   }
 
   /**
-   * The combined answers of {@link #reduce}. Adjacent answers are combined at once, others when the
-   * gap between them is closed.
+   * The combined replies of {@link #reduce}. Adjacent replies are combined immediately, others when
+   * the gap between them is closed.
    */
   final class Reduction<R> implements ReplySink<R, Reduced<R>> {
     private final Reducer<R> reducer;
@@ -121,7 +121,7 @@ public interface ReplySink<R, T> {
     private final TreeMap<Integer, Part<R>> resent = new TreeMap<>(); // may be contained in parts
     private final TreeMap<Integer, Reply.Failure<R>> failed = new TreeMap<>();
 
-    /** The combined answers up to {@code end}, exclusive. */
+    /** The combined replies up to {@code end}, exclusive. */
     private record Part<R>(int end, R value) {}
 
     private Reduction(Reducer<R> reducer) {
@@ -129,17 +129,17 @@ public interface ReplySink<R, T> {
     }
 
     @Override
-    public void answered(int position, Reply<R> answer) {
-      if (answer instanceof Reply.Failure<R> failure) {
+    public void answered(int position, Reply<R> reply) {
+      if (reply instanceof Reply.Failure<R> failure) {
         failed.put(position, failure);
       } else {
-        put(position, new Part<>(position + 1, ((Reply.Value<R>) answer).value()));
+        put(position, new Part<>(position + 1, ((Reply.Value<R>) reply).value()));
       }
     }
 
     @Override
     public void combined(Piece piece, R value) {
-      failed.subMap(piece.start(), piece.end()).clear(); // have answered after all
+      failed.subMap(piece.start(), piece.end()).clear(); // they replied after all
       put(piece.start(), new Part<>(piece.end(), value));
     }
 

@@ -1,7 +1,7 @@
 /**
  * Requests to many actors or agents. {@link io.rankmesh.internal.ask.GatherActor} sends a request
- * and waits, {@link io.rankmesh.internal.ask.GatherState} tracks who has answered, an {@link
- * io.rankmesh.internal.ask.ReplySink} processes the answers, and {@link
- * io.rankmesh.internal.ask.FailureDiagnosis} finds out why members have failed.
+ * and waits, {@link io.rankmesh.internal.ask.GatherState} tracks who has replied, an {@link
+ * io.rankmesh.internal.ask.ReplySink} processes the replies, and {@link
+ * io.rankmesh.internal.ask.FailureDiagnosis} determines why members failed.
  */
 package io.rankmesh.internal.ask;

@@ -21,9 +21,9 @@ public final class Attachment {
   private Attachment() {}
 
   /**
-   * Finds the control plane. All contacts are asked at once, and the first one through which the
-   * control plane answers is used. Fails with {@link MeshException} if no contact answers in time,
-   * and at once if a contact has another protocol.
+   * Finds the control plane. All contacts are tried concurrently, and the first one through which
+   * the control plane replies is used. Fails with {@link MeshException} if no contact replies in
+   * time, and immediately if a contact uses a different protocol version.
    *
    * @param contacts addresses of nodes
    */
@@ -35,7 +35,7 @@ public final class Attachment {
             .map(contact -> attempt(system, contact, timeout, result, contacts))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(attempts)
-        .handle((answered, noAnswer) -> result.isDone())
+        .handle((answered, noReply) -> result.isDone())
         .thenCompose(
             isDone ->
                 isDone
@@ -47,8 +47,8 @@ public final class Attachment {
   }
 
   /**
-   * Compares the versions before the first answer, which another protocol may prevent, and after
-   * it, because a node that is starting has no version yet.
+   * Compares the versions both before the first reply, which a protocol mismatch may prevent, and
+   * after it, because a starting node has no version yet.
    */
   private static CompletableFuture<?> attempt(
       ActorSystem<?> system,
@@ -56,7 +56,7 @@ public final class Attachment {
       Duration timeout,
       CompletableFuture<ControlPlaneClient> result,
       List<String> contacts) {
-    // Akka sends nothing else to a node that was restarted, until it has answered a selection.
+    // Akka sends nothing else to a restarted node until it has replied to an actor selection.
     NodeActors.receptionists(system, contact).tell(new Identify(contact), ActorRef.noSender());
     ControlPlaneClient client =
         new ControlPlaneClient(system, NodeActors.receptionist(system, contact));
@@ -70,11 +70,11 @@ public final class Attachment {
     comparison.get();
     return client
         .ping(timeout)
-        .thenCompose(answer -> comparison.get())
+        .thenCompose(reply -> comparison.get())
         .thenRun(() -> result.complete(client(system, contact, contacts)));
   }
 
-  /** Returns a client that uses the other contacts if this one is lost. */
+  /** Returns a client that fails over to the other contacts if this one is lost. */
   private static ControlPlaneClient client(
       ActorSystem<?> system, String contact, List<String> contacts) {
     List<String> others = contacts.stream().filter(other -> !other.equals(contact)).toList();
@@ -85,11 +85,11 @@ public final class Attachment {
   private static MeshException noMesh(
       List<String> contacts, Optional<String> reason, Duration timeout) {
     return new MeshException(
-        "no mesh answers at "
+        "no mesh responds at "
             + reason.orElseGet(
                 () ->
                     String.join(" or ", contacts)
-                        + ", where a node runs; it may have no control plane, be starting, or need"
+                        + ", although a node is running there; it may have no control plane, still be starting, or need"
                         + " more than "
                         + timeout.toMillis()
                         + " ms (mesh.client.attach-timeout)"));
@@ -98,20 +98,20 @@ public final class Attachment {
   /**
    * Checks the arguments of an attach request.
    *
-   * @throws IllegalArgumentException if the ActorSystem can't be reached from outside, or a contact
-   *     is not the address of a node
+   * @throws IllegalArgumentException if the ActorSystem cannot be reached from outside, or a
+   *     contact is not the address of a node
    */
   public static void check(ActorSystem<?> system, List<String> contacts) {
     if (system.address().hasLocalScope()) {
       throw new IllegalArgumentException(
           "attach: "
               + system.name()
-              + " has akka.actor.provider = local and can't be answered by a mesh; set it to"
+              + " has akka.actor.provider = local and cannot receive replies from a mesh; set it to"
               + " remote, or to cluster");
     }
     if (contacts.isEmpty()) {
       throw new IllegalArgumentException(
-          "attach: there are no contacts; name at least one node of the mesh");
+          "attach: no contacts given; specify at least one node of the mesh");
     }
     contacts.forEach(Attachment::checkContact);
   }

@@ -9,25 +9,25 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The section {@code mesh.client}: defaults of the public API.
+ * The {@code mesh.client} settings: defaults of the public API.
  *
  * @param createWorldTimeout how long a world may take to become LIVE
- * @param askTimeout how long to wait for answers of actors
+ * @param askTimeout how long to wait for replies from actors
  * @param castWidth maximum number of nodes that a cast contacts directly, and to which each of
  *     these forwards it
  * @param spawnTimeout how long a spawn may take on any rank
  * @param stopTimeout how long actors may take to stop
  * @param stopMargin how long to wait for the outcome of a stop, in addition to {@code stopTimeout}
- * @param actorLease how long members of meshes keep running without a renewal by their owner
+ * @param actorLease how long members of actor meshes keep running without a renewal by their owner
  * @param attachTimeout how long an application outside the cluster waits for its contacts
- * @param inspectTimeout how long to wait for answers of inspected procs and hosts
- * @param lateReportTimeout how long to wait for reports that may still be on their way
+ * @param inspectTimeout how long to wait for replies from inspected procs and hosts
+ * @param lateReportTimeout how long to wait for reports that may still be in transit
  * @param subscriptionRenewal interval at which a subscription to events is renewed
  * @param controlPlaneTimeout how long to wait for the control plane
- * @param retryInterval interval at which unanswered requests to the control plane are repeated
+ * @param retryInterval interval at which unanswered requests to the control plane are retried
  * @param maxRestarts maximum number of restarts of a lost rank or failed member within {@code
  *     restartWindow}
- * @param restartWindow period in which restarts count
+ * @param restartWindow period in which restarts are counted
  * @param labels labels of every world that the client creates
  * @param code class path that JVM procs get if their world does not set one
  */
@@ -50,8 +50,8 @@ public record ClientSettings(
     Labels labels,
     List<Path> code) {
   /**
-   * Ratio of the total time to the idle time of a request whose answers arrive one after another. A
-   * request to many ranks may take long while it makes progress.
+   * Ratio of the total timeout to the idle timeout of a request whose replies arrive gradually. A
+   * request to many ranks may take a long time as long as it makes progress.
    */
   public static final int TOTAL_TO_IDLE_TIMEOUT = 20;
 

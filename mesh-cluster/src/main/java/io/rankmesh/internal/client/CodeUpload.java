@@ -32,10 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the code of a world to the nodes of the control plane, before the world is created.
+ * Uploads the code of a world to the control plane nodes before the world is created.
  *
- * <p>All nodes that are reachable get the code, so that the control plane can move at any time.
- * They request the pieces that they lack.
+ * <p>All reachable nodes receive the code, so that the control plane can fail over at any time.
+ * Each node requests the pieces that it lacks.
  */
 public final class CodeUpload {
   /** Logs the progress of long transfers. {@code mesh run} shows it. */
@@ -62,7 +62,7 @@ public final class CodeUpload {
 
   private record Found(Keepers keepers) implements Command {}
 
-  private record Answered(Kept kept) implements Command {}
+  private record Replied(Kept kept) implements Command {}
 
   private record Retry() implements Command {}
 
@@ -88,10 +88,10 @@ public final class CodeUpload {
   }
 
   /**
-   * Sends the code of a world.
+   * Uploads the code of a world.
    *
    * @return the specification with the code in its environment; unchanged if the world has no code.
-   *     Fails with {@link MeshException} if the code can't be read or sent.
+   *     Fails with {@link MeshException} if the code cannot be read or uploaded.
    */
   public static CompletableFuture<WorldSpec> send(ControlPlaneClient client, WorldSpec spec) {
     boolean isJvm = spec.environment() instanceof Environment.Jvm;
@@ -101,7 +101,7 @@ public final class CodeUpload {
     }
     if (spec.environment() instanceof Environment.Local) {
       String why =
-          "its procs run inside the JVMs of their hosts, which load no code; add jvm() to its"
+          "its procs run inside their hosts' JVMs, which cannot load shipped code; add jvm() to its"
               + " specification, or start the hosts with the code";
       return CompletableFuture.failedFuture(new MeshException("world " + spec.id() + ": " + why));
     }
@@ -136,7 +136,8 @@ public final class CodeUpload {
       }
     } catch (IOException | RuntimeException e) {
       sent.completeExceptionally(
-          new MeshException("world " + spec.id() + ": its code can't be sent: " + e.getMessage()));
+          new MeshException(
+              "world " + spec.id() + ": its code cannot be uploaded: " + e.getMessage()));
     }
   }
 
@@ -163,16 +164,16 @@ public final class CodeUpload {
     return Behaviors.receive(Command.class)
         .onMessage(Retry.class, retry -> onRetry())
         .onMessage(Found.class, found -> onFound(found.keepers()))
-        .onMessage(Answered.class, answered -> onAnswered(answered.kept()))
+        .onMessage(Replied.class, answered -> onReplied(answered.kept()))
         .onMessage(Received.class, received -> onMessage(received.message()))
-        .onMessage(TimedOut.class, over -> fail(stagnation()))
+        .onMessage(TimedOut.class, over -> fail(timeoutReason()))
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
-  private String stagnation() {
+  private String timeoutReason() {
     return keepers.isEmpty()
-        ? "it does not answer; is a node with role mesh-system running?"
+        ? "it does not respond; is a node with role mesh-system running?"
         : "no progress for " + idleTimeout.toMillis() + " ms";
   }
 
@@ -180,13 +181,13 @@ public final class CodeUpload {
     timers.startSingleTimer(new TimedOut(), idleTimeout);
   }
 
-  /** Looks for the nodes again, because they can change while the code is being sent. */
+  /** Looks up the nodes again, because they can change during the upload. */
   private Behavior<Command> onRetry() {
     NodeActors.codeAgent(context.getSystem(), client.contact())
         .tell(new CodeMessage.FindKeepers(context.messageAdapter(Keepers.class, Found::new)));
     if (sentBytes > reportedBytes) {
       PROGRESS.info(
-          "world {}: sending its code to the control plane, {} of {} MB",
+          "world {}: uploading its code to the control plane, {} of {} MB",
           spec.id(),
           sentBytes / MEGABYTE,
           requestedBytes / MEGABYTE);
@@ -203,17 +204,17 @@ public final class CodeUpload {
             new CodeMessage.Keep(
                 code.jars(),
                 context.messageAdapter(CodeMessage.class, Received::new),
-                context.messageAdapter(Kept.class, Answered::new)));
+                context.messageAdapter(Kept.class, Replied::new)));
       }
     }
     return stopIfKept();
   }
 
-  private Behavior<Command> onAnswered(Kept answer) {
-    if (answer.problem().isPresent()) {
-      return fail(answer.problem().get());
+  private Behavior<Command> onReplied(Kept reply) {
+    if (reply.problem().isPresent()) {
+      return fail(reply.problem().get());
     }
-    kept.add(answer.keeper().path());
+    kept.add(reply.keeper().path());
     awaitProgress();
     return stopIfKept();
   }
@@ -249,7 +250,7 @@ public final class CodeUpload {
   private Behavior<Command> fail(String why) {
     result.completeExceptionally(
         new MeshException(
-            "world " + spec.id() + ": its code can't be sent to the control plane: " + why));
+            "world " + spec.id() + ": its code cannot be uploaded to the control plane: " + why));
     return Behaviors.stopped();
   }
 
@@ -257,7 +258,7 @@ public final class CodeUpload {
     try {
       code.close();
     } catch (IOException e) {
-      context.getLog().warn("a temporary jar can't be deleted: {}", e.toString());
+      context.getLog().warn("cannot delete a temporary jar: {}", e.toString());
     }
     return Behaviors.same();
   }

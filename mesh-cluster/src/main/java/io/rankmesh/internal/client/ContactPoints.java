@@ -16,14 +16,14 @@ import java.util.List;
 
 /**
  * Forwards the messages of an attached application to the control plane, through one of several
- * nodes. Changes to the next node if one does not answer. Messages may be lost meanwhile; requests
- * are repeated.
+ * nodes. Fails over to the next node if one does not reply. Messages may be lost in the meantime;
+ * requests are retried.
  *
- * <p>Akka drops all messages to a node that has ended, even after it was started again, until the
- * node has answered an {@link ActorSelection}.
+ * <p>Akka drops all messages to a node that has terminated, even after it has restarted, until the
+ * node has replied to an {@link ActorSelection}.
  */
 final class ContactPoints {
-  /** How long a node may be silent, if there are others. */
+  /** How long a node may be unresponsive before the next one is tried. */
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private final List<String> nodes;
@@ -40,7 +40,7 @@ final class ContactPoints {
     this.clock = clock;
   }
 
-  /** Returns the address of the node that is used. Thread-safe. */
+  /** Returns the address of the node in use. Thread-safe. */
   String current() {
     return nodes.get(current);
   }
@@ -52,8 +52,8 @@ final class ContactPoints {
             context ->
                 Behaviors.receiveMessage(
                     message -> {
-                      if (message instanceof ActorIdentity answer) {
-                        isSilent &= !answer.correlationId().equals(current);
+                      if (message instanceof ActorIdentity reply) {
+                        isSilent &= !reply.correlationId().equals(current);
                       } else {
                         forward(message, context);
                       }

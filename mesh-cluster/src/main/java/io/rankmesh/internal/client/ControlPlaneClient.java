@@ -98,8 +98,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Fails all pending requests when the ActorSystem terminates. This actor stops at once, whereas
-   * the termination never completes if an actor blocks its thread.
+   * Fails all pending requests when the ActorSystem terminates. This actor stops immediately,
+   * whereas the termination of the ActorSystem never completes if an actor blocks its thread.
    */
   private Behavior<Void> untilTermination() {
     return Behaviors.receive(Void.class)
@@ -135,14 +135,14 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Starts an actor for a request. Returns a reference to dead letters if the ActorSystem
-   * terminates, which fails all {@link #pending} requests.
+   * Starts an actor for a request. Returns a reference to dead letters if the ActorSystem is
+   * terminating, which fails all {@link #pending} requests.
    */
   public <T> ActorRef<T> start(Behavior<T> behavior, String purpose) {
     return start(behavior, purpose, Props.empty());
   }
 
-  /** Starts an actor with these properties. */
+  /** Starts an actor with the given props. */
   public <T> ActorRef<T> start(Behavior<T> behavior, String purpose, Props props) {
     try {
       return system.systemActorOf(
@@ -176,7 +176,7 @@ public final class ControlPlaneClient {
   private static ReplyAssembler.Request<SystemSnapshot> snapshotRequest(
       SnapshotFilter filter, Duration timeout) {
     return new ReplyAssembler.Request<>(
-        "the request for a snapshot",
+        "the snapshot request",
         timeout,
         replyTo -> new SystemMessage.Snapshot(filter, replyTo),
         SystemSnapshot::last,
@@ -185,11 +185,11 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Completes when the control plane has answered. Sends ten requests within the timeout, because a
+   * Completes when the control plane has replied. Sends ten requests within the timeout, because a
    * node that is starting loses the first ones.
    */
   CompletableFuture<?> ping(Duration timeout) {
-    // A world that never exists has the shortest answer.
+    // A world that never exists yields the shortest reply.
     SnapshotFilter nothing = SnapshotFilter.world(WorldId.SYSTEM);
     return request(snapshotRequest(nothing, timeout), timeout.dividedBy(10));
   }
@@ -197,14 +197,14 @@ public final class ControlPlaneClient {
   /**
    * Passes the events of the matching worlds to the consumer.
    *
-   * @param ended completes or fails when the stream ends
+   * @param terminated completes or fails when the stream terminates
    */
   public ActorRef<EventStream.Command> events(
-      SnapshotFilter filter, Consumer<WorldEvent> consumer, CompletableFuture<Done> ended) {
+      SnapshotFilter filter, Consumer<WorldEvent> consumer, CompletableFuture<Done> terminated) {
     ActorRef<EventStream.Command> stream =
-        start(EventStream.create(this, filter, consumer, ended), "events");
+        start(EventStream.create(this, filter, consumer, terminated), "events");
     if (stream.equals(system.deadLetters())) {
-      ended.complete(Done.getInstance());
+      terminated.complete(Done.getInstance());
     }
     return stream;
   }
@@ -240,8 +240,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns a unique ID, which the repetitions of a request keep. Secure random numbers are not
-   * needed: a JVM takes longer to prepare them than to create a small world.
+   * Returns a unique id that all retries of a request share. It need not be cryptographically
+   * secure, and initializing SecureRandom takes longer than creating a small world.
    */
   private static String newId() {
     ThreadLocalRandom random = ThreadLocalRandom.current();
@@ -276,7 +276,7 @@ public final class ControlPlaneClient {
     rememberStop(scope);
     return request(
             new ReplyAssembler.Request<StopReply>(
-                "the request to stop",
+                "the stop request",
                 procTimeout.plus(settings.controlPlaneTimeout()),
                 replyTo -> new SystemMessage.Stop(scope, procTimeout, true, replyTo),
                 part -> ((StopReply.Stopped) part).last(),
@@ -286,8 +286,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * The control plane sends only reports here, because the request asks for no notice that the stop
-   * has begun.
+   * The control plane sends only reports here, because the request does not ask to be notified that
+   * the stop has begun.
    */
   private static List<ShutdownReport> reports(List<StopReply> replies) {
     return replies.stream().map(reply -> ((StopReply.Stopped) reply).report()).toList();
@@ -342,8 +342,8 @@ public final class ControlPlaneClient {
   }
 
   /**
-   * Returns whether this client has requested a stop of the world. If the control plane moves
-   * during a stop, no event may report the cause of the world's end.
+   * Returns whether this client has requested that the world be stopped. If the control plane fails
+   * over during a stop, there may be no event that says why the world terminated.
    */
   boolean hasStopped(WorldId world) {
     synchronized (stopped) {
@@ -372,14 +372,12 @@ public final class ControlPlaneClient {
     }
   }
 
-  /**
-   * Returns the error for a request without an answer since the given time, {@code timeout} ago.
-   */
+  /** Returns the error for a request that was sent at {@code since} and has timed out. */
   static MeshException silent(String what, Instant since, Duration timeout) {
-    return new MeshException("system: " + silence("answer " + what, since, timeout));
+    return new MeshException("system: " + silence("reply to " + what, since, timeout));
   }
 
-  /** Returns a readable text that starts with {@code the control plane did not ...}. */
+  /** Returns a message that starts with {@code the control plane did not ...}. */
   static String silence(String what, Instant since, Duration timeout) {
     return "the control plane did not "
         + what
@@ -387,7 +385,8 @@ public final class ControlPlaneClient {
         + (timeout.toSeconds() > 0 ? timeout.toSeconds() + " s" : timeout.toMillis() + " ms")
         + " (sent at "
         + LocalTime.ofInstant(since, ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS)
-        + "); is a node with role mesh-system running? If it was just lost, try again when"
-        + " another one has taken over. Its log shows if it waits for a majority or a disk";
+        + "); is a node with role mesh-system running? If it was just lost, retry after"
+        + " another one has taken over. Its log shows whether it is waiting for a majority"
+        + " or for its disk";
   }
 }

@@ -17,48 +17,48 @@ import java.util.function.Consumer;
 
 /**
  * Passes the state of worlds to a consumer, then their events, each at most once. Stops when it is
- * closed or the control plane does not answer.
+ * closed or the control plane does not reply.
  */
 public final class EventStream {
   /**
-   * Number of unanswered renewals after which the control plane counts as lost. Until then it may
-   * be moving to another node.
+   * Number of unanswered renewals after which the control plane is considered lost. Until then it
+   * may be failing over to another node.
    */
   private static final int SILENT_RENEWALS = 6;
 
   private final WorldSubscription<Command> subscription;
   private final Duration maxSilence;
   private final Consumer<WorldEvent> consumer;
-  private final CompletableFuture<Done> ended;
+  private final CompletableFuture<Done> terminated;
   private boolean hasState;
 
   public sealed interface Command {}
 
-  /** Ends the subscription. */
+  /** Cancels the subscription. */
   public record Close() implements Command {}
 
   private record Received(WorldSubscription.Message message) implements Command {}
 
-  /** The control plane sends the state once. If that is lost, it still answers renewals. */
+  /** The control plane sends the state once. If that is lost, it still replies to renewals. */
   private record StateOverdue(Instant since) implements Command {}
 
   private EventStream(
       WorldSubscription<Command> subscription,
       Duration maxSilence,
       Consumer<WorldEvent> consumer,
-      CompletableFuture<Done> ended) {
+      CompletableFuture<Done> terminated) {
     this.subscription = subscription;
     this.maxSilence = maxSilence;
     this.consumer = consumer;
-    this.ended = ended;
+    this.terminated = terminated;
   }
 
-  /** Creates the behavior. Completes {@code ended} when the stream ends, or fails it. */
+  /** Creates the behavior. Completes or fails {@code terminated} when the stream terminates. */
   static Behavior<Command> create(
       ControlPlaneClient client,
       SnapshotFilter filter,
       Consumer<WorldEvent> consumer,
-      CompletableFuture<Done> ended) {
+      CompletableFuture<Done> terminated) {
     Duration maxSilence = client.settings().subscriptionRenewal().multipliedBy(SILENT_RENEWALS);
     return Behaviors.setup(
         context ->
@@ -67,7 +67,7 @@ public final class EventStream {
                   timers.startSingleTimer(new StateOverdue(Instant.now()), maxSilence);
                   WorldSubscription<Command> subscription =
                       new WorldSubscription<>(context, timers, client, filter, Received::new);
-                  return new EventStream(subscription, maxSilence, consumer, ended).behavior();
+                  return new EventStream(subscription, maxSilence, consumer, terminated).behavior();
                 }));
   }
 
@@ -80,7 +80,7 @@ public final class EventStream {
         .build();
   }
 
-  /** Renewals arrive at intervals, and thus also detect a silent control plane. */
+  /** Renewals are periodic, so they also detect an unresponsive control plane. */
   private Behavior<Command> onMessage(WorldSubscription.Message message) {
     Optional<Update> update = subscription.on(message);
     Instant since = subscription.lastMessage();
@@ -100,8 +100,7 @@ public final class EventStream {
   private Behavior<Command> onUpdate(Update update) {
     hasState |= update.state().isPresent();
     if (!hasState || !update.isComplete()) {
-      return fail(
-          new MeshException("system: a part of the state of the worlds was lost; try again"));
+      return fail(new MeshException("system: part of the state of the worlds was lost; try again"));
     }
     List<? extends WorldEvent> events =
         update.isNewRun()
@@ -116,12 +115,12 @@ public final class EventStream {
   }
 
   private Behavior<Command> fail(RuntimeException why) {
-    ended.completeExceptionally(why);
+    terminated.completeExceptionally(why);
     return Behaviors.stopped();
   }
 
   private Behavior<Command> onStopped() {
-    ended.complete(Done.getInstance());
+    terminated.complete(Done.getInstance());
     return Behaviors.same();
   }
 }

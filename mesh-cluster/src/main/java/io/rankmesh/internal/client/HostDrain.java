@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Drains a host and waits until it has ended. The control plane continues if the wait fails. */
+/** Drains a host and waits until it has shut down. The drain continues even if the wait fails. */
 public final class HostDrain {
   private final ControlPlaneClient client;
   private final String node;
@@ -28,7 +28,7 @@ public final class HostDrain {
   /**
    * Drains the host.
    *
-   * @param isForced whether ranks that can't move are stopped
+   * @param isForced whether ranks that cannot move are stopped
    */
   public static CompletableFuture<Done> start(
       ControlPlaneClient client, String node, boolean isForced) {
@@ -51,8 +51,8 @@ public final class HostDrain {
     if (reply instanceof DrainReply.Refused refused) {
       return failed(refused.refusal().toString());
     }
-    if (reply instanceof DrainReply.NotDraining end) {
-      return end.isRunning()
+    if (reply instanceof DrainReply.NotDraining notDraining) {
+      return notDraining.isRunning()
           ? failed("host on " + node + ": its drain was cancelled")
           : CompletableFuture.completedFuture(Done.getInstance());
     }
@@ -69,7 +69,7 @@ public final class HostDrain {
         CompletableFuture.delayedExecutor(
             client.settings().retryInterval().toMillis(), TimeUnit.MILLISECONDS);
     return CompletableFuture.supplyAsync(() -> client.drain(node, Step.OBSERVE), later)
-        .thenCompose(answer -> answer)
+        .thenCompose(next -> next)
         .thenCompose(this::onReply);
   }
 

@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The node and incarnation of each rank of a world at one time. Immutable. */
+/** The node and incarnation of each rank of a world at one point in time. Immutable. */
 public final class Placement {
   /**
-   * Maximum number of ranks for a cast tree. Up to this size, the ranks behind one node fit into
-   * one message for any slice.
+   * Maximum number of ranks for a cast tree. Up to this size, the ranks in one node's subtree fit
+   * into one message for any slice.
    */
   private static final int TREE_RANKS = 10_000;
 
@@ -88,7 +88,7 @@ public final class Placement {
 
   /**
    * Keeps each node at its position, so that messages to a node keep their route. A new node takes
-   * the position of a node without ranks and without nodes behind it, or is appended.
+   * the position of a node that has neither ranks nor children, or is appended.
    */
   private List<String> placed(List<String> before) {
     Set<String> used = nodes().collect(Collectors.toSet());
@@ -127,7 +127,8 @@ public final class Placement {
   /**
    * Returns the ranks of a slice whose procs have this label.
    *
-   * @throws IllegalArgumentException if no proc has it, or if these ranks are no slice
+   * @throws IllegalArgumentException if no proc has it, or if the matching ranks do not form a
+   *     slice
    */
   public Slice withLabel(Slice slice, String key, String value) {
     Labels wanted = Labels.of(key, value);
@@ -176,7 +177,7 @@ public final class Placement {
   }
 
   /**
-   * Node i forwards to the nodes from (i + 1) * width on. Branches without members are left out.
+   * Node i forwards to the nodes starting at (i + 1) * width. Branches without members are omitted.
    */
   private List<Branch> tree(Map<String, List<Run<Long>>> runs) {
     boolean isTree = others.size() > width && procs.length <= TREE_RANKS;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Collects how the programs of a world end, from its events. */
+/** Collects the exit status of a world's programs from its events. */
 public final class ProgramExits {
   private static final ProcExit COMPLETED = new ProcExit(new Outcome.Exited(0), List.of());
   private static final ProcExit UNKNOWN = new ProcExit(new Outcome.Forgotten(), List.of());
@@ -30,13 +30,15 @@ public final class ProgramExits {
     this.result = world.controlPlaneClient().pending();
   }
 
-  /** Completes when all programs have ended. */
+  /** Completes when all programs have exited. */
   public static CompletableFuture<ValueMesh<ProcExit>> of(WorldClient world) {
     ProgramExits exits = new ProgramExits(world);
-    CompletableFuture<Done> ended = new CompletableFuture<>();
+    CompletableFuture<Done> terminated = new CompletableFuture<>();
     ActorRef<EventStream.Command> events =
-        world.controlPlaneClient().events(SnapshotFilter.world(world.id()), exits::onEvent, ended);
-    ended.whenComplete((done, failure) -> exits.fail("can't be observed any longer: " + failure));
+        world
+            .controlPlaneClient()
+            .events(SnapshotFilter.world(world.id()), exits::onEvent, terminated);
+    terminated.whenComplete((done, failure) -> exits.fail("can no longer be observed: " + failure));
     exits.result.whenComplete((all, failure) -> events.tell(new EventStream.Close()));
     return exits.result;
   }
@@ -56,7 +58,7 @@ public final class ProgramExits {
     } else if (event instanceof WorldEvent.ProcJoined joined) {
       exits.remove(joined.proc().rank().value());
     } else if (event instanceof WorldEvent.ProcLost lost) {
-      ended(lost.proc().rank().value(), lost.health());
+      recordExit(lost.proc().rank().value(), lost.health());
     } else if (event instanceof WorldEvent.ProcCompleted completed) {
       exits.put(completed.proc().rank().value(), COMPLETED);
     } else if (event instanceof WorldEvent.Completed) {
@@ -73,14 +75,14 @@ public final class ProgramExits {
   /** A stop may reach the control plane before the subscription does. */
   private void onMissing() {
     boolean isStopped = world.controlPlaneClient().hasStopped(world.id());
-    fail((isStopped ? TerminationCause.STOPPED : TerminationCause.NOT_THERE).how());
+    fail((isStopped ? TerminationCause.STOPPED : TerminationCause.GONE).how());
   }
 
   private void onState(ProcInfo proc) {
-    ended(proc.proc().rank().value(), proc.health());
+    recordExit(proc.proc().rank().value(), proc.health());
   }
 
-  private void ended(int rank, ProcHealth health) {
+  private void recordExit(int rank, ProcHealth health) {
     if (health instanceof ProcHealth.Completed) {
       exits.put(rank, COMPLETED);
     } else if (health instanceof ProcHealth.Exited exited) {
@@ -91,7 +93,7 @@ public final class ProgramExits {
   }
 
   /**
-   * @param others the exit of ranks about which no event has arrived
+   * @param others the exit status of ranks for which no event has arrived
    */
   private void complete(ProcExit others) {
     result.complete(ValueMesh.of(world.shape().size(), rank -> exits.getOrDefault(rank, others)));
@@ -99,6 +101,7 @@ public final class ProgramExits {
 
   private void fail(String why) {
     result.completeExceptionally(
-        new MeshException("world " + world.id() + ": its programs have not all ended: it " + why));
+        new MeshException(
+            "world " + world.id() + ": not all of its programs have exited: it " + why));
   }
 }

@@ -40,7 +40,7 @@ public final class RankRestart {
   private final WorldSubscription<Command> subscription;
   private final RankSet requested;
 
-  /** The start number of each rank that runs. */
+  /** The start number of each running rank. */
   private final Map<Integer, Long> running = new HashMap<>();
 
   private RankSet awaited = RankSet.none();
@@ -55,7 +55,7 @@ public final class RankRestart {
 
   private record Idle() implements Command {}
 
-  private record Snapped(SystemSnapshot snapshot, Throwable failure) implements Command {}
+  private record SnapshotReceived(SystemSnapshot snapshot, Throwable failure) implements Command {}
 
   private RankRestart(
       ActorContext<Command> context,
@@ -88,7 +88,7 @@ public final class RankRestart {
    * Restarts ranks.
    *
    * @param ranks selects the ranks of the world
-   * @param move where they go; empty if they stay on their hosts
+   * @param move the target of a move; empty if they stay on their hosts
    * @return the new procs of all ranks that were restarted
    */
   public static CompletableFuture<List<ProcInfo>> start(
@@ -124,7 +124,7 @@ public final class RankRestart {
         .onMessage(Replied.class, this::onReplied)
         .onMessage(Received.class, this::onReceived)
         .onMessage(Idle.class, idle -> requestSnapshot())
-        .onMessage(Snapped.class, this::onSnapped)
+        .onMessage(SnapshotReceived.class, this::onSnapshot)
         .build();
   }
 
@@ -151,15 +151,16 @@ public final class RankRestart {
   }
 
   /**
-   * Fails the request because the control plane is silent. It may have begun the restart. Then the
-   * next control plane completes it, so a second request would restart the ranks twice.
+   * Fails the request because the control plane is unresponsive. It may have begun the restart, in
+   * which case the next control plane completes it, so a second request would restart the ranks
+   * twice.
    */
   private Behavior<Command> failUnknown() {
     return fail(
         new MeshException(
             ("%s[%s]: it is unknown whether the restart is complete, because the control plane has"
-                    + " not answered since %s. The next control plane completes a restart that has"
-                    + " begun. Before you try again, look at `mesh ps %s`")
+                    + " not responded since %s. The next control plane completes a restart that has"
+                    + " begun. Check `mesh ps %s` before you try again")
                 .formatted(
                     world,
                     requested,
@@ -168,7 +169,7 @@ public final class RankRestart {
                     world)));
   }
 
-  /** Renewals of the subscription arrive at intervals, and thus also detect a silent system. */
+  /** Subscription renewals are periodic, so they also detect an unresponsive control plane. */
   private Behavior<Command> onReceived(Received received) {
     List<WorldEvent.Change> changes =
         subscription
@@ -189,7 +190,7 @@ public final class RankRestart {
     return changes.isEmpty() || awaited.isEmpty() ? Behaviors.same() : onProgress();
   }
 
-  /** Records the change. Returns why the ranks can't run again, if that is the case. */
+  /** Records the change. Returns the reason if the restart can no longer succeed. */
   private Optional<String> failure(WorldEvent.Change change) {
     if (change instanceof WorldEvent.ProcJoined joined) {
       running.put(joined.proc().rank().value(), joined.incarnation().start());
@@ -200,13 +201,13 @@ public final class RankRestart {
       running.remove(rank);
       boolean isFinal = !restartsLost && !(lost.health() instanceof ProcHealth.Restarting);
       if (isFinal && !isOld && awaited.contains(rank)) {
-        return Optional.of("the restart of " + lost.proc() + " has failed: it " + lost.health());
+        return Optional.of("the restart of " + lost.proc() + " failed: it " + lost.health());
       }
     } else if (change instanceof WorldEvent.Stopped) {
-      return Optional.of("it was stopped before its ranks had started again");
+      return Optional.of("it was stopped before its ranks had restarted");
     } else if (change instanceof WorldEvent.Evicted evicted) {
       return Optional.of(
-          "it was evicted before its ranks had started again"
+          "it was evicted before its ranks had restarted"
               + TerminationCause.lines(evicted.causes()));
     }
     return Optional.empty();
@@ -220,16 +221,16 @@ public final class RankRestart {
   }
 
   private Behavior<Command> requestSnapshot() {
-    context.pipeToSelf(client.snapshot(SnapshotFilter.world(world)), Snapped::new);
+    context.pipeToSelf(client.snapshot(SnapshotFilter.world(world)), SnapshotReceived::new);
     return Behaviors.same();
   }
 
-  /** Completes the request, or fails it if nothing has changed for the idle time. */
-  private Behavior<Command> onSnapped(Snapped snapped) {
-    if (snapped.failure() != null) {
+  /** Completes the request, or fails it if there was no progress within the idle timeout. */
+  private Behavior<Command> onSnapshot(SnapshotReceived received) {
+    if (received.failure() != null) {
       return failUnknown();
     }
-    Optional<WorldSnapshot> now = snapped.snapshot().worlds().stream().findFirst();
+    Optional<WorldSnapshot> now = received.snapshot().worlds().stream().findFirst();
     if (now.isEmpty()) {
       return fail("it no longer exists");
     }
@@ -243,15 +244,15 @@ public final class RankRestart {
       return Behaviors.stopped();
     }
     if (timers.isTimerActive(new Idle())) {
-      return Behaviors.same(); // a rank was lost since
+      return Behaviors.same(); // a rank was lost in the meantime
     }
     List<String> lines = ranks.missing(now.get());
     if (lines.equals(missing)) {
       return fail(
-          "not all ranks run again; no progress for %s ms%s"
+          "not all ranks have restarted; no progress for %s ms%s"
               .formatted(idleTimeout.toMillis(), TerminationCause.lines(lines)));
     }
-    missing = lines; // a host that loads code makes progress, although no rank joins
+    missing = lines; // a host that is loading code is making progress, even though no rank joins
     return onProgress();
   }
 }

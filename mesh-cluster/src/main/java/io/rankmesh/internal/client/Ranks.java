@@ -23,7 +23,7 @@ public record Ranks(List<Integer> chosen) {
   /**
    * Returns the ranks of the world that {@code slice} selects.
    *
-   * @throws MeshException if the slice selects no ranks; gives the reason
+   * @throws MeshException if the slice selects no ranks
    */
   public static Ranks of(SliceName slice, WorldSnapshot world) {
     if (slice.isAll()) {
@@ -31,7 +31,7 @@ public record Ranks(List<Integer> chosen) {
     }
     if (!world.shape().isKnown()) {
       throw new MeshException(
-          "world " + world.world() + ": it isn't created yet, so there is no " + slice);
+          "world " + world.world() + ": it has not been created yet, so there is no " + slice);
     }
     try {
       return new Ranks(slice.of(world.shape()).baseRanks().boxed().toList());
@@ -41,11 +41,11 @@ public record Ranks(List<Integer> chosen) {
   }
 
   /**
-   * Returns the ranks that {@code slice} selects in a world that has ended, whose shape is unknown.
+   * Returns the ranks that {@code slice} selects in a terminated world, whose shape is unknown.
    *
    * @throws MeshException if the slice selects ranks by dimension
    */
-  public static Ranks ofEnded(SliceName slice) {
+  public static Ranks ofTerminated(SliceName slice) {
     if (slice.isAll()) {
       return ALL;
     }
@@ -55,9 +55,9 @@ public record Ranks(List<Integer> chosen) {
             .orElseThrow(
                 () ->
                     new MeshException(
-                        "world %s: it has ended or never existed, so the ranks of %s are"
+                        "world %s: it has terminated or never existed, so the ranks of %s are"
                                 .formatted(slice.world(), slice)
-                            + " unknown; select all or one, such as "
+                            + " unknown; select all ranks or a single one, such as "
                             + slice.world().proc(0)));
     return new Ranks(List.of(rank));
   }
@@ -83,8 +83,8 @@ public record Ranks(List<Integer> chosen) {
   }
 
   /**
-   * Returns a text for each of these ranks that is not running: how it ended, or its progress.
-   * Consecutive ranks with the same progress share a text.
+   * Describes each of these ranks that is not running: how it exited, or its progress. Consecutive
+   * ranks with the same progress share a description.
    */
   List<String> missing(WorldSnapshot world) {
     return Stream.concat(

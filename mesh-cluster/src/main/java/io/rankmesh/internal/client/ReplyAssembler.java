@@ -16,11 +16,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Sends one request to the control plane, joins the parts of the answer, then stops. Each part
- * restarts the timeout for the next one. Cancelling the result ends the repetitions.
+ * Sends one request to the control plane, reassembles the parts of the reply, then stops. Each part
+ * restarts the timeout. Cancelling the result stops the retries.
  *
- * <p>While no part arrives, the request is repeated. The control plane may move to another node at
- * any time, and then the request or the rest of the answer is lost.
+ * <p>The request is retried until a part arrives, because the control plane may fail over at any
+ * time and lose the request or the rest of the reply.
  */
 final class ReplyAssembler<T> {
   private final ActorContext<Command> context;
@@ -34,13 +34,13 @@ final class ReplyAssembler<T> {
   private ActorRef<T> replyTo;
 
   /**
-   * The request and the form of its answer. The request must be idempotent.
+   * The request and the form of its reply. The request must be idempotent.
    *
-   * @param what name of the request for error texts, such as {@code the request for a snapshot}
+   * @param what name of the request for error messages, such as {@code the snapshot request}
    * @param idle timeout for the first part and each further one
    * @param isLast whether a part is the last one
-   * @param join joins all parts into one answer
-   * @param isQuery whether the request changes nothing, so that the reply to any attempt will do
+   * @param join joins all parts into one reply
+   * @param isQuery whether the request is read-only, so that the reply to any attempt will do
    */
   record Request<T>(
       String what,
@@ -76,7 +76,7 @@ final class ReplyAssembler<T> {
   /**
    * Creates the behavior. Fails {@code result} with {@link MeshException} if the next part is late.
    *
-   * @param retry time without a part after which the request is repeated
+   * @param retry time without a part after which the request is retried
    */
   static <T> Behavior<Command> create(
       ActorRef<SystemMessage> controlPlane,

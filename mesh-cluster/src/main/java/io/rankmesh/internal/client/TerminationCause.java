@@ -7,34 +7,34 @@ import java.util.Collection;
 import java.util.stream.Collectors;
 
 /**
- * Why a world has ended, and with it all its procs and actors. The static methods describe why a
- * single proc has ended.
+ * Why a world has terminated, together with all its procs and actors. The static methods describe
+ * the loss of a single proc.
  *
- * @param how how the world ended, such as {@code was stopped}
+ * @param how how the world terminated, such as {@code was stopped}
  */
 public record TerminationCause(String how) {
   /** The world was stopped on request. */
   public static final TerminationCause STOPPED = new TerminationCause("was stopped");
 
   /** The world no longer exists, and no event has given the reason. */
-  public static final TerminationCause NOT_THERE = new TerminationCause("no longer exists");
+  public static final TerminationCause GONE = new TerminationCause("no longer exists");
 
   /** Health of a proc whose loss was not reported before its next incarnation started. */
-  public static final ProcHealth STARTED_AGAIN =
-      new ProcHealth.ConnectionFailure("it was replaced by a newer start");
+  public static final ProcHealth SUPERSEDED =
+      new ProcHealth.ConnectionFailure("it was replaced by a newer incarnation");
 
-  public boolean isInOrder() {
+  public boolean isRequested() {
     return equals(STOPPED);
   }
 
-  /** Returns the reason why a member of the world no longer answers. */
+  /** Returns why a member of the world no longer replies. */
   public String of(MeshName member) {
     return member + ": the world " + how;
   }
 
   /**
-   * Returns whether a proc of this health will never answer. An unreachable node may become
-   * reachable again.
+   * Returns whether a proc in this state will never reply. An unreachable node may become reachable
+   * again.
    */
   public static boolean isLoss(ProcHealth health) {
     return health instanceof ProcHealth.Exited
@@ -44,10 +44,10 @@ public record TerminationCause(String how) {
         || health instanceof ProcHealth.Expired expired && expired.isPermanent();
   }
 
-  /** Returns the reason why a proc, or an actor on it, no longer answers. */
+  /** Returns why a proc, or an actor on it, no longer replies. */
   public static String ofProc(ProcId proc, ProcHealth health, MeshName member) {
     String cause = "proc " + proc + " " + health;
-    return member.equals(proc) ? cause : cause + "\n  so " + member + " can't answer";
+    return member.equals(proc) ? cause : cause + "\n  so " + member + " cannot reply";
   }
 
   /** Returns the causes as indented lines, to follow the first line of an error. */

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A client's connection to one world. Knows where the procs run; all meshes and requests of the
- * client share its {@link WorldWatch}. Thread-safe.
+ * A client's connection to one world. Knows where the procs run; all actor meshes and requests of
+ * the client share its {@link WorldWatch}. Thread-safe.
  */
 public final class WorldClient {
   private final ControlPlaneClient controlPlane;
@@ -67,7 +67,9 @@ public final class WorldClient {
 
   private record Located(Placement placement, Group group) {}
 
-  /** Returns some actors at their current locations. Locates them again only after a change. */
+  /**
+   * Returns a supplier of the actors' current locations, which are recomputed only after a change.
+   */
   public Supplier<Group> group(Function<Placement, Group> locate) {
     AtomicReference<Located> last =
         new AtomicReference<>(new Located(placement, locate.apply(placement)));

@@ -34,10 +34,11 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Creates one world and waits until it is LIVE, or until all its programs have started. A world
- * that can't become LIVE is stopped again, and the error gives the reason.
+ * that cannot become LIVE is stopped, and the error gives the reason.
  *
- * <p>The actor then stops, unless the world ends with its creator. In that case it keeps its
- * subscription until the world has ended: without a subscription, the control plane ends the world.
+ * <p>The actor then stops, unless the world stops with its creator. In that case it keeps its
+ * subscription until the world has terminated, because the control plane stops the world when the
+ * subscription expires.
  */
 public final class WorldCreation {
   private final ActorContext<Command> context;
@@ -60,7 +61,7 @@ public final class WorldCreation {
 
   private record Received(WorldSubscription.Message message) implements Command {}
 
-  private record Snapped(SystemSnapshot snapshot, Throwable failure) implements Command {}
+  private record SnapshotReceived(SystemSnapshot snapshot, Throwable failure) implements Command {}
 
   private record CheckProgress() implements Command {}
 
@@ -135,7 +136,7 @@ public final class WorldCreation {
         .build();
   }
 
-  /** Restarts the idle time, unless the specification sets a total time. */
+  /** Restarts the idle timer, unless the specification sets an overall timeout. */
   private void awaitProgress() {
     if (spec.timeout().isEmpty()) {
       String why = "not live; no progress for " + idleTimeout.toMillis() + " ms";
@@ -172,7 +173,7 @@ public final class WorldCreation {
       return fail(new MeshException(refused.refusal().toString()));
     }
     if (accepted.isPresent()) {
-      Behavior<Command> next = isEnd(early) ? Behaviors.stopped() : ownOrStop();
+      Behavior<Command> next = isTerminated(early) ? Behaviors.stopped() : ownOrStop();
       accepted.get().complete(Done.getInstance());
       return next;
     }
@@ -188,7 +189,7 @@ public final class WorldCreation {
             .onMessage(CausesOverdue.class, overdue -> giveUp(RootCauses.of(losses).toString()))
             .onMessage(CheckProgress.class, check -> onCheckProgress())
             .onMessage(Checked.class, this::onChecked)
-            .onMessage(Snapped.class, this::onLive)
+            .onMessage(SnapshotReceived.class, this::onLive)
             .build();
   }
 
@@ -197,7 +198,7 @@ public final class WorldCreation {
    * That world is then stopped. Until then, a world of that name may belong to another client.
    */
   private Behavior<Command> onNoReply(Instant since) {
-    String what = "answer the request to create it";
+    String what = "reply to the request to create it";
     fail(
         new MeshException(
             "world " + spec.id() + ": " + ControlPlaneClient.silence(what, since, idleTimeout)));
@@ -240,9 +241,9 @@ public final class WorldCreation {
   }
 
   /**
-   * Returns whether with this change, the last program has started that is ready at its start. What
-   * happens to such programs is their result, however soon it happens: some may have ended before
-   * others start, so that the world is never LIVE.
+   * Returns whether this change is the start of the last program, for programs that count as ready
+   * once started. Their exit does not fail the creation, however early it happens: some may exit
+   * before others start, so that the world is never LIVE.
    */
   private boolean haveProgramsStarted(WorldEvent.Change change) {
     return change instanceof WorldEvent.ProcJoined joined
@@ -253,9 +254,9 @@ public final class WorldCreation {
   }
 
   /**
-   * Returns why the world can no longer become LIVE, if that is the case. Without recovery, a lost
-   * rank is a reason. If its error is about another process, that process may have failed as well,
-   * and its report may still be on its way.
+   * Returns the reason if the world can no longer become LIVE. Without recovery, any lost rank is a
+   * reason. If its error refers to a peer, that peer may have failed first, and its report may
+   * still be in transit.
    */
   private Optional<String> failure(WorldEvent.Change change) {
     if (change instanceof WorldEvent.ProcLost lost
@@ -290,7 +291,7 @@ public final class WorldCreation {
     return Behaviors.same();
   }
 
-  /** A host that loads code makes progress, although no rank joins. */
+  /** A host that is loading code is making progress, even though no rank joins. */
   private Behavior<Command> onChecked(Checked checked) {
     if (checked.failure() == null) {
       List<String> now =
@@ -307,11 +308,11 @@ public final class WorldCreation {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onLive(Snapped snapped) {
-    if (snapped.failure() != null) {
-      return giveUp(snapped.failure().getMessage());
+  private Behavior<Command> onLive(SnapshotReceived received) {
+    if (received.failure() != null) {
+      return giveUp(received.failure().getMessage());
     }
-    Optional<WorldSnapshot> world = snapped.snapshot().worlds().stream().findFirst();
+    Optional<WorldSnapshot> world = received.snapshot().worlds().stream().findFirst();
     if (world.isEmpty()) {
       return giveUp("it was stopped as soon as it was live");
     }
@@ -329,27 +330,27 @@ public final class WorldCreation {
   private Behavior<Command> onTimedOut(String why) {
     requestSnapshot();
     return Behaviors.receive(Command.class)
-        .onMessage(Snapped.class, snapped -> onTooLate(snapped, why))
+        .onMessage(SnapshotReceived.class, received -> onTooLate(received, why))
         .onMessage(Command.class, other -> Behaviors.same())
         .build();
   }
 
   private void requestSnapshot() {
-    context.pipeToSelf(client.snapshot(SnapshotFilter.world(spec.id())), Snapped::new);
+    context.pipeToSelf(client.snapshot(SnapshotFilter.world(spec.id())), SnapshotReceived::new);
   }
 
   /**
    * Without a snapshot the missing ranks are unknown. The control plane may not receive the stop
    * either, so the request fails without waiting for the stop.
    */
-  private Behavior<Command> onTooLate(Snapped snapped, String timedOut) {
-    if (snapped.failure() != null) {
+  private Behavior<Command> onTooLate(SnapshotReceived received, String timedOut) {
+    if (received.failure() != null) {
       client.stop(spec.id());
-      return fail(failure(timedOut + ", and " + snapped.failure().getMessage()));
+      return fail(failure(timedOut + ", and " + received.failure().getMessage()));
     }
     return giveUp(
         timedOut
-            + snapped.snapshot().worlds().stream()
+            + received.snapshot().worlds().stream()
                 .findFirst()
                 .map(
                     world ->
@@ -372,8 +373,8 @@ public final class WorldCreation {
   }
 
   /**
-   * Keeps the subscription until an owned world has ended, and stops the world when this node shuts
-   * down. Call this before the creator is notified, which may shut down at once.
+   * Keeps the subscription until an owned world has terminated, and stops the world when this node
+   * shuts down. Call this before notifying the creator, which may shut down immediately.
    */
   private Behavior<Command> ownOrStop() {
     if (!spec.stopsWithCreator()) {
@@ -388,7 +389,7 @@ public final class WorldCreation {
     return Behaviors.receive(Command.class)
         .onMessage(
             Received.class,
-            received -> isEnd(changes(received)) ? Behaviors.stopped() : Behaviors.same())
+            received -> isTerminated(changes(received)) ? Behaviors.stopped() : Behaviors.same())
         .onMessage(Command.class, other -> Behaviors.same())
         .onSignal(
             PostStop.class,
@@ -399,7 +400,7 @@ public final class WorldCreation {
         .build();
   }
 
-  private static boolean isEnd(Collection<WorldEvent.Change> changes) {
+  private static boolean isTerminated(Collection<WorldEvent.Change> changes) {
     return changes.stream()
         .anyMatch(
             change -> change instanceof WorldEvent.Stopped || change instanceof WorldEvent.Evicted);

@@ -41,8 +41,8 @@ public record WorldLookup(ControlPlaneClient client) {
   public static MeshException unknown(WorldId world, SystemSnapshot all) {
     String known =
         all.worlds().isEmpty()
-            ? "there is none at all; create it first"
-            : "there are "
+            ? "no worlds exist; create it first"
+            : "existing worlds: "
                 + all.worlds().stream()
                     .map(other -> other.world().name())
                     .collect(Collectors.joining(", "));
@@ -53,8 +53,8 @@ public record WorldLookup(ControlPlaneClient client) {
    * Checks that the procs of these ranks have joined and are alive. A world that is UNHEALTHY only
    * because an actor has failed passes.
    *
-   * @throws MeshException if a rank is not running; lists the progress of each such rank or the
-   *     cause of its end
+   * @throws MeshException if a rank is not running; lists the progress of each such rank or why it
+   *     was lost
    */
   public static void requireRunning(WorldSnapshot world, Ranks ranks) {
     List<String> missing = ranks.missing(world);

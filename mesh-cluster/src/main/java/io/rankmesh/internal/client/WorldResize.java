@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes the size of a world, and waits until new ranks run and removed ones have ended. If new
- * ranks can't run, the world gets its previous size again.
+ * Resizes a world and waits until new ranks are running and removed ones have stopped. If the new
+ * ranks cannot start, the world is rolled back to its previous size.
  */
 public final class WorldResize {
   private final ActorContext<Command> context;
@@ -33,12 +33,12 @@ public final class WorldResize {
   private final CompletableFuture<WorldSnapshot> result;
   private final WorldSubscription<Command> subscription;
 
-  /** The shape before the change until the control plane has accepted it, then the new one. */
+  /** The old shape until the control plane has accepted the resize, then the new one. */
   private Shape known;
 
   private List<String> remaining = List.of();
 
-  /** Whether there is something to wait for: another size, or a change that is still under way. */
+  /** Whether there is something to wait for: a different size, or a resize still in progress. */
   private boolean isChange;
 
   private boolean isAsking;
@@ -54,7 +54,7 @@ public final class WorldResize {
 
   private record TimedOut(Duration total) implements Command {}
 
-  private record Snapped(SystemSnapshot snapshot, Throwable failure) implements Command {}
+  private record SnapshotReceived(SystemSnapshot snapshot, Throwable failure) implements Command {}
 
   private WorldResize(
       ActorContext<Command> context,
@@ -97,16 +97,17 @@ public final class WorldResize {
 
   private static void requireOutermost(WorldSnapshot world, String dimension) {
     if (!world.shape().isKnown()) {
-      throw new MeshException("world " + world.world() + ": it isn't created yet; create it first");
+      throw new MeshException(
+          "world " + world.world() + ": it has not been created yet; create it first");
     }
     List<String> names = world.shape().dimensions().stream().map(Dimension::name).toList();
     if (!names.get(0).equals(dimension)) {
       String reason =
           names.contains(dimension)
-              ? "another size of " + dimension + " would change the numbers of its ranks"
+              ? "resizing " + dimension + " would renumber its ranks"
               : "it has no dimension " + dimension;
       throw new MeshException(
-          "world %s: %s; only the outermost dimension of %s can change, which is %s"
+          "world %s: %s; only the outermost dimension of %s can be resized, which is %s"
               .formatted(world.world(), reason, world.shape(), names.get(0)));
     }
   }
@@ -133,11 +134,11 @@ public final class WorldResize {
         .onMessage(
             TimedOut.class,
             late -> giveUp("not complete after " + late.total().toMillis() + " ms", remaining))
-        .onMessage(Snapped.class, this::onSnapped)
+        .onMessage(SnapshotReceived.class, this::onSnapshot)
         .build();
   }
 
-  /** Requests the change, then its progress. */
+  /** Requests the resize; later calls poll its progress. */
   private Behavior<Command> request() {
     hasNews = isAsking;
     if (!isAsking) {
@@ -162,11 +163,11 @@ public final class WorldResize {
       return giveUp("a rank has failed", resized.failures());
     }
     if (resized.remaining().isEmpty() && !isChange) {
-      return fail("it already has the shape " + known + "; choose another size");
+      return fail("it already has the shape " + known + "; choose a different size");
     }
     isChange = true;
     if (resized.remaining().isEmpty()) {
-      context.pipeToSelf(client.snapshot(SnapshotFilter.world(world)), Snapped::new);
+      context.pipeToSelf(client.snapshot(SnapshotFilter.world(world)), SnapshotReceived::new);
       return Behaviors.same();
     }
     if (!resized.remaining().equals(remaining)) {
@@ -186,22 +187,20 @@ public final class WorldResize {
             .orElse(List.of());
     for (WorldEvent.Change change : changes) {
       if (change instanceof WorldEvent.Stopped) {
-        return fail("it was stopped during the change of its size");
+        return fail("it was stopped during the resize");
       }
       if (change instanceof WorldEvent.Evicted evicted) {
-        return fail(
-            "it was evicted during the change of its size"
-                + TerminationCause.lines(evicted.causes()));
+        return fail("it was evicted during the resize" + TerminationCause.lines(evicted.causes()));
       }
     }
     return changes.isEmpty() ? Behaviors.same() : request();
   }
 
-  private Behavior<Command> onSnapped(Snapped snapped) {
-    if (snapped.failure() != null) {
-      return fail(snapped.failure());
+  private Behavior<Command> onSnapshot(SnapshotReceived received) {
+    if (received.failure() != null) {
+      return fail(received.failure());
     }
-    Optional<WorldSnapshot> now = snapped.snapshot().worlds().stream().findFirst();
+    Optional<WorldSnapshot> now = received.snapshot().worlds().stream().findFirst();
     if (now.isEmpty()) {
       return fail("it no longer exists");
     }
@@ -209,7 +208,7 @@ public final class WorldResize {
     return Behaviors.stopped();
   }
 
-  /** Removes the new ranks again, if there are any, then fails the request. */
+  /** Rolls back any new ranks, then fails the request. */
   private Behavior<Command> giveUp(String reason, List<String> lines) {
     String why = reason + TerminationCause.lines(lines);
     if (known.size() <= before.size()) {
@@ -228,8 +227,8 @@ public final class WorldResize {
   }
 
   /**
-   * @param reply answer to the request for the previous size
-   * @param failure why there is no answer
+   * @param reply reply to the rollback request
+   * @param failure why there is no reply
    */
   private MeshException notGrown(ResizeReply reply, Throwable failure, String why) {
     String state = "it keeps the shape " + before;
@@ -239,7 +238,7 @@ public final class WorldResize {
       state = refused.refusal().reason();
     }
     return new MeshException(
-        ("world %s: new ranks do not run, and %s; start the missing hosts or remove the cause, then"
+        ("world %s: the new ranks did not start, and %s; start the missing hosts or fix the cause, then"
                 + " try again: %s")
             .formatted(world, state, why));
   }

@@ -16,13 +16,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An actor's subscription to world events. Keeps its lease, joins the parts of a state, and turns a
- * repeated state into the changes that were missed.
+ * An actor's subscription to world events. Renews its lease, reassembles the parts of a state, and
+ * turns a repeated state into the changes that were missed.
  *
- * <p>The control plane does not answer a renewal, so each renewal is sent with a request that it
- * does answer. This detects a silent control plane without death watch, which does not work from
- * outside the cluster. Until an answer arrives, both messages are repeated at a shorter interval:
- * the control plane may have moved to a node that does not know the subscription.
+ * <p>The control plane does not reply to a renewal, so each renewal is accompanied by a request
+ * that does get a reply. This detects an unresponsive control plane without death watch, which does
+ * not work from outside the cluster. Until a reply arrives, both messages are retransmitted at a
+ * shorter interval: the control plane may have failed over to a node that does not know the
+ * subscription.
  *
  * @param <C> messages of the actor, which passes each {@link Message} to {@link #on}
  */
@@ -36,15 +37,15 @@ final class WorldSubscription<C> {
   private final WorldView view = new WorldView();
   private final List<SystemSnapshot> parts = new ArrayList<>();
   private Instant lastMessage = Instant.now();
-  private boolean isUnanswered;
-  private boolean isAnsweredSincePart;
+  private boolean isAwaitingReply;
+  private boolean hasReplySincePart;
 
   /** A message for the subscription. */
   sealed interface Message {}
 
   private record Happened(WorldEvent event) implements Message {}
 
-  private record Answered() implements Message {}
+  private record Replied() implements Message {}
 
   private record Renew() implements Message {}
 
@@ -62,7 +63,7 @@ final class WorldSubscription<C> {
       List<WorldEvent.Change> changes,
       boolean isComplete) {}
 
-  /** Subscribes. The control plane answers with its state. */
+  /** Subscribes. The control plane replies with its state. */
   WorldSubscription(
       ActorContext<C> context,
       TimerScheduler<C> timers,
@@ -80,9 +81,9 @@ final class WorldSubscription<C> {
     this.isAlive =
         new SystemMessage.Snapshot(
             SnapshotFilter.world(WorldId.SYSTEM),
-            context.messageAdapter(SystemSnapshot.class, nothing -> wrap.apply(new Answered())));
+            context.messageAdapter(SystemSnapshot.class, nothing -> wrap.apply(new Replied())));
     controlPlane.tell(subscribe);
-    awaitAnswer();
+    awaitReply();
   }
 
   /** Handles a message. Returns an update if worlds have changed or the state has arrived. */
@@ -90,16 +91,16 @@ final class WorldSubscription<C> {
     if (message instanceof Renew) {
       controlPlane.tell(isAlive); // first, so that its reply precedes a repeated state
       controlPlane.tell(subscribe);
-      awaitAnswer();
+      awaitReply();
       return Optional.empty();
     }
     lastMessage = Instant.now();
-    if (isUnanswered) {
-      isUnanswered = false;
+    if (isAwaitingReply) {
+      isAwaitingReply = false;
       renewAfter(settings.subscriptionRenewal());
     }
     if (!(message instanceof Happened happened)) {
-      isAnsweredSincePart = true;
+      hasReplySincePart = true;
       return Optional.empty();
     }
     if (happened.event() instanceof WorldEvent.Current current) {
@@ -112,7 +113,7 @@ final class WorldSubscription<C> {
     return Optional.of(new Update(Optional.empty(), false, changes, isComplete));
   }
 
-  /** Returns when the control plane has last sent a message. */
+  /** Returns when the control plane last sent a message. */
   Instant lastMessage() {
     return lastMessage;
   }
@@ -128,11 +129,11 @@ final class WorldSubscription<C> {
 
   /**
    * The parts of one state are sent together, however late they arrive. Parts that precede another
-   * reply, and those of another control plane, stay incomplete.
+   * reply, or that come from another control plane, will never be completed and are discarded.
    */
   private Optional<Update> onState(SystemSnapshot part) {
-    parts.removeIf(earlier -> isAnsweredSincePart || earlier.epoch() != part.epoch());
-    isAnsweredSincePart = false;
+    parts.removeIf(earlier -> hasReplySincePart || earlier.epoch() != part.epoch());
+    hasReplySincePart = false;
     parts.add(part);
     if (!part.last()) {
       return Optional.empty();
@@ -143,8 +144,8 @@ final class WorldSubscription<C> {
     return Optional.of(new Update(Optional.of(state), isNewRun, view.apply(state), true));
   }
 
-  private void awaitAnswer() {
-    isUnanswered = true;
+  private void awaitReply() {
+    isAwaitingReply = true;
     Duration renewal = settings.subscriptionRenewal();
     Duration retry = settings.retryInterval();
     renewAfter(retry.compareTo(renewal) < 0 ? retry : renewal);

@@ -24,11 +24,11 @@ import java.util.TreeSet;
 
 /**
  * The state of worlds according to the events that a subscriber has received. The control plane
- * sends its whole state again after a move or a time without contact; the view returns the changes
- * that the subscriber has missed.
+ * resends its whole state after a failover or a loss of contact; the view returns the changes that
+ * the subscriber has missed.
  */
 final class WorldView {
-  /** Limits the memory for a long-lived world whose actors fail under ever new names. */
+  /** Limits the memory for a long-lived world whose actors fail under ever-changing names. */
   static final int MAX_FAILURES = 10_000;
 
   /** Limits the size of the event for a large world. */
@@ -44,7 +44,7 @@ final class WorldView {
     return !state.executionId().equals(executionId);
   }
 
-  /** Applies a change. Returns false if a state has already contained it. */
+  /** Applies a change. Returns false if an earlier state already included it. */
   boolean apply(Change change) {
     if (change instanceof WorldEvent.Stopped || change instanceof WorldEvent.Evicted) {
       worlds.remove(change.world());
@@ -154,7 +154,7 @@ final class WorldView {
       }
     }
 
-    /** Removes the ranks that the world has no longer. */
+    /** Removes the ranks that are no longer part of the world. */
     private void removeAllOutside(Shape shape, List<Change> missed) {
       List<ProcId> removed =
           procs.keySet().stream()
@@ -176,7 +176,7 @@ final class WorldView {
       Proc known = procs.get(proc.proc());
       if (known == null || proc.incarnation().isNewerThan(known.incarnation())) {
         if (known != null && known.health() instanceof ProcHealth.Alive) {
-          missed.add(new WorldEvent.ProcLost(proc.proc(), TerminationCause.STARTED_AGAIN));
+          missed.add(new WorldEvent.ProcLost(proc.proc(), TerminationCause.SUPERSEDED));
         }
         missed.add(
             new WorldEvent.ProcJoined(
@@ -198,8 +198,8 @@ final class WorldView {
     }
 
     /**
-     * Records a failure. Returns false if it was known: a state contains shorter causes than an
-     * event, so only the time identifies a failure.
+     * Records a failure. Returns false if it was already known: a state contains shorter causes
+     * than an event, so only the time identifies a failure.
      */
     private boolean isNew(WorldEvent.ActorFailed event) {
       FailedActor failed = event.failed();

@@ -25,12 +25,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Watches one world for all requests and meshes of a client: one subscription serves them all, so
- * that a request puts no load on the control plane. Reports lost procs as soon as the control plane
- * does, which is long before Akka removes the node of a killed process.
+ * Watches one world for all requests and actor meshes of a client: one subscription serves them
+ * all, so that a request puts no load on the control plane. Reports lost procs as soon as the
+ * control plane does, which is long before Akka removes the node of a killed process.
  *
- * <p>The actor stops when the world ends. Actors that watch it find the reason in {@link
- * Handle#end}.
+ * <p>The actor stops when the world terminates. Actors that watch it find the reason in {@link
+ * Handle#termination}.
  */
 public final class WorldWatch {
   private final ActorContext<Command> context;
@@ -47,12 +47,13 @@ public final class WorldWatch {
   /**
    * A running watch.
    *
-   * @param end completes with the cause of the world's end before the watch stops
-   * @param state completes when the watch has received the state of the world, or its end
+   * @param termination completes with the cause of the world's termination before the watch stops
+   * @param state completes when the watch has received the state of the world, or the world has
+   *     terminated
    */
   public record Handle(
       ActorRef<Command> watch,
-      CompletableFuture<TerminationCause> end,
+      CompletableFuture<TerminationCause> termination,
       CompletableFuture<Done> state) {}
 
   /** Messages of the watch. */
@@ -111,21 +112,28 @@ public final class WorldWatch {
 
   /** Starts the watch of a world. */
   static Handle start(WorldClient world) {
-    CompletableFuture<TerminationCause> end = new CompletableFuture<>();
+    CompletableFuture<TerminationCause> termination = new CompletableFuture<>();
     CompletableFuture<Done> state = new CompletableFuture<>();
     return new Handle(
-        world.controlPlaneClient().start(create(world, end, state), "watch"), end, state);
+        world.controlPlaneClient().start(create(world, termination, state), "watch"),
+        termination,
+        state);
   }
 
   static Behavior<Command> create(
-      WorldClient world, CompletableFuture<TerminationCause> end, CompletableFuture<Done> state) {
+      WorldClient world,
+      CompletableFuture<TerminationCause> termination,
+      CompletableFuture<Done> state) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
                     timers ->
                         new WorldWatch(
-                                context, timers, world, new Handle(context.getSelf(), end, state))
+                                context,
+                                timers,
+                                world,
+                                new Handle(context.getSelf(), termination, state))
                             .behavior()));
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
@@ -160,7 +168,7 @@ public final class WorldWatch {
   private Behavior<Command> onUpdate(Update update) {
     List<WorldEvent.Change> news = new ArrayList<>();
     Set<ProcId> removed = new HashSet<>();
-    Optional<TerminationCause> end = update.state().flatMap(this::endAccordingTo);
+    Optional<TerminationCause> termination = update.state().flatMap(this::terminationAccordingTo);
     for (WorldEvent.Change change : update.changes()) {
       if (change instanceof WorldEvent.ProcJoined joined) {
         onJoined(joined, news);
@@ -172,7 +180,7 @@ public final class WorldWatch {
       } else if (change instanceof WorldEvent.ActorFailed) {
         news.add(change);
       } else if (update.state().isEmpty()) {
-        end = endAccordingTo(change);
+        termination = terminationAccordingTo(change);
       }
     }
     listeners.values().forEach(listen -> listen.publish(news));
@@ -181,17 +189,17 @@ public final class WorldWatch {
           removed, new ExitsOverdue(removed), world.settings().lateReportTimeout());
     }
     update.state().ifPresent(state -> handle.state().complete(Done.getInstance()));
-    if (end.isEmpty()) {
+    if (termination.isEmpty()) {
       return Behaviors.same();
     }
-    handle.end().complete(end.get());
+    handle.termination().complete(termination.get());
     handle.state().complete(Done.getInstance());
     return Behaviors.stopped();
   }
 
   /**
-   * Records that a rank runs. If this is a new incarnation, the earlier one is lost, even if no
-   * event has reported its loss or the exit report is still awaited.
+   * Records that a rank is running. If this is a new incarnation, the earlier one is lost, even if
+   * no event has reported its loss or the exit report is still awaited.
    */
   private void onJoined(WorldEvent.ProcJoined joined, List<WorldEvent.Change> news) {
     ProcId proc = joined.proc();
@@ -199,8 +207,7 @@ public final class WorldWatch {
     boolean isReported = !awaitedExits.remove(proc) && known.isPresent();
     if (world.update(joined)) {
       if (!isReported) {
-        news.add(
-            known.orElseGet(() -> new WorldEvent.ProcLost(proc, TerminationCause.STARTED_AGAIN)));
+        news.add(known.orElseGet(() -> new WorldEvent.ProcLost(proc, TerminationCause.SUPERSEDED)));
       }
       replaced.put(proc, joined);
       news.add(joined);
@@ -209,7 +216,7 @@ public final class WorldWatch {
 
   /**
    * Records a loss. If only the node of the proc was removed, waits for the exit report: a process
-   * that exits in order leaves the cluster first, and its host reports the more precise cause.
+   * that exits gracefully leaves the cluster first, and its host reports the more precise cause.
    */
   private void onLost(WorldEvent.ProcLost loss, List<WorldEvent.Change> news, Set<ProcId> removed) {
     if (!TerminationCause.isLoss(loss.health())) {
@@ -226,7 +233,7 @@ public final class WorldWatch {
     }
   }
 
-  private Optional<TerminationCause> endAccordingTo(WorldEvent.Change change) {
+  private Optional<TerminationCause> terminationAccordingTo(WorldEvent.Change change) {
     if (change instanceof WorldEvent.Stopped) {
       return Optional.of(TerminationCause.STOPPED);
     }
@@ -236,11 +243,11 @@ public final class WorldWatch {
   }
 
   /**
-   * A world that is missing in a state has ended. Its end is the requested one if this client has
-   * stopped it. A system that was started anew may learn of the world later, and its procs may
-   * still run.
+   * A world that is missing from a state has terminated; on request, if this client stopped it. The
+   * exception is a mesh that was restarted from scratch: it may learn of the world later, and the
+   * procs may still be running.
    */
-  private Optional<TerminationCause> endAccordingTo(SystemSnapshot state) {
+  private Optional<TerminationCause> terminationAccordingTo(SystemSnapshot state) {
     boolean isThere = state.worlds().stream().anyMatch(w -> w.world().equals(world.id()));
     if (isThere) {
       lastSeenIn = Optional.of(state.executionId());
@@ -251,7 +258,7 @@ public final class WorldWatch {
     return Optional.of(
         world.controlPlaneClient().hasStopped(world.id())
             ? TerminationCause.STOPPED
-            : TerminationCause.NOT_THERE);
+            : TerminationCause.GONE);
   }
 
   private Behavior<Command> onExitsOverdue(Set<ProcId> procs) {

@@ -24,13 +24,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Writes the events of all worlds to the journal of this node. Each file begins with the state of
  * all worlds, so that it can be read without its predecessors: a new subscription delivers that
- * state, and begins the new file.
+ * state, which opens the new file.
  */
 public final class EventJournal {
   private static final Path OFF = Path.of("off");
 
   /**
-   * Events that wait while the disk is blocked. More are dropped, and their numbers are missing.
+   * Maximum number of events queued while the disk is blocked. Further events are dropped, which
+   * leaves a gap in the sequence numbers.
    */
   private static final int MAX_WAITING = 10_000;
 
@@ -54,7 +55,7 @@ public final class EventJournal {
   private record Received(int subscription, long number, Instant time, WorldEvent event)
       implements Command {}
 
-  private record Ended(int subscription) implements Command {}
+  private record StreamTerminated(int subscription) implements Command {}
 
   private record Subscribe() implements Command {}
 
@@ -105,7 +106,7 @@ public final class EventJournal {
     subscribe();
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, this::onReceived)
-        .onMessage(Ended.class, this::onEnded)
+        .onMessage(StreamTerminated.class, this::onStreamTerminated)
         .onMessage(Subscribe.class, again -> subscribe())
         .onSignal(PostStop.class, stopped -> onStopped())
         .build();
@@ -115,7 +116,7 @@ public final class EventJournal {
     int subscription = ++subscriptions;
     ActorRef<Command> self = context.getSelf();
     AtomicLong numbers = new AtomicLong();
-    CompletableFuture<Done> ended = new CompletableFuture<>();
+    CompletableFuture<Done> terminated = new CompletableFuture<>();
     replaced = stream;
     stream =
         Optional.of(
@@ -125,14 +126,14 @@ public final class EventJournal {
                     self.tell(
                         new Received(
                             subscription, numbers.getAndIncrement(), Instant.now(), event)),
-                ended));
-    ended.whenComplete((done, failure) -> self.tell(new Ended(subscription)));
+                terminated));
+    terminated.whenComplete((done, failure) -> self.tell(new StreamTerminated(subscription)));
     return Behaviors.same();
   }
 
-  /** Subscribes again when the control plane has been silent. */
-  private Behavior<Command> onEnded(Ended ended) {
-    if (ended.subscription() == subscriptions) {
+  /** Resubscribes after the control plane has been unresponsive. */
+  private Behavior<Command> onStreamTerminated(StreamTerminated terminated) {
+    if (terminated.subscription() == subscriptions) {
       timers.startSingleTimer(new Subscribe(), client.settings().subscriptionRenewal());
     }
     return Behaviors.same();
@@ -159,7 +160,7 @@ public final class EventJournal {
         subscribe();
       }
       if (lost > 0) {
-        context.getLog().warn("journal {}: works again; {} events are missing", path, lost);
+        context.getLog().warn("journal {}: writable again; {} events were lost", path, lost);
         lost = 0;
       }
     } catch (IOException e) {
@@ -167,7 +168,7 @@ public final class EventJournal {
         context
             .getLog()
             .error(
-                "journal {}: can't be written: {}; free or repair the disk. Events are missing in it"
+                "journal {}: cannot be written: {}; free or repair the disk. Events are not recorded"
                     + " until then",
                 path,
                 e.getMessage());
@@ -180,7 +181,7 @@ public final class EventJournal {
     try {
       file.close();
     } catch (IOException e) {
-      context.getLog().warn("journal {}: can't be closed: {}", path, e.getMessage());
+      context.getLog().warn("journal {}: cannot be closed: {}", path, e.getMessage());
     }
     return Behaviors.same();
   }

@@ -52,16 +52,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Queries the agents of procs and hosts. A query does not fail if some of them are silent. */
+/** Queries the agents of procs and hosts. A query does not fail if some of them do not reply. */
 public final class Inspector {
   /**
-   * Maximum number of requests without an answer. Artery queues 3,072 messages per node and drops
-   * the rest.
+   * Maximum number of outstanding requests. Artery queues 3,072 messages per node and drops the
+   * rest.
    */
   static final int MAX_OUTSTANDING = 1000;
 
   /**
-   * A host waits for its procs before it answers, and a loop in one of its actors can make it slow.
+   * A host waits for its procs before it replies, and a busy loop in one of its actors can make it
+   * slow.
    */
   private static final int HOST_TO_PROC_TIMEOUT = 5;
 
@@ -78,7 +79,7 @@ public final class Inspector {
   }
 
   /**
-   * Inspects only these ranks, and the hosts that run one of them or have not answered. Fails with
+   * Inspects only these ranks, and the hosts that run one of them or have not replied. Fails with
    * {@link MeshException} if the world has no such ranks.
    */
   public CompletableFuture<Inspection> inspect(SliceName where) {
@@ -89,7 +90,7 @@ public final class Inspector {
         .thenApply(all -> withoutOtherHosts(where, all));
   }
 
-  /** Removes the hosts that have answered and run none of these ranks. */
+  /** Removes the hosts that have replied and run none of these ranks. */
   static Inspection withoutOtherHosts(SliceName where, Inspection all) {
     SystemSnapshot system =
         only(
@@ -138,7 +139,7 @@ public final class Inspector {
     return ask(agents(procs), (proc, replyTo) -> new ProcMessage.Snapshot(replyTo));
   }
 
-  /** Returns the answers of the hosts of these worlds and of idle hosts, by node address. */
+  /** Returns the replies of the hosts of these worlds and of idle hosts, by node address. */
   CompletableFuture<Map<String, HostProcs>> hosts(SystemSnapshot system) {
     return ask(hostAgents(system), (node, replyTo) -> new HostMessage.ListProcs(replyTo));
   }
@@ -149,8 +150,8 @@ public final class Inspector {
   }
 
   /**
-   * Returns what these ranks are doing. Asks the hosts, which need no answer of their actors. Fails
-   * with {@link MeshException} if the world or the ranks do not exist.
+   * Returns what these ranks are doing. Asks the hosts, which do not depend on replies from actors.
+   * Fails with {@link MeshException} if the world or the ranks do not exist.
    */
   public CompletableFuture<WorldStacks> stacks(SliceName where) {
     return new WorldLookup(client)
@@ -163,14 +164,14 @@ public final class Inspector {
                       (node, replyTo) ->
                           new HostMessage.ReadStacks(where.world(), chosen.set(), timeout, replyTo),
                       timeout.multipliedBy(HOST_TO_PROC_TIMEOUT))
-                  .thenApply(answers -> stacks(world, chosen, answers.values()));
+                  .thenApply(replies -> stacks(world, chosen, replies.values()));
             });
   }
 
-  /** Merges the answers of hosts, and adds the ranks that no host has described. */
-  private WorldStacks stacks(WorldSnapshot world, Ranks chosen, Collection<WorldStacks> answers) {
+  /** Merges the replies of hosts, and adds the ranks that no host has described. */
+  private WorldStacks stacks(WorldSnapshot world, Ranks chosen, Collection<WorldStacks> replies) {
     Set<Integer> known =
-        answers.stream()
+        replies.stream()
             .flatMap(part -> part.activities().stream())
             .flatMap(one -> one.ranks().stream().boxed())
             .collect(Collectors.toSet());
@@ -180,7 +181,7 @@ public final class Inspector {
       if (!known.contains(rank)) {
         Activity what =
             proc.health() instanceof ProcHealth.Alive
-                ? new Activity.Other("its host does not answer", true)
+                ? new Activity.Other("its host does not respond", true)
                 : new Activity.Other(
                     proc.health().toString(), !(proc.health() instanceof ProcHealth.Completed));
         others.add(new RankActivity(RankSet.range(rank, rank + 1), what));
@@ -196,7 +197,7 @@ public final class Inspector {
         others.add(new RankActivity(ranks, new Activity.Other(pending.doing(), true)));
       }
     }
-    List<WorldStacks> all = new ArrayList<>(answers);
+    List<WorldStacks> all = new ArrayList<>(replies);
     all.add(new WorldStacks(world.world(), others, List.of()));
     return StackAnalysis.merge(world.world(), all);
   }
@@ -204,7 +205,7 @@ public final class Inspector {
   private CompletableFuture<MeshLinks> links(SystemSnapshot system) {
     Map<String, ActorRef<HostMessage>> hosts = hostAgents(system);
     Map<String, ActorRef<ProcMessage>> procs =
-        canAnswer(system.worlds().stream().flatMap(world -> world.procs().stream()))
+        canReply(system.worlds().stream().flatMap(world -> world.procs().stream()))
             .filter(proc -> !hosts.containsKey(proc.node()))
             .collect(Collectors.toMap(ProcInfo::node, this::agent, (first, second) -> first));
     Set<String> asked = new HashSet<>(hosts.keySet());
@@ -215,9 +216,9 @@ public final class Inspector {
             this.<String, ProcMessage, NodeLinks>ask(
                 procs, (node, replyTo) -> new IntrospectMessage.Links(replyTo)),
             (ofHosts, ofProcs) -> {
-              List<NodeLinks> answers = new ArrayList<>(ofHosts.values());
-              answers.addAll(ofProcs.values());
-              return MeshLinks.of(asked, answers, timeout);
+              List<NodeLinks> replies = new ArrayList<>(ofHosts.values());
+              replies.addAll(ofProcs.values());
+              return MeshLinks.of(asked, replies, timeout);
             });
   }
 
@@ -233,12 +234,12 @@ public final class Inspector {
         .thenApply(
             known -> {
               SortedMap<ProcId, Reply<ActorInfo>> actors = new TreeMap<>();
-              procs.forEach(proc -> actors.put(proc.proc(), answer(proc, known.get(proc.proc()))));
+              procs.forEach(proc -> actors.put(proc.proc(), reply(proc, known.get(proc.proc()))));
               return actors;
             });
   }
 
-  private Reply<ActorInfo> answer(ProcInfo proc, IntrospectReply known) {
+  private Reply<ActorInfo> reply(ProcInfo proc, IntrospectReply known) {
     if (known instanceof IntrospectReply.ActorNode node) {
       return new Reply.Value<>(node.info());
     }
@@ -268,10 +269,10 @@ public final class Inspector {
   }
 
   private Map<ProcId, ActorRef<ProcMessage>> agents(Stream<ProcInfo> procs) {
-    return canAnswer(procs).collect(Collectors.toMap(ProcInfo::proc, this::agent));
+    return canReply(procs).collect(Collectors.toMap(ProcInfo::proc, this::agent));
   }
 
-  private static Stream<ProcInfo> canAnswer(Stream<ProcInfo> procs) {
+  private static Stream<ProcInfo> canReply(Stream<ProcInfo> procs) {
     return procs.filter(proc -> !TerminationCause.isLoss(proc.health()));
   }
 
@@ -279,7 +280,7 @@ public final class Inspector {
     return ActorRefResolver.get(client.system()).resolveActorRef(proc.address().reference());
   }
 
-  /** Sends a request to each recipient, and returns the answers that arrive in time. */
+  /** Sends a request to each recipient, and returns the replies that arrive in time. */
   <K, M, R> CompletableFuture<Map<K, R>> ask(
       Map<K, ActorRef<M>> recipients, BiFunction<K, ActorRef<R>, M> request) {
     return ask(recipients, request, timeout);
@@ -287,7 +288,7 @@ public final class Inspector {
 
   private <K, M, R> CompletableFuture<Map<K, R>> ask(
       Map<K, ActorRef<M>> recipients, BiFunction<K, ActorRef<R>, M> request, Duration within) {
-    Map<K, R> answers = new ConcurrentHashMap<>();
+    Map<K, R> replies = new ConcurrentHashMap<>();
     CompletableFuture<Map<K, R>> result = client.pending();
     Source.from(recipients.entrySet())
         .mapAsyncUnordered(
@@ -298,10 +299,10 @@ public final class Inspector {
                         replyTo -> request.apply(to.getKey(), replyTo),
                         within,
                         client.system().scheduler())
-                    .thenAccept(answer -> answers.put(to.getKey(), answer))
+                    .thenAccept(reply -> replies.put(to.getKey(), reply))
                     .handle((answered, silence) -> Done.getInstance()))
         .run(client.system())
-        .thenRun(() -> result.complete(Map.copyOf(answers)));
+        .thenRun(() -> result.complete(Map.copyOf(replies)));
     return result;
   }
 }

@@ -14,8 +14,8 @@ import java.nio.file.StandardCopyOption;
  * A file to which lines are appended, and its predecessors {@code FILE.1} (the newest), {@code
  * FILE.2} and so on. Not thread-safe.
  *
- * <p>Lines are not forced to the disk: they survive the end of this process, but the last ones may
- * be lost when the machine fails.
+ * <p>Lines are not synced to disk: they survive a crash of this process, but the last ones may be
+ * lost when the machine fails.
  */
 final class JournalFile implements AutoCloseable {
   private final Path path;
@@ -76,7 +76,7 @@ final class JournalFile implements AutoCloseable {
     return channel != null && channel.size() >= Math.max(maxBytes, 2 * firstBytes);
   }
 
-  /** Continues with an empty file, and deletes the oldest one if there are too many. */
+  /** Starts a new file, and deletes the oldest one if there are too many. */
   void rotate() throws IOException {
     close();
     if (maxFiles == 1) {

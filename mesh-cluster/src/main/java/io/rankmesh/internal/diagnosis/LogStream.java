@@ -37,12 +37,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Passes the output of some ranks of a world to a consumer. Asks each host of the world for the
- * lines of all its ranks, often while they print, and less often while they are silent.
+ * Streams the output of some ranks of a world to a consumer. Polls each host of the world for the
+ * lines of all its ranks, and backs off while they print nothing.
  */
 public final class LogStream {
   /**
-   * Time until a host is asked for the first time while the world runs. Programs that end earlier
+   * Delay before the first poll of a host while the world is running. Programs that exit earlier
    * and print nothing need no connection to their hosts.
    */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -53,7 +53,7 @@ public final class LogStream {
   /** Number of unanswered requests after which the output of a host counts as missing. */
   private static final int MAX_SILENCE = 3;
 
-  /** Time in which processes can still print after the end of their world. */
+  /** How long processes may still print after their world has terminated. */
   private static final Duration LAST_LINES = Duration.ofSeconds(5);
 
   private final ActorContext<Command> context;
@@ -64,30 +64,30 @@ public final class LogStream {
   private final boolean follow;
   private final Consumer<ProcLog> consumer;
   private final CompletableFuture<Done> established;
-  private final CompletableFuture<Done> ended;
+  private final CompletableFuture<Done> terminated;
   private final Map<String, Host> hosts = new HashMap<>(); // by address
   private Optional<ActorRef<EventStream.Command>> events = Optional.empty();
   private Optional<RankSet> ranks = Optional.empty(); // once the world is known
   private Optional<MeshException> unknown = Optional.empty();
 
-  /** When the control plane stopped to answer; empty while it answers. */
+  /** When the control plane became unresponsive; empty while it responds. */
   private Optional<Instant> silentSince = Optional.of(Instant.now());
 
   private boolean isOver;
   private boolean isExpired;
-  private boolean isPast; // the world had ended before the stream began
+  private boolean isPast; // the world had terminated before the stream began
   private boolean mayHaveOutput;
   private boolean isSearching;
   private boolean mustSearch;
 
   public sealed interface Command {}
 
-  /** Ends the stream. */
+  /** Cancels the stream. */
   public record Close() implements Command {}
 
   private record Happened(WorldEvent event) implements Command {}
 
-  private record EventsEnded(Optional<Throwable> failure) implements Command {}
+  private record EventsTerminated(Optional<Throwable> failure) implements Command {}
 
   private record Found(Optional<SystemSnapshot> state) implements Command {}
 
@@ -95,7 +95,7 @@ public final class LogStream {
 
   private record Read(String node) implements Command {}
 
-  private record Answered(String node, Optional<HostLog> log) implements Command {}
+  private record Replied(String node, Optional<HostLog> log) implements Command {}
 
   private record Expired() implements Command {}
 
@@ -104,9 +104,9 @@ public final class LogStream {
     private LogPosition position;
     private Duration pause = MIN_PAUSE;
     private boolean isAsked;
-    private boolean isAskedAfterEnd;
+    private boolean isAskedAfterTermination;
     private boolean hasBegun;
-    private boolean hasAnswered;
+    private boolean hasReplied;
     private int silence; // number of unanswered requests
     private boolean isRead;
 
@@ -124,7 +124,7 @@ public final class LogStream {
       boolean follow,
       Consumer<ProcLog> consumer,
       CompletableFuture<Done> established,
-      CompletableFuture<Done> ended) {
+      CompletableFuture<Done> terminated) {
     this.context = context;
     this.timers = timers;
     this.client = client;
@@ -133,16 +133,16 @@ public final class LogStream {
     this.follow = follow;
     this.consumer = consumer;
     this.established = established;
-    this.ended = ended;
+    this.terminated = terminated;
     context.setLoggerName(LogStream.class);
   }
 
   /**
-   * Creates the behavior. Completes {@code ended} when the stream ends, or fails it.
+   * Creates the behavior. Completes or fails {@code terminated} when the stream terminates.
    *
-   * @param lastLines number of lines of each rank to begin with; 0: all
-   * @param follow whether the stream continues until the end of the world
-   * @param established completes when the first request to each host is answered or has timed out
+   * @param lastLines number of earlier lines to deliver for each rank; 0 for all
+   * @param follow whether the stream continues until the world terminates
+   * @param established completes when the first request to each host has succeeded or timed out
    */
   public static Behavior<Command> create(
       ControlPlaneClient client,
@@ -151,7 +151,7 @@ public final class LogStream {
       boolean follow,
       Consumer<ProcLog> consumer,
       CompletableFuture<Done> established,
-      CompletableFuture<Done> ended) {
+      CompletableFuture<Done> terminated) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -165,7 +165,7 @@ public final class LogStream {
                             follow,
                             consumer,
                             established,
-                            ended)
+                            terminated)
                         .running()));
   }
 
@@ -173,11 +173,11 @@ public final class LogStream {
     subscribe();
     return Behaviors.receive(Command.class)
         .onMessage(Happened.class, happened -> onEvent(happened.event()))
-        .onMessage(EventsEnded.class, this::onEventsEnded)
+        .onMessage(EventsTerminated.class, this::onEventsTerminated)
         .onMessage(Search.class, search -> search(SnapshotFilter.world(where.world())))
         .onMessage(Found.class, found -> onFound(found.state()))
         .onMessage(Read.class, read -> read(read.node()))
-        .onMessage(Answered.class, this::onAnswered)
+        .onMessage(Replied.class, this::onReplied)
         .onMessage(Expired.class, expired -> onExpired())
         .onMessage(Close.class, close -> Behaviors.stopped())
         .onSignal(PostStop.class, stopped -> onStopped())
@@ -187,7 +187,8 @@ public final class LogStream {
   private void subscribe() {
     ActorRef<Command> self = context.getSelf();
     CompletableFuture<Done> end = new CompletableFuture<>();
-    end.whenComplete((done, failure) -> self.tell(new EventsEnded(Optional.ofNullable(failure))));
+    end.whenComplete(
+        (done, failure) -> self.tell(new EventsTerminated(Optional.ofNullable(failure))));
     events =
         Optional.of(
             client.events(
@@ -195,11 +196,11 @@ public final class LogStream {
   }
 
   /**
-   * Subscribes again, because the control plane may be moving to another node, or be started again.
-   * Hosts and ranks continue without it, so the stream ends only if no host answers either.
+   * Resubscribes, because the control plane may be failing over or restarting. Hosts and ranks keep
+   * running without it, so the stream fails only if no host replies either.
    */
-  private Behavior<Command> onEventsEnded(EventsEnded end) {
-    if (end.failure().isEmpty()) { // the ActorSystem terminates
+  private Behavior<Command> onEventsTerminated(EventsTerminated end) {
+    if (end.failure().isEmpty()) { // the ActorSystem is terminating
       return Behaviors.same();
     }
     if (silentSince.isEmpty()) {
@@ -207,7 +208,7 @@ public final class LogStream {
       context
           .getLog()
           .warn(
-              "world {}: the control plane does not answer; waiting for it, and reading on from the"
+              "world {}: the control plane does not respond; waiting for it while still reading from the"
                   + " hosts",
               where.world());
     }
@@ -235,7 +236,7 @@ public final class LogStream {
     } else if (event instanceof WorldEvent.Completed
         && !mayHaveOutput
         && hosts.values().stream().noneMatch(host -> host.hasBegun)) {
-      return end();
+      return complete();
     }
     boolean isLast =
         event instanceof WorldEvent.Completed
@@ -250,8 +251,8 @@ public final class LogStream {
       if (ranks.isPresent()) {
         return onOver();
       }
-      try { // hosts keep the output of an ended world for a while
-        ranks = Optional.of(Ranks.ofEnded(where).set());
+      try { // hosts keep the output of a terminated world for a while
+        ranks = Optional.of(Ranks.ofTerminated(where).set());
       } catch (MeshException e) {
         return fail(e);
       }
@@ -313,7 +314,7 @@ public final class LogStream {
           .removeIf(host -> host.getValue().silence > 0 && !nodes.contains(host.getKey()));
       nodes.forEach(this::add);
     }
-    return endIfRead();
+    return completeIfRead();
   }
 
   private void add(String node) {
@@ -336,32 +337,32 @@ public final class LogStream {
     if (host != null && !host.isAsked && !host.isRead) {
       timers.cancel(node);
       host.isAsked = true;
-      host.isAskedAfterEnd = isOver;
+      host.isAskedAfterTermination = isOver;
       host.hasBegun = true;
       context.ask(
           HostLog.class,
           NodeActors.hostAgent(client.system(), node),
           client.settings().inspectTimeout(),
           replyTo -> new ReadLogs(where.world(), ranks.orElseThrow(), host.position, replyTo),
-          (log, silence) -> new Answered(node, Optional.ofNullable(log)));
+          (log, silence) -> new Replied(node, Optional.ofNullable(log)));
     }
     return Behaviors.same();
   }
 
-  private Behavior<Command> onAnswered(Answered answer) {
-    Host host = hosts.get(answer.node());
+  private Behavior<Command> onReplied(Replied reply) {
+    Host host = hosts.get(reply.node());
     if (host == null) {
-      return endIfRead();
+      return completeIfRead();
     }
     host.isAsked = false;
-    boolean isLast = !follow || host.isAskedAfterEnd;
-    if (answer.log().isEmpty()) {
+    boolean isLast = !follow || host.isAskedAfterTermination;
+    if (reply.log().isEmpty()) {
       host.silence++;
       host.isRead = isLast && host.silence >= MAX_SILENCE;
     } else {
       host.silence = 0;
-      host.hasAnswered = true;
-      HostLog log = answer.log().get();
+      host.hasReplied = true;
+      HostLog log = reply.log().get();
       try {
         log.logs().forEach(consumer);
       } catch (RuntimeException e) {
@@ -372,16 +373,16 @@ public final class LogStream {
       }
       host.position = log.next();
       if (log.hasMore()) {
-        return read(answer.node());
+        return read(reply.node());
       }
       host.isRead = isLast && (!follow || isExpired || !log.isRunning());
       boolean isQuiet = log.logs().isEmpty();
       host.pause = isQuiet ? shorter(host.pause.multipliedBy(2), MAX_PAUSE) : MIN_PAUSE;
     }
     if (!host.isRead) {
-      pause(answer.node(), host.pause);
+      pause(reply.node(), host.pause);
     }
-    return endIfRead();
+    return completeIfRead();
   }
 
   private static Duration shorter(Duration one, Duration other) {
@@ -392,7 +393,7 @@ public final class LogStream {
   private Behavior<Command> onOver() {
     over();
     List.copyOf(hosts.keySet()).forEach(this::read);
-    return endIfRead();
+    return completeIfRead();
   }
 
   private void over() {
@@ -407,22 +408,22 @@ public final class LogStream {
     return Behaviors.same();
   }
 
-  private Behavior<Command> endIfRead() {
+  private Behavior<Command> completeIfRead() {
     boolean isRead =
         (isOver || !follow)
             && !isSearching
             && hosts.values().stream().allMatch(host -> host.isRead);
     if (isRead) {
-      return end();
+      return complete();
     }
     if (!established.isDone()
-        && hosts.values().stream().allMatch(host -> host.hasAnswered || host.silence > 0)) {
+        && hosts.values().stream().allMatch(host -> host.hasReplied || host.silence > 0)) {
       established.complete(Done.getInstance());
     }
     return Behaviors.same();
   }
 
-  private Behavior<Command> end() {
+  private Behavior<Command> complete() {
     Collection<String> silent =
         hosts.entrySet().stream()
             .filter(host -> host.getValue().silence > 0)
@@ -442,14 +443,14 @@ public final class LogStream {
 
   private Behavior<Command> fail(Throwable why) {
     established.completeExceptionally(why);
-    ended.completeExceptionally(why);
+    terminated.completeExceptionally(why);
     return Behaviors.stopped();
   }
 
   private Behavior<Command> onStopped() {
     events.ifPresent(stream -> stream.tell(new EventStream.Close()));
     established.complete(Done.getInstance());
-    ended.complete(Done.getInstance());
+    terminated.complete(Done.getInstance());
     return Behaviors.same();
   }
 }

@@ -30,7 +30,7 @@ public record OutputLookup(ControlPlaneClient client, ProcId proc) {
     return client
         .snapshot(SnapshotFilter.world(proc.world()))
         .thenCompose(
-            found -> // a host of an ended world may now run other worlds or be idle
+            found -> // a host of a terminated world may now run other worlds or be idle
             found.worlds().isEmpty()
                     ? client.snapshot(SnapshotFilter.all())
                     : CompletableFuture.completedFuture(found))
@@ -75,7 +75,7 @@ public record OutputLookup(ControlPlaneClient client, ProcId proc) {
             .toList();
     Duration timeout = client.settings().inspectTimeout();
     return silent.isEmpty()
-        ? "it ended too long ago, or was not started by a host"
+        ? "it exited too long ago, or was not started by a host"
         : Inspection.silence(timeout) + " from " + String.join(", ", silent);
   }
 }

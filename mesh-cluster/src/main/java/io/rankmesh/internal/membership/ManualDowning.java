@@ -129,7 +129,7 @@ public final class ManualDowning {
     return SeedDiagnosis.of(system, contacts)
         .thenApply(
             reason -> {
-              throw new MeshException("no mesh answers at " + reason.orElse(otherwise));
+              throw new MeshException("no mesh responds at " + reason.orElse(otherwise));
             });
   }
 

@@ -23,10 +23,10 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Starts the members of one mesh with their supervisor, and starts a failed member again.
+ * Spawns the members of one actor mesh and their supervisor, and restarts failed members.
  *
  * @param name name of the actor on each rank
- * @param ownership the failure policy, the lease and the owner of the mesh
+ * @param ownership the failure policy, the lease and the owner of the actor mesh
  * @param owner token that distinguishes these actors from later ones of the same name
  */
 public record MemberSpawner(
@@ -42,7 +42,7 @@ public record MemberSpawner(
     return new MemberSpawner(view, name, type, params, ownership, owner);
   }
 
-  /** Starts the actor on all of these ranks or on none, then its supervisor. */
+  /** Spawns the actor on all of these ranks or on none, then its supervisor. */
   public CompletableFuture<MeshSupervisor.Handle> spawn(int[] ranks) {
     return world
         .currentPlacement()
@@ -54,8 +54,8 @@ public record MemberSpawner(
   }
 
   /**
-   * Extends a mesh to all ranks of this view of its world. Starts the actor on all ranks that have
-   * none, or on none of them.
+   * Extends an actor mesh to all ranks of this view of its world. Spawns the actor on all new ranks
+   * or on none.
    */
   public CompletableFuture<Done> resize(MeshSupervisor.Handle supervisor) {
     int[] ranks = IntStream.range(0, world.shape().size()).toArray();
@@ -116,7 +116,7 @@ public record MemberSpawner(
         this::restart);
   }
 
-  /** Stops the remains of a failed actor, then starts the actor again. */
+  /** Stops whatever is left of a failed actor, then respawns it. */
   private CompletableFuture<MeshMember> restart(ProcId proc) {
     int rank = proc.rank().value();
     return stop(IntStream.of(rank))

@@ -24,9 +24,9 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * The state of a mesh as its owner sees it. Records each member failure once, with its cause, and
- * decides what the {@link MeshSupervisor} does next: which members to start again, and when the
- * mesh has failed.
+ * The state of an actor mesh as its owner sees it. Records each member failure once, with its
+ * cause, and decides what the {@link MeshSupervisor} does next: which members to restart, and when
+ * the mesh has failed.
  */
 final class MeshSupervision {
   private final String mesh;
@@ -43,26 +43,26 @@ final class MeshSupervision {
 
   /** The next step of the supervisor. */
   enum Next {
-    GO_ON,
+    CONTINUE,
     /** Stop the members that have not failed, then call {@link #afterStop}. */
     STOP_REST,
-    /** All members have ended and the mesh has failed. */
+    /** All members have terminated and the mesh has failed. */
     FAIL,
-    /** All members have ended in order. */
-    END
+    /** All members have stopped gracefully. */
+    STOPPED
   }
 
   private enum Stage {
     RUNNING,
-    STOPPING_IN_ORDER,
+    STOPPING_GRACEFULLY,
     STOPPING_REST
   }
 
   private enum MemberStage {
     RUNNING,
-    /** The proc is lost and may be started again. */
+    /** The proc is lost and may be restarted. */
     WAITING,
-    /** The member has ended and its proc runs, so the member can be started again. */
+    /** The member has terminated and its proc is running, so the member can be restarted. */
     DUE,
     STARTING,
     /** The start has failed and is retried after a backoff. */
@@ -86,8 +86,8 @@ final class MeshSupervision {
     private MeshMember latest;
     private MemberStage stage = MemberStage.RUNNING;
     private long incarnation; // newest known incarnation of the proc
-    private Optional<ProcHealth> lost = Optional.empty(); // while the member is being started
-    private Optional<FailedActor> failed = Optional.empty(); // while the member is being started
+    private Optional<ProcHealth> lost = Optional.empty(); // while the member is restarting
+    private Optional<FailedActor> failed = Optional.empty(); // while the member is restarting
 
     Member(MeshMember first) {
       this.latest = first;
@@ -100,9 +100,9 @@ final class MeshSupervision {
   }
 
   /**
-   * Creates the state of a mesh whose members all run.
+   * Creates the state of an actor mesh whose members are all running.
    *
-   * @param limit how often a member is started again with {@link FailurePolicy#REPLACE_RANK}
+   * @param limit how often a member is restarted with {@link FailurePolicy#REPLACE_RANK}
    */
   MeshSupervision(
       String mesh,
@@ -119,7 +119,7 @@ final class MeshSupervision {
     add(members);
   }
 
-  /** Adds members that run. Ignores those that are known from another resize. */
+  /** Adds running members. Ignores those that another resize has already added. */
   void add(Collection<MeshMember> added) {
     for (MeshMember member : added) {
       if (members.putIfAbsent(member.actor().owner(), new Member(member)) == null) {
@@ -155,7 +155,7 @@ final class MeshSupervision {
     return news;
   }
 
-  /** Removes the member of a proc that its world no longer has, which is no failure. */
+  /** Removes the member of a proc that is no longer part of the world. This is not a failure. */
   private void remove(ProcId proc) {
     Member removed = members.remove(proc);
     if (removed != null) {
@@ -193,15 +193,15 @@ final class MeshSupervision {
   }
 
   /**
-   * Records the incarnation in which a proc runs. A member of an earlier incarnation is lost, if
-   * that was not yet known.
+   * Records the incarnation in which a proc runs. A member of an earlier incarnation is marked as
+   * lost, unless it already was.
    */
   private void placed(Member member, long incarnation, List<MemberFailure> news) {
     if (incarnation <= member.incarnation) {
       return;
     }
     if (member.stage == MemberStage.RUNNING) {
-      lost(member, TerminationCause.STARTED_AGAIN, news);
+      lost(member, TerminationCause.SUPERSEDED, news);
     }
     member.incarnation = incarnation;
     member.lost = Optional.empty();
@@ -210,7 +210,7 @@ final class MeshSupervision {
     }
   }
 
-  /** Returns the time of a proc's end, or that of the last failure if it is unknown. */
+  /** Returns when a proc exited, or the time of the last failure if that is unknown. */
   private Instant at(ProcHealth health) {
     Optional<Instant> at =
         health instanceof ProcHealth.Exited exited ? exited.exit().at() : Optional.empty();
@@ -234,7 +234,7 @@ final class MeshSupervision {
     count(member, failure);
   }
 
-  /** Gives up the first member that fails too often. */
+  /** Counts a failure, and gives up on the first member that exceeds the restart limit. */
   private void count(Member member, MemberFailure failure) {
     failures.add(failure);
     long now = nanoTime.getAsLong();
@@ -247,7 +247,7 @@ final class MeshSupervision {
     }
   }
 
-  /** Returns the procs whose members must be started again now. Each is returned once. */
+  /** Returns the procs whose members must be restarted now. Each is returned once. */
   List<ProcId> takeDue() {
     List<ProcId> due = new ArrayList<>();
     if (stage == Stage.RUNNING
@@ -265,7 +265,7 @@ final class MeshSupervision {
     return due;
   }
 
-  /** Records that a member runs again. Returns its failures since that start. */
+  /** Records that a member has restarted. Returns its failures since then. */
   List<MemberFailure> restarted(MeshMember started) {
     Member member = members.get(started.actor().owner());
     Optional<ProcHealth> lost = member.lost;
@@ -285,7 +285,7 @@ final class MeshSupervision {
     return news;
   }
 
-  /** Records that a member could not be started again, which counts as another failure. */
+  /** Records that a member could not be restarted, which counts as another failure. */
   List<MemberFailure> restartFailed(ProcId proc, String why) {
     Member member = members.get(proc);
     member.stage = member.lost.isPresent() ? MemberStage.WAITING : MemberStage.BACKING_OFF;
@@ -294,7 +294,7 @@ final class MeshSupervision {
     MemberFailure failure =
         new MemberFailure(
             member.latest.actor(),
-            "could not be started again: " + why,
+            "could not be restarted: " + why,
             Optional.empty(),
             lastFailureAt());
     count(member, failure);
@@ -317,13 +317,13 @@ final class MeshSupervision {
   }
 
   /**
-   * Records the end of the world. Unless the world was stopped in order, the remaining members have
-   * failed with it.
+   * Records the termination of the world. Unless the world was stopped on request, the remaining
+   * members have failed with it.
    */
-  List<MemberFailure> worldEnded(TerminationCause end) {
+  List<MemberFailure> worldTerminated(TerminationCause cause) {
     List<MemberFailure> news = new ArrayList<>();
-    if (stage == Stage.RUNNING && end.isInOrder()) {
-      stage = Stage.STOPPING_IN_ORDER;
+    if (stage == Stage.RUNNING && cause.isRequested()) {
+      stage = Stage.STOPPING_GRACEFULLY;
     } else if (stage == Stage.RUNNING) {
       members.values().stream()
           .filter(member -> member.stage == MemberStage.RUNNING)
@@ -331,7 +331,7 @@ final class MeshSupervision {
           .map(
               actor ->
                   new MemberFailure(
-                      actor, "the world " + end.how(), Optional.empty(), lastFailureAt()))
+                      actor, "the world " + cause.how(), Optional.empty(), lastFailureAt()))
           .forEach(news::add);
       failures.addAll(news);
     }
@@ -341,10 +341,10 @@ final class MeshSupervision {
   /** Returns the next step after member failures. */
   Next afterFailures() {
     if (members.isEmpty() && stage == Stage.RUNNING) {
-      return Next.END; // all its ranks were removed
+      return Next.STOPPED; // all its ranks were removed
     }
     if (failures.isEmpty() || stage != Stage.RUNNING) {
-      return Next.GO_ON;
+      return Next.CONTINUE;
     }
     boolean continues =
         switch (policy) {
@@ -353,7 +353,7 @@ final class MeshSupervision {
           case REPLACE_RANK -> givenUp.isEmpty();
         };
     if (continues) {
-      return Next.GO_ON;
+      return Next.CONTINUE;
     }
     if (running == 0 && policy != FailurePolicy.REPLACE_RANK) {
       return Next.FAIL;
@@ -367,13 +367,13 @@ final class MeshSupervision {
     if (stage != Stage.RUNNING) {
       return false;
     }
-    stage = Stage.STOPPING_IN_ORDER;
+    stage = Stage.STOPPING_GRACEFULLY;
     return true;
   }
 
-  /** Returns the next step after the members have been stopped or their world has ended. */
+  /** Returns the next step after the members have been stopped or their world has terminated. */
   Next afterStop() {
-    return stage == Stage.STOPPING_IN_ORDER || failures.isEmpty() ? Next.END : Next.FAIL;
+    return stage == Stage.STOPPING_GRACEFULLY || failures.isEmpty() ? Next.STOPPED : Next.FAIL;
   }
 
   /** Returns whether the leases of the members must be renewed. */
@@ -410,7 +410,7 @@ final class MeshSupervision {
     failures.stream().filter(failure -> !failure.actor().owner().equals(proc)).forEach(all::add);
     int rank = proc.rank().value();
     String why =
-        ": rank %s has failed %s times within %s s; it is started again %s times at most"
+        ": rank %s has failed %s times within %s s; the restart limit is %s"
             .formatted(rank, counted.size(), limit.window().toSeconds(), limit.max());
     return new MeshFailure(mesh, why, rank, all);
   }

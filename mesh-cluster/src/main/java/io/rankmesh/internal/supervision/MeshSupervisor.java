@@ -37,12 +37,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Supervises one mesh on its owner's node. Renews the leases of the members, receives their
+ * Supervises one actor mesh on its owner's node. Renews the leases of the members, receives their
  * failures and applies the owner's {@link FailurePolicy}.
  *
- * <p>Stops when the mesh ends. If the mesh has failed, the actor throws the {@link MeshFailure}. An
- * actor that watches it and does not handle {@code Terminated} then fails with a {@code
- * DeathPactException}, and so on up to the root. Akka logs the failure once.
+ * <p>Stops when the actor mesh terminates. If the mesh has failed, the actor throws the {@link
+ * MeshFailure}. An actor that watches it and does not handle {@code Terminated} then fails with a
+ * {@code DeathPactException}, which escalates the failure. Akka logs the failure once.
  */
 public final class MeshSupervisor {
   private final ActorContext<Command> context;
@@ -51,27 +51,29 @@ public final class MeshSupervisor {
   private final WorldWatch.Handle world;
   private final ActorRef<WorldWatch.News> changes;
   private final CompletableFuture<MeshFailure> failure;
-  private final CompletableFuture<Done> end;
+  private final CompletableFuture<Done> terminated;
   private final MeshSupervision mesh;
   private final List<Consumer<MemberFailure>> failureListeners = new ArrayList<>();
   private final List<Consumer<MemberReplacement>> replacementListeners = new ArrayList<>();
   private final Map<ProcId, CompletableFuture<MeshMember>> restarts = new HashMap<>();
   private Settings settings;
-  private boolean hasEnded;
+  private boolean hasStopped;
 
   /** Messages of the supervisor. */
   public sealed interface Command {}
 
   /**
-   * The supervisor of a mesh that this node owns.
+   * The supervisor of an actor mesh that this node owns.
    *
-   * @param ref stops when the mesh ends, in order or not
-   * @param failure completes when the mesh fails, and never when it ends in order; fails if the
-   *     ActorSystem terminates first
-   * @param end completes when the supervisor has stopped
+   * @param ref stops when the actor mesh terminates, for any reason
+   * @param failure completes when the actor mesh fails, and never if it stops gracefully; fails if
+   *     the ActorSystem terminates first
+   * @param terminated completes when the supervisor has stopped
    */
   public record Handle(
-      ActorRef<Command> ref, CompletableFuture<MeshFailure> failure, CompletableFuture<Done> end) {
+      ActorRef<Command> ref,
+      CompletableFuture<MeshFailure> failure,
+      CompletableFuture<Done> terminated) {
     /**
      * Calls the listener once per member failure, starting with past failures. The listener must
      * not block.
@@ -86,8 +88,8 @@ public final class MeshSupervisor {
     }
 
     /**
-     * Notifies the supervisor that {@code stop} stops the whole mesh in order. The supervisor then
-     * no longer renews the leases.
+     * Notifies the supervisor that {@code stop} stops the whole mesh gracefully. The supervisor
+     * then no longer renews the leases.
      */
     public <T> CompletableFuture<T> stopsBy(CompletableFuture<T> stop) {
       ref.tell(new Stops(() -> stop));
@@ -101,14 +103,14 @@ public final class MeshSupervisor {
      * @param procs all procs of the mesh
      * @param start starts the members on the given procs, or none of them
      * @param result completes when the new members are supervised; fails if they do not start or
-     *     the mesh has ended
+     *     the mesh has terminated
      */
     CompletableFuture<Done> resize(
         Settings settings,
         List<ProcId> procs,
         Function<List<ProcId>, CompletableFuture<List<MeshMember>>> start,
         CompletableFuture<Done> result) {
-      end.thenRun(() -> result.completeExceptionally(meshHasEnded(settings)));
+      terminated.thenRun(() -> result.completeExceptionally(meshHasTerminated(settings)));
       ref.tell(new Resize(settings, procs, start, result));
       return result;
     }
@@ -119,7 +121,8 @@ public final class MeshSupervisor {
   record ListenToReplacements(Consumer<MemberReplacement> listener) implements Command {}
 
   /**
-   * A stop of the mesh has been requested. Members that end because of the stop have not failed.
+   * A stop of the mesh has been requested. Members that terminate because of the stop have not
+   * failed.
    */
   record Stops(Supplier<CompletableFuture<?>> stop) implements Command {}
 
@@ -141,7 +144,7 @@ public final class MeshSupervisor {
 
   private record BackoffElapsed(ProcId proc) implements Command {}
 
-  private record WatchEnded() implements Command {}
+  private record WatchTerminated() implements Command {}
 
   private record Stopped(Optional<Throwable> failure) implements Command {}
 
@@ -150,7 +153,7 @@ public final class MeshSupervisor {
       TimerScheduler<Command> timers,
       Settings settings,
       CompletableFuture<MeshFailure> failure,
-      CompletableFuture<Done> end) {
+      CompletableFuture<Done> terminated) {
     context.setLoggerName(MeshSupervisor.class);
     this.context = context;
     this.timers = timers;
@@ -159,7 +162,7 @@ public final class MeshSupervisor {
     this.world = settings.world();
     this.changes = context.messageAdapter(WorldWatch.News.class, Changed::new);
     this.failure = failure;
-    this.end = end;
+    this.terminated = terminated;
     this.mesh =
         new MeshSupervision(
             settings.mesh(),
@@ -170,30 +173,34 @@ public final class MeshSupervisor {
             System::nanoTime);
   }
 
-  /** Starts the supervisor of a mesh whose members all run. */
+  /** Starts the supervisor of an actor mesh whose members are all running. */
   static Handle start(ControlPlaneClient client, Settings settings) {
     CompletableFuture<MeshFailure> failure = new CompletableFuture<>();
-    CompletableFuture<Done> end = new CompletableFuture<>();
-    return new Handle(client.start(create(settings, failure, end), "supervisor"), failure, end);
+    CompletableFuture<Done> terminated = new CompletableFuture<>();
+    return new Handle(
+        client.start(create(settings, failure, terminated), "supervisor"), failure, terminated);
   }
 
   /**
-   * Creates the behavior. Completes {@code failure} when the mesh fails, and never when the mesh
-   * ends in order. Completes {@code end} in any case.
+   * Creates the behavior. Completes {@code failure} when the mesh fails, and never if it stops
+   * gracefully. Completes {@code terminated} in any case.
    */
   static Behavior<Command> create(
-      Settings settings, CompletableFuture<MeshFailure> failure, CompletableFuture<Done> end) {
+      Settings settings,
+      CompletableFuture<MeshFailure> failure,
+      CompletableFuture<Done> terminated) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new MeshSupervisor(context, timers, settings, failure, end).start()));
+                timers ->
+                    new MeshSupervisor(context, timers, settings, failure, terminated).start()));
   }
 
   private Behavior<Command> start() {
-    if (world.end().isDone()) {
-      context.getSelf().tell(new WatchEnded());
+    if (world.termination().isDone()) {
+      context.getSelf().tell(new WatchTerminated());
     }
-    context.watchWith(world.watch(), new WatchEnded());
+    context.watchWith(world.watch(), new WatchTerminated());
     listen();
     settings
         .ownership()
@@ -211,7 +218,7 @@ public final class MeshSupervisor {
         .onMessage(Extended.class, this::onExtended)
         .onMessage(Stops.class, this::onStops)
         .onMessage(Stopped.class, this::onStopped)
-        .onMessage(WatchEnded.class, ended -> onWatchEnded())
+        .onMessage(WatchTerminated.class, signal -> onWatchTerminated())
         .onSignal(PostStop.class, stopped -> onPostStop())
         .build();
   }
@@ -241,7 +248,7 @@ public final class MeshSupervisor {
     MeshSupervision.Next next = mesh.afterFailures();
     if (next == MeshSupervision.Next.STOP_REST) {
       await(settings.stop().get());
-    } else if (next == MeshSupervision.Next.GO_ON
+    } else if (next == MeshSupervision.Next.CONTINUE
         && failureListeners.isEmpty()
         && settings.ownership().policy() != FAIL_MESH) {
       failures.forEach(failure -> log.error("{}", failure));
@@ -250,12 +257,12 @@ public final class MeshSupervisor {
     return then(next);
   }
 
-  /** An exception of a listener does not affect the mesh. */
+  /** An exception from a listener does not affect the mesh. */
   private <T> void call(Consumer<T> listener, T event) {
     try {
       listener.accept(event);
     } catch (RuntimeException e) {
-      log.error("{}: a failure listener has thrown, on {}", settings.mesh(), event, e);
+      log.error("{}: a listener threw an exception for {}", settings.mesh(), event, e);
     }
   }
 
@@ -265,7 +272,7 @@ public final class MeshSupervisor {
     context.pipeToSelf(restart, (member, failure) -> new Restarted(proc, member, failure));
   }
 
-  /** A member that was started during the stop of the mesh is stopped by {@link #await}. */
+  /** A member that was started while the actor mesh was stopping is stopped by {@link #await}. */
   private Behavior<Command> onRestarted(Restarted restarted) {
     restarts.remove(restarted.proc());
     if (!mesh.isKeptAlive() || !mesh.hasMember(restarted.proc())) {
@@ -311,7 +318,7 @@ public final class MeshSupervisor {
           resize.start().apply(mesh.without(resize.procs())),
           (members, failure) -> new Extended(resize, members, failure));
     } else {
-      resize.result().completeExceptionally(meshHasEnded(settings));
+      resize.result().completeExceptionally(meshHasTerminated(settings));
     }
     return Behaviors.same();
   }
@@ -328,17 +335,17 @@ public final class MeshSupervisor {
       resize.result().complete(Done.getInstance());
     } else {
       resize.settings().stop().get();
-      resize.result().completeExceptionally(meshHasEnded(settings));
+      resize.result().completeExceptionally(meshHasTerminated(settings));
     }
     return Behaviors.same();
   }
 
-  private static MeshException meshHasEnded(Settings settings) {
-    return new MeshException(settings.mesh() + ": the mesh has ended; spawn it again");
+  private static MeshException meshHasTerminated(Settings settings) {
+    return new MeshException(settings.mesh() + ": the actor mesh has terminated; spawn it again");
   }
 
   private CompletableFuture<?> stopWithOwner() {
-    log.info("{}: the owner has terminated; stopping the mesh", settings.mesh());
+    log.info("{}: the owner has terminated; stopping the actor mesh", settings.mesh());
     return settings.stop().get();
   }
 
@@ -375,31 +382,31 @@ public final class MeshSupervisor {
     return then(mesh.afterStop());
   }
 
-  /** If the mesh has not ended, the ActorSystem terminates. */
+  /** If the actor mesh has not stopped, the ActorSystem is terminating. */
   private Behavior<Command> onPostStop() {
-    end.complete(Done.getInstance());
-    if (!hasEnded) {
+    terminated.complete(Done.getInstance());
+    if (!hasStopped) {
       failure.completeExceptionally(
           new MeshException(settings.mesh() + ": the ActorSystem of its owner was terminated"));
     }
     return Behaviors.same();
   }
 
-  /** If the world has not ended, the watch itself has failed or this node is shutting down. */
-  private Behavior<Command> onWatchEnded() {
-    if (!world.end().isDone()) {
+  /** If the world has not terminated, the watch itself has failed or this node is shutting down. */
+  private Behavior<Command> onWatchTerminated() {
+    if (!world.termination().isDone()) {
       return mesh.stopping() ? Behaviors.stopped() : Behaviors.same();
     }
-    mesh.worldEnded(world.end().join())
+    mesh.worldTerminated(world.termination().join())
         .forEach(failure -> failureListeners.forEach(listener -> call(listener, failure)));
     return then(mesh.afterStop());
   }
 
   private Behavior<Command> then(MeshSupervision.Next next) {
     return switch (next) {
-      case GO_ON, STOP_REST -> Behaviors.same();
-      case END -> {
-        hasEnded = true;
+      case CONTINUE, STOP_REST -> Behaviors.same();
+      case STOPPED -> {
+        hasStopped = true;
         yield Behaviors.stopped();
       }
       case FAIL -> {
@@ -417,14 +424,14 @@ public final class MeshSupervisor {
   /**
    * The mesh that a {@link MeshSupervisor} supervises, and the settings for it.
    *
-   * @param mesh world and name of the mesh, {@code train.trainer}, for log and error texts
+   * @param mesh world and name of the mesh, {@code train.trainer}, for log and error messages
    * @param restarts how often a member is replaced, if the policy replaces members
    * @param lease how long members keep running after each renewal
    * @param retry delay before the next attempt after a member could not be replaced
    * @param renew renews the leases of all members for the given time; must neither block nor throw
    * @param stop stops all members and completes when all reachable ones have stopped; must neither
    *     block nor throw
-   * @param restart starts the member of the given proc again; must neither block nor throw
+   * @param restart restarts the member on the given proc; must neither block nor throw
    */
   record Settings(
       String mesh,
@@ -438,8 +445,8 @@ public final class MeshSupervisor {
       Supplier<CompletableFuture<?>> stop,
       Function<ProcId, CompletableFuture<MeshMember>> restart) {
     /**
-     * Returns the interval between renewals: a third of the lease, so that two renewals can get
-     * lost before a member becomes an orphan.
+     * Returns the interval between renewals: a third of the lease, so that two renewals can be lost
+     * before a member becomes an orphan.
      */
     Duration renewal() {
       Duration third = Timeouts.limited(lease.dividedBy(3));

@@ -2,6 +2,6 @@
  * Supervision of actor meshes on their owner's node. {@link
  * io.rankmesh.internal.supervision.MemberSpawner} starts the members, {@link
  * io.rankmesh.internal.supervision.MeshSupervisor} renews their leases and receives their failures,
- * and {@link io.rankmesh.internal.supervision.MeshSupervision} decides what follows.
+ * and {@link io.rankmesh.internal.supervision.MeshSupervision} decides what to do about them.
  */
 package io.rankmesh.internal.supervision;

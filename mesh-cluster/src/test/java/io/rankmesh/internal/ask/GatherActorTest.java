@@ -88,7 +88,8 @@ class GatherActorTest {
     answer(0);
 
     assertThat(failures())
-        .containsExactly("proc train[1] was ended by signal 9\n  so train[1].echo[0] can't answer");
+        .containsExactly(
+            "proc train[1] was killed by signal 9\n  so train[1].echo[0] cannot reply");
     assertThat(Waiting.get(settled)).isEmpty();
   }
 
@@ -124,7 +125,7 @@ class GatherActorTest {
     lose(0);
     answer(1);
 
-    assertThat(failures()).containsExactly("proc train[0] was ended by signal 9");
+    assertThat(failures()).containsExactly("proc train[0] was killed by signal 9");
   }
 
   @Test
@@ -200,7 +201,7 @@ class GatherActorTest {
     TIME.timePasses(HOUR.dividedBy(2));
 
     assertThat(failures())
-        .containsExactly("train[0].echo[0]: did not answer; no member has for 1800000 ms");
+        .containsExactly("train[0].echo[0]: did not reply; no member has replied for 1800000 ms");
   }
 
   @Test

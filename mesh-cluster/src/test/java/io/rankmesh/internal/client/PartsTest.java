@@ -107,7 +107,7 @@ class PartsTest {
     assertThatThrownBy(() -> get(snapshot))
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith(
-            "system: the control plane did not answer all of a snapshot within");
+            "system: the control plane did not reply to all of a snapshot within");
   }
 
   @Test
@@ -137,7 +137,7 @@ class PartsTest {
 
     assertThatThrownBy(() -> get(ended))
         .isInstanceOf(MeshException.class)
-        .hasMessage("system: a part of the state of the worlds was lost; try again");
+        .hasMessage("system: part of the state of the worlds was lost; try again");
     assertThat(events).isEmpty();
   }
 
@@ -161,7 +161,7 @@ class PartsTest {
     ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(30));
 
     assertThatThrownBy(() -> get(ended))
-        .hasMessageStartingWith("system: the control plane did not answer a subscription");
+        .hasMessageStartingWith("system: the control plane did not reply to a subscription");
   }
 
   @Test

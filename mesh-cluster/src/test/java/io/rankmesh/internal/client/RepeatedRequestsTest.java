@@ -161,9 +161,9 @@ class RepeatedRequestsTest {
     assertThatThrownBy(() -> get(unanswered.snapshot(SnapshotFilter.all())))
         .isInstanceOf(MeshException.class)
         .hasMessageMatching(
-            "system: the control plane did not answer the request for a snapshot within 200 ms \\(sent at [0-9:]{5,8}\\);"
-                + " is a node with role mesh-system running\\? If it was just lost, try again when"
-                + " another one has taken over. Its log shows if it waits for a majority or a disk");
+            "system: the control plane did not reply to the snapshot request within 200 ms \\(sent at [0-9:]{5,8}\\);"
+                + " is a node with role mesh-system running\\? If it was just lost, retry after"
+                + " another one has taken over. Its log shows whether it is waiting for a majority or for its disk");
     hasty.shutdownTestKit();
   }
 

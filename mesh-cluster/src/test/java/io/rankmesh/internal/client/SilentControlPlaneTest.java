@@ -109,7 +109,7 @@ class SilentControlPlaneTest {
         "logs");
     Waiting.until("the first line", () -> lines.contains("up"));
 
-    LoggingTestKit.warn("world quiet: the control plane does not answer")
+    LoggingTestKit.warn("world quiet: the control plane does not respond")
         .withLoggerName(LogStream.class.getName())
         .withCheckExcess(false)
         .expect(

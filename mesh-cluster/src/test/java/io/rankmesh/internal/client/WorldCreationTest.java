@@ -129,7 +129,7 @@ class WorldCreationTest {
     TIME.timePasses(Duration.ofMillis(300));
     assertThatThrownBy(() -> get(result))
         .hasMessageStartingWith(
-            "world train: the control plane did not answer the request to create it within 300 ms (sent at ")
+            "world train: the control plane did not reply to the request to create it within 300 ms (sent at ")
         .hasMessageContaining("is a node with role mesh-system running?");
     upsert
         .replyTo()
@@ -142,7 +142,7 @@ class WorldCreationTest {
   void aLateWorldIsStopped() {
     begin(SPEC.within(Duration.ofMillis(300)));
     TIME.timePasses(Duration.ofMillis(300));
-    assertThatThrownBy(() -> get(result)).hasMessageContaining("did not answer the request");
+    assertThatThrownBy(() -> get(result)).hasMessageContaining("did not reply to the request");
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     assertThat(next(SystemMessage.Stop.class, any -> true).scope())
         .isEqualTo(new StopScope.Worlds(List.of(TRAIN)));

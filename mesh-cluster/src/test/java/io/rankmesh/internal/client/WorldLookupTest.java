@@ -51,7 +51,7 @@ class WorldLookupTest {
         .isInstanceOf(MeshException.class)
         .hasMessage(
             "world train: it is UNHEALTHY, not LIVE; wait for it, or stop it and create it again\n"
-                + "  proc train[1] was ended by signal 9");
+                + "  proc train[1] was killed by signal 9");
     WorldLookup.requireRunning(train, new Ranks(List.of(0)));
     assertThatThrownBy(() -> WorldLookup.requireRunning(train, new Ranks(List.of(1))))
         .isInstanceOf(MeshException.class);

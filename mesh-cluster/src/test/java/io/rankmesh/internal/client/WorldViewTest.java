@@ -66,9 +66,9 @@ class WorldViewTest {
       "SA-19: a rank that was restarted between two states is reported as lost, then as joined")
   void aRankThatWasStartedAgain() {
     assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), proc(1, 2, ALIVE))))
-        .containsExactly(lost(1, TerminationCause.STARTED_AGAIN), joined(1));
+        .containsExactly(lost(1, TerminationCause.SUPERSEDED), joined(1));
     assertThat(known.apply(state(LIVE, proc(0, 2, KILLED), proc(1, 2, ALIVE))))
-        .containsExactly(lost(0, TerminationCause.STARTED_AGAIN), joined(0), lost(0, KILLED));
+        .containsExactly(lost(0, TerminationCause.SUPERSEDED), joined(0), lost(0, KILLED));
   }
 
   @Test
@@ -85,7 +85,7 @@ class WorldViewTest {
             failed(failure(0, "a", "boom", 1)),
             lost(1, KILLED),
             Events.joined(2, 1),
-            new WorldEvent.Unhealthy(TRAIN, List.of("proc train[1] was ended by signal 9")));
+            new WorldEvent.Unhealthy(TRAIN, List.of("proc train[1] was killed by signal 9")));
     assertThat(known.apply(now)).isEmpty();
     assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), proc(1, 2, ALIVE), proc(2, 1, ALIVE))))
         .containsExactly(joined(1), new WorldEvent.Live(TRAIN));

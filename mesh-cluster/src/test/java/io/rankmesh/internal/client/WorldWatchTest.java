@@ -252,7 +252,7 @@ class WorldWatchTest {
     TestProbe<News> listener = listener();
     answer();
     events.tell(joined(1));
-    listener.expectMessage(news(lost(1, TerminationCause.STARTED_AGAIN)));
+    listener.expectMessage(news(lost(1, TerminationCause.SUPERSEDED)));
 
     events.tell(lost(1, REMOVED)); // the watch waits for the exit of the process
     events.tell(Events.joined(1, 3));
@@ -293,7 +293,7 @@ class WorldWatchTest {
     events.tell(Events.nothing("run", true));
 
     controlPlane.expectTerminated(watch);
-    assertThat(end).isCompletedWithValue(TerminationCause.NOT_THERE);
+    assertThat(end).isCompletedWithValue(TerminationCause.GONE);
   }
 
   @Test
@@ -324,9 +324,9 @@ class WorldWatchTest {
   @DisplayName("SA-22: the text for a lost proc starts with the proc and how it ended")
   void theCauseComesFirst() {
     assertThat(TerminationCause.ofProc(rank(2), KILLED, rank(2)))
-        .isEqualTo("proc train[2] was ended by signal 9");
+        .isEqualTo("proc train[2] was killed by signal 9");
     assertThat(TerminationCause.ofProc(rank(2), KILLED, rank(2).actor("echo", 0)))
-        .isEqualTo("proc train[2] was ended by signal 9\n  so train[2].echo[0] can't answer");
+        .isEqualTo("proc train[2] was killed by signal 9\n  so train[2].echo[0] cannot reply");
   }
 
   private TestProbe<News> listener() {

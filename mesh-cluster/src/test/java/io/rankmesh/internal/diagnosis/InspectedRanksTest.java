@@ -91,7 +91,7 @@ class InspectedRanksTest {
         .hasMessage("world train: host=2,gpu=4 has no dimension rack");
     assertThatThrownBy(() -> only("train[3]", system(Shape.unknown())))
         .isInstanceOf(MeshException.class)
-        .hasMessage("world train: it isn't created yet, so there is no train[3]");
+        .hasMessage("world train: it has not been created yet, so there is no train[3]");
   }
 
   private static List<String> hosts(String where) {

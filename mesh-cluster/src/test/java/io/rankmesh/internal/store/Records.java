@@ -67,7 +67,7 @@ final class Records {
                 new ProcHealth.Exited(
                     new ProcExit(new ProcExit.Outcome.Signaled(9), List.of("out of memory")))),
             new WorldRecord.Lost(RankSet.range(2, 3), new ProcHealth.Expired(true))),
-        List.of(new WorldRecord.Death(0, NOW, "was ended by signal 9")),
+        List.of(new WorldRecord.Death(0, NOW, "was killed by signal 9")),
         FailureGroup.of(
             List.of(
                 RankFailure.ofProc(world.proc(2), new ProcHealth.Expired(true), NOW, "node", 7))),

@@ -55,7 +55,7 @@ class MeshSupervisionTest {
                     Events.failed(failure(7, "a", "of another rank", 11)))))
         .isEmpty();
     assertThat(mesh.changed(List.of(lost(7, KILLED)))).isEmpty();
-    assertThat(mesh.afterFailures()).isEqualTo(Next.GO_ON);
+    assertThat(mesh.afterFailures()).isEqualTo(Next.CONTINUE);
   }
 
   @Test
@@ -63,7 +63,7 @@ class MeshSupervisionTest {
   void aLostProcReportsItsExit() {
     MemberFailure failure = mesh(FailurePolicy.FAIL_MESH).changed(List.of(lost(2, KILLED))).get(0);
 
-    assertThat(failure.toString()).isEqualTo("train[2].a[0]: proc train[2] was ended by signal 9");
+    assertThat(failure.toString()).isEqualTo("train[2].a[0]: proc train[2] was killed by signal 9");
     assertThat(failure.proc()).contains(KILLED);
     assertThat(failure.rank()).isEqualTo(2);
     assertThat(failure.world()).isEqualTo(Events.TRAIN);
@@ -78,7 +78,7 @@ class MeshSupervisionTest {
     assertThat(mesh.afterFailures()).isEqualTo(Next.STOP_REST);
     assertThat(mesh.isKeptAlive()).isFalse();
     mesh.changed(List.of(Events.failed(failure(2, "a", "bang", 12))));
-    assertThat(mesh.afterFailures()).as("it is being stopped").isEqualTo(Next.GO_ON);
+    assertThat(mesh.afterFailures()).as("it is being stopped").isEqualTo(Next.CONTINUE);
     assertThat(mesh.stopping()).as("it is being stopped").isFalse();
 
     assertThat(mesh.afterStop()).isEqualTo(Next.FAIL);
@@ -97,7 +97,7 @@ class MeshSupervisionTest {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_RANK);
     mesh.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
     mesh.changed(List.of(lost(0, KILLED)));
-    assertThat(mesh.afterFailures()).isEqualTo(Next.GO_ON);
+    assertThat(mesh.afterFailures()).isEqualTo(Next.CONTINUE);
     assertThat(mesh.isKeptAlive()).isTrue();
 
     mesh.changed(List.of(Events.failed(failure(2, "a", "bang", 12))));
@@ -123,8 +123,8 @@ class MeshSupervisionTest {
     assertThat(mesh.isKeptAlive()).isFalse();
     mesh.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
 
-    assertThat(mesh.afterFailures()).isEqualTo(Next.GO_ON);
-    assertThat(mesh.afterStop()).isEqualTo(Next.END);
+    assertThat(mesh.afterFailures()).isEqualTo(Next.CONTINUE);
+    assertThat(mesh.afterStop()).isEqualTo(Next.STOPPED);
   }
 
   @Test
@@ -133,8 +133,8 @@ class MeshSupervisionTest {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_RANK);
     mesh.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
 
-    assertThat(mesh.worldEnded(TerminationCause.STOPPED)).isEmpty();
-    assertThat(mesh.afterStop()).isEqualTo(Next.END);
+    assertThat(mesh.worldTerminated(TerminationCause.STOPPED)).isEmpty();
+    assertThat(mesh.afterStop()).isEqualTo(Next.STOPPED);
   }
 
   @Test
@@ -143,7 +143,7 @@ class MeshSupervisionTest {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_RANK);
     mesh.changed(List.of(lost(0, KILLED)));
 
-    assertThat(mesh.worldEnded(EVICTED))
+    assertThat(mesh.worldTerminated(EVICTED))
         .extracting(MemberFailure::toString)
         .containsExactly(
             "train[1].a[0]: the world was evicted: proc train[0] is gone",
@@ -158,13 +158,13 @@ class MeshSupervisionTest {
     MeshSupervision failing = mesh(FailurePolicy.FAIL_MESH);
     failing.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
     failing.afterFailures();
-    assertThat(failing.worldEnded(EVICTED)).isEmpty();
+    assertThat(failing.worldTerminated(EVICTED)).isEmpty();
     assertThat(failing.afterStop()).isEqualTo(Next.FAIL);
 
     MeshSupervision stopping = mesh(FailurePolicy.FAIL_MESH);
     stopping.stopping();
-    assertThat(stopping.worldEnded(EVICTED)).isEmpty();
-    assertThat(stopping.afterStop()).isEqualTo(Next.END);
+    assertThat(stopping.worldTerminated(EVICTED)).isEmpty();
+    assertThat(stopping.afterStop()).isEqualTo(Next.STOPPED);
   }
 
   @Test
@@ -177,7 +177,7 @@ class MeshSupervisionTest {
     MeshSupervision mesh =
         new MeshSupervision(
             "train.a", FailurePolicy.FAIL_RANK, Duration.ofSeconds(30), members, LIMIT, () -> 0);
-    mesh.worldEnded(EVICTED);
+    mesh.worldTerminated(EVICTED);
 
     assertThat(mesh.failure())
         .hasMessage(

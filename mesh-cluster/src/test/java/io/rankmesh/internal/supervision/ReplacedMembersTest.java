@@ -41,7 +41,7 @@ class ReplacedMembersTest {
     start.complete(member(1, 5));
 
     MemberReplacement reported = mesh.replaced.receiveMessage();
-    assertThat(reported).hasToString("train[1].a[0] was started again (1): failed: boom");
+    assertThat(reported).hasToString("train[1].a[0] was restarted (1): failed: boom");
     assertThat(reported.rank()).isEqualTo(1);
     mesh.settle(supervisor, 0);
     assertThat(mesh.failure).isNotDone();
@@ -72,7 +72,7 @@ class ReplacedMembersTest {
   void anUnreportedLossIsDetected() {
     mesh.replace(Ownership.restartOnFailure());
     mesh.place(0, 2);
-    assertThat(mesh.reported.receiveMessage().proc()).contains(TerminationCause.STARTED_AGAIN);
+    assertThat(mesh.reported.receiveMessage().proc()).contains(TerminationCause.SUPERSEDED);
     mesh.expectStart(0);
   }
 
@@ -104,7 +104,7 @@ class ReplacedMembersTest {
     mesh.expectStart(1).completeExceptionally(new MeshException("no room"));
     mesh.reported.receiveMessage();
     assertThat(mesh.reported.receiveMessage())
-        .hasToString("train[1].a[0]: could not be started again: no room");
+        .hasToString("train[1].a[0]: could not be restarted: no room");
     mesh.starts.expectNoMessage(Duration.ZERO);
     TIME.timePasses(RETRY);
     mesh.expectStart(1).completeExceptionally(new MeshException("no air"));
@@ -131,9 +131,9 @@ class ReplacedMembersTest {
         .hasMessage(
             """
             train[1].a[0]: failed: boom
-              so mesh train.a has failed: rank 1 has failed 2 times within 60 s; it is started again \
-            1 times at most
-              then train[0].a[0]: proc train[0] was ended by signal 9""");
+              so mesh train.a has failed: rank 1 has failed 2 times within 60 s; the restart limit \
+            is 1
+              then train[0].a[0]: proc train[0] was killed by signal 9""");
   }
 
   @Test

@@ -9,6 +9,6 @@ import java.util.List;
  * @param node address, {@code akka://mesh@host:port}
  * @param members the members on this node, as in {@link CastEnvelope}; empty when it only forwards
  *     the cast
- * @param below the nodes that this node forwards the cast to
+ * @param below the nodes to which this node forwards the cast
  */
 public record Branch(String node, ValueOverlay<Long> members, List<Branch> below) {}

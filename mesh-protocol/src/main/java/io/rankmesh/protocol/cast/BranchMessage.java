@@ -4,14 +4,14 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.MeshSerializable;
 
 /**
- * Messages between the nodes of a cast tree, which combine the answers to a question on the way to
- * its sender.
+ * Messages between the nodes of a cast tree, which combine the replies to an ask on the way to its
+ * sender.
  */
 public sealed interface BranchMessage extends MeshSerializable {
   /**
-   * Combined answers of a node and of the nodes behind it. Sent to the node that forwarded the
-   * question, which combines them with its own and replies with {@link Confirmed}. Without a reply
-   * in time, the answers are sent to the sender of the question as {@link CastReply.Resent}.
+   * Combined replies from a node's subtree. Sent to the node that forwarded the ask, which combines
+   * them with its own and replies with {@link Confirmed}. Without a timely confirmation, the
+   * replies are sent to the sender of the ask as {@link CastReply.Resent}.
    *
    * @param number identifies the message among those of its sender
    */
@@ -20,8 +20,8 @@ public sealed interface BranchMessage extends MeshSerializable {
       implements BranchMessage {}
 
   /**
-   * The answers with this number have reached the sender of the question. Not sent again: if this
-   * message is lost, the answers arrive twice.
+   * The replies with this number have reached the sender of the ask. Not retransmitted: if this
+   * message is lost, the replies arrive twice.
    */
   record Confirmed(CastId cast, long number) implements BranchMessage {}
 }

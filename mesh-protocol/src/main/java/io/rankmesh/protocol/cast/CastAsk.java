@@ -8,18 +8,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Describes the answers that the sender of a cast expects from its recipients.
+ * Describes the replies that the sender of a cast expects from its recipients.
  *
  * @param slot index of the message's record component that holds the reply reference. Each member
  *     receives its own reference there. With {@link #OWN_REPLY_REFS}, the messages already contain
  *     reply references, and only failures are reported.
- * @param timeout how long to wait for answers; more than 0 and at most {@link Timeouts#LONGEST}
- * @param reducer a serialized {@link io.rankmesh.actor.Reducer} when nodes combine the answers on
+ * @param timeout how long to wait for replies; positive and at most {@link Timeouts#LONGEST}
+ * @param reducer a serialized {@link io.rankmesh.actor.Reducer} when nodes combine the replies on
  *     the way to the sender
- * @param replyTo receives the answers in several parts
- * @param parent the node that forwarded the question and combines the answers of the nodes behind
- *     it; empty if the answers are sent to {@code replyTo} directly
- * @param caller the actor that has asked; empty if the caller is no actor of a proc
+ * @param replyTo receives the replies in several parts
+ * @param parent the node that forwarded the ask and combines the replies of its subtree; empty if
+ *     the replies are sent to {@code replyTo} directly
+ * @param caller the actor that asked; empty if the caller is not an actor on a proc
  */
 public record CastAsk(
     int slot,
@@ -38,7 +38,7 @@ public record CastAsk(
     Timeouts.checkPositive(timeout);
   }
 
-  /** Returns the question that a node forwards. The node receives the answers that it combines. */
+  /** Returns the ask that a node forwards. The node receives the replies that it combines. */
   public CastAsk forwardedBy(ActorRef<BranchMessage> node) {
     return reducer.isEmpty()
         ? this

@@ -11,10 +11,10 @@ import java.util.Optional;
 
 /**
  * A cast on its way to all members of an actor mesh on one node. It contains one message for all
- * members, or one for each. It travels on the link to that node, in order with other envelopes, and
- * is delivered once.
+ * members, or one for each. It is sent over the link to that node, in order with other envelopes,
+ * and is delivered once.
  *
- * @param sender notified of members that the cast can't be delivered to
+ * @param sender notified of members that the cast cannot be delivered to
  * @param origin address of the sender's node
  * @param actor name of the actor on each rank
  * @param members ranks of the members on the node, each with the start number of its proc's
@@ -22,8 +22,8 @@ import java.util.Optional;
  * @param slice the slice that the sender has cast to; empty when it was not a slice
  * @param messages one message for all members, or one per member in rank order
  * @param branches nodes that this node forwards the cast to
- * @param relayed whether the cast may also have arrived on another route before
- * @param ask present when the sender expects answers
+ * @param relayed whether the cast may already have arrived by another route
+ * @param ask present when the sender expects replies
  */
 public record CastEnvelope(
     CastId id,
@@ -49,7 +49,7 @@ public record CastEnvelope(
     }
   }
 
-  /** Returns the envelope that forwards this cast to another node, with its own question. */
+  /** Returns the envelope that forwards this cast to another node, with its own ask. */
   public CastEnvelope to(Branch branch, Optional<CastAsk> forwarded) {
     return new CastEnvelope(
         id,

@@ -3,13 +3,13 @@ package io.rankmesh.protocol.cast;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.protocol.routing.Payload;
 
-/** The outcome of a question for one member. */
+/** The outcome of an ask for one member. */
 public sealed interface MemberReply {
-  /** The member has answered. */
+  /** The member has replied. */
   record Value(Payload value) implements MemberReply {}
 
   /**
-   * The member has not answered and will not answer.
+   * The member has not replied and never will.
    *
    * @param cause the reason, starting with the name of the actor
    */

@@ -1,5 +1,5 @@
 /**
- * The messages with which jars travel between nodes: from a client to the nodes of the control
- * plane, and from there to hosts. The receiver requests one piece after the other.
+ * The messages that ship code between nodes: from a client to the control plane nodes, and from
+ * there to hosts. The receiver pulls one piece at a time.
  */
 package io.rankmesh.protocol.code;

@@ -30,8 +30,8 @@ public sealed interface HostMessage extends MeshSerializable {
    * Asks a host to identify itself. The control plane sends this message to each host that it finds
    * in the cluster, and repeats it until it receives a {@link HostNode}.
    *
-   * <p>The host does not answer a message with an older epoch. When a host first sees a newer
-   * epoch, in this message or in any other command, it makes its joined procs join again.
+   * <p>The host does not reply to a message with an older epoch. When a host first sees a newer
+   * epoch, in this message or in any other command, it makes its joined procs rejoin.
    *
    * @param executionId identifies this run of the system; the host remembers it for {@link
    *     ReadRecords}
@@ -42,8 +42,8 @@ public sealed interface HostMessage extends MeshSerializable {
   /**
    * Gives the host a copy of the record of a world, in case the control plane loses its own
    * records. The control plane sends this message to a few hosts of the world after each change of
-   * the record, and repeats it at intervals. Not answered. If it is lost, the host has an older
-   * copy or none until the next one. The host ignores a copy that is older than its own.
+   * the record, and repeats it at intervals. There is no reply. If it is lost, the host has an
+   * older copy or none until the next one. The host ignores a copy that is older than its own.
    *
    * @param time how long the host keeps the copy
    */
@@ -51,18 +51,18 @@ public sealed interface HostMessage extends MeshSerializable {
 
   /**
    * Requests the copies of records that this host keeps. A new control plane sends this message
-   * once to each host, before its first command. Answered with one or more {@link KeptRecords}.
+   * once to each host, before its first command. The reply is one or more {@link KeptRecords}.
    */
   record ReadRecords(ActorRef<KeptRecords> replyTo) implements HostMessage {}
 
   /**
-   * Answer to {@link ReadRecords}.
+   * Reply to {@link ReadRecords}.
    *
    * @param node address of the host
    * @param newest the newest epoch that the host has seen
    * @param servedSystem the run of the system whose procs the host runs; empty if it runs none
    * @param copies some of the copies
-   * @param isLast whether this is the last part of the answer
+   * @param isLast whether this is the last part of the reply
    */
   record KeptRecords(
       String node,
@@ -74,26 +74,26 @@ public sealed interface HostMessage extends MeshSerializable {
 
   /**
    * Notifies a host that the control plane does not use it, for example because another host has
-   * the same name. Sent once for each announcement; not answered.
+   * the same name. Sent once for each announcement; there is no reply.
    */
   record Refused(Epoch epoch, Refusal refusal) implements HostMessage, OfEpoch {}
 
   /**
-   * Starts procs. The control plane sends this message and repeats it while the host does not
-   * answer. The host answers immediately with {@link SpawnProcReply}, and reports the progress of
-   * each proc to the control plane.
+   * Starts procs. The control plane sends this message and repeats it until the host replies. The
+   * host replies immediately with {@link SpawnProcReply}, and reports the progress of each proc to
+   * the control plane.
    *
-   * <p>A repetition never starts a proc twice, even if the proc has ended. The host then reports
-   * again that the proc is running, or how it ended.
+   * <p>A repetition never starts a proc twice, even if the proc has exited. The host then reports
+   * again that the proc is running, or how it exited.
    *
    * <p>A newer start of a proc replaces an older one: the host kills the old process, and starts
-   * the new one when the old one has ended. If a stop arrives before that, the host reports the new
-   * start as not started.
+   * the new one when the old one has exited. If a stop arrives before that, the host reports the
+   * new start as not started.
    *
    * @param procs the procs to start; refused if their world is the host's own
    * @param shape shape of the world; its size is passed to the procs as the size of the world
    * @param rendezvous where the programs of the world can find each other; empty for procs that are
-   *     no {@link Environment.Exec}
+   *     not {@link Environment.Exec}
    * @param isLeased whether the ranks can be restarted elsewhere, and so may run only while the
    *     host holds its lease
    */
@@ -110,55 +110,55 @@ public sealed interface HostMessage extends MeshSerializable {
       int end = procs.ranks().end();
       if (end > 0 && !shape.contains(new Rank(end - 1))) {
         throw new IllegalArgumentException(
-            procs.world().proc(end - 1) + " is no proc of " + procs.world() + " " + shape);
+            procs.world().proc(end - 1) + " is not a proc of " + procs.world() + " " + shape);
       }
     }
   }
 
   /**
    * Requests a TCP port that no process uses on this host. The control plane sends this message
-   * before it starts programs, and repeats it while the host does not answer.
+   * before it starts programs, and repeats it until the host replies.
    */
   record FindPort(Epoch epoch, ActorRef<FreePort> replyTo) implements HostMessage, OfEpoch {}
 
-  /** Answer to {@link FindPort}. */
+  /** Reply to {@link FindPort}. */
   record FreePort(int port) implements MeshSerializable {}
 
   /**
    * Notifies the host that a proc has joined the mesh. The proc's agent sends this message and
    * repeats it until it receives an {@link Ack}. The host acknowledges unknown procs too, and
-   * ignores them. If the proc has joined a control plane that was replaced since, the host makes it
-   * join again.
+   * ignores them. If the proc has joined a control plane that has since been replaced, the host
+   * makes it rejoin.
    *
    * @param epoch epoch of the control plane that the proc has joined
    */
   record ProcReady(ProcStart proc, Epoch epoch, ActorRef<ProcMessage> agent, ActorRef<Ack> replyTo)
       implements HostMessage {}
 
-  /** Notifies the host that a spare JVM has started. Sent once by the JVM; not answered. */
+  /** Notifies the host that a spare JVM has started. Sent once by the JVM; there is no reply. */
   record SpareReady() implements HostMessage {}
 
   /**
-   * Requests the state of the links from this host's node to other nodes. Sent by clients; answered
-   * with {@link NodeLinks}.
+   * Requests the state of the links from this host's node to other nodes. Sent by clients; the
+   * reply is {@link NodeLinks}.
    */
   record ListLinks(ActorRef<NodeLinks> replyTo) implements HostMessage {}
 
-  /** Requests the procs of this host. Sent by clients; answered with {@link HostProcs}. */
+  /** Requests the procs of this host. Sent by clients; the reply is {@link HostProcs}. */
   record ListProcs(ActorRef<HostProcs> replyTo) implements HostMessage {}
 
   /**
-   * Requests what the procs of a world on this host are doing. Sent by clients; answered with
-   * {@link WorldStacks}.
+   * Requests what the procs of a world on this host are doing. Sent by clients; the reply is {@link
+   * WorldStacks}.
    *
    * @param ranks the ranks to report; those on other hosts are ignored
-   * @param timeout how long the host waits for the answers of processes
+   * @param timeout how long the host waits for replies from processes
    */
   record ReadStacks(WorldId world, RankSet ranks, Duration timeout, ActorRef<WorldStacks> replyTo)
       implements HostMessage {}
 
   /**
-   * Requests output lines of one start of a proc. Sent by clients; answered with {@link ProcLog},
+   * Requests output lines of one start of a proc. Sent by clients; the reply is {@link ProcLog},
    * which contains some of the lines that the host has kept. To follow the output, send the message
    * again with {@link ProcLog.Lines#next()}.
    *
@@ -169,8 +169,8 @@ public sealed interface HostMessage extends MeshSerializable {
 
   /**
    * Requests output lines of some ranks of a world, from all their processes on this host. Sent by
-   * clients; answered with {@link HostLog}. To follow the output, send the message again with
-   * {@link HostLog#next()}.
+   * clients; the reply is {@link HostLog}. To follow the output, send the message again with {@link
+   * HostLog#next()}.
    *
    * @param ranks ranks that the host does not run are ignored
    */
@@ -181,9 +181,9 @@ public sealed interface HostMessage extends MeshSerializable {
    * A position in the output of all processes of one host, which numbers the lines in the order in
    * which it reads them.
    *
-   * @param after number of the last line that was read; 0: none
+   * @param after number of the last line that was read; 0 if none
    * @param start number of the last line at the time of the first request; negative in that request
-   * @param last number of lines before {@code start} to read of each rank; 0: all
+   * @param last number of lines before {@code start} to read for each rank; 0 for all
    */
   record LogPosition(long after, long start, int last) {
     /** Returns the position for a first request. */
@@ -193,7 +193,7 @@ public sealed interface HostMessage extends MeshSerializable {
   }
 
   /**
-   * Answer to {@link ReadLogs}.
+   * Reply to {@link ReadLogs}.
    *
    * @param logs consecutive lines of one rank after another, in the order in which the host read
    *     them, and the reason for each rank that has no output of its own
@@ -210,19 +210,19 @@ public sealed interface HostMessage extends MeshSerializable {
 
   /**
    * Writes bytes to the standard input of a program whose environment has an input. A client sends
-   * this message, and repeats it until it is answered with {@link InputWritten}. The host answers
-   * when the program's pipe has taken the bytes, and does not write repeated bytes again. It
-   * ignores the message while it writes the bytes of another client. The array is not copied, so
-   * never modify it.
+   * this message, and repeats it until it receives {@link InputWritten}. The host replies when the
+   * program's pipe has accepted the bytes, and does not write repeated bytes again. It ignores the
+   * message while it writes the bytes of another client. The array is not copied, so never modify
+   * it.
    *
    * @param client unique id of the client's input
    * @param position number of bytes that the client has written before
-   * @param bytes at most {@link #MAX_BYTES}; none to end the input
+   * @param bytes at most {@link #MAX_BYTES}; empty to close the input
    */
   record WriteInput(
       ProcStart proc, String client, long position, byte[] bytes, ActorRef<InputWritten> replyTo)
       implements HostMessage {
-    /** The size of a pipe on Linux. */
+    /** The capacity of a pipe on Linux. */
     public static final int MAX_BYTES = 64 * 1024;
 
     @Override
@@ -242,17 +242,17 @@ public sealed interface HostMessage extends MeshSerializable {
   }
 
   /**
-   * Answer to {@link WriteInput}.
+   * Reply to {@link WriteInput}.
    *
-   * @param isOpen false if the program has ended or closed its input
+   * @param isOpen false if the program has exited or closed its input
    */
   record InputWritten(boolean isOpen) implements MeshSerializable {}
 
   /**
-   * Ensures that the procs of a world end, after they have been notified to stop. The host
-   * terminates processes that are still running after {@code timeout}, and then kills them. It
-   * answers with {@link HostStopResult} when no proc is left. The control plane repeats this
-   * message while the host does not answer; a repetition is answered in the same way.
+   * Ensures that the procs of a world exit after they have been asked to stop. The host terminates
+   * processes that are still running after {@code timeout}, and then kills them. It replies with
+   * {@link HostStopResult} when no proc is left. The control plane repeats this message until the
+   * host replies; a repetition gets the same kind of reply.
    */
   record StopWorld(
       Epoch epoch, WorldId world, Duration timeout, String reason, ActorRef<HostStopResult> replyTo)
@@ -263,9 +263,9 @@ public sealed interface HostMessage extends MeshSerializable {
   }
 
   /**
-   * Stops a JVM proc that is no member of the cluster. The host forwards this message as {@link
+   * Stops a JVM proc that is not a member of the cluster. The host forwards this message as {@link
    * ProcMessage.Stop}, and reports the result as after {@link StopProcs}. The control plane then
-   * needs no connection to each proc. If this message is lost, StopWorld ends the proc later.
+   * needs no connection to each proc. If this message is lost, StopWorld terminates the proc later.
    *
    * @param agent the proc's agent
    */
@@ -285,7 +285,7 @@ public sealed interface HostMessage extends MeshSerializable {
    * Stops procs inside the host's JVM; replaces one {@link
    * io.rankmesh.protocol.proc.ProcMessage.Stop} per proc. The host reports to the control plane how
    * each proc has stopped, with {@link io.rankmesh.protocol.system.HostReport.ProcsStopped}.
-   * Unknown procs are omitted. If this message is lost, StopWorld ends the procs later.
+   * Unknown procs are omitted. If this message is lost, StopWorld terminates the procs later.
    */
   record StopProcs(Epoch epoch, ProcStarts procs, Duration timeout, String reason)
       implements HostMessage, OfEpoch {
@@ -295,16 +295,16 @@ public sealed interface HostMessage extends MeshSerializable {
   }
 
   /**
-   * Ends procs that start again, here or on another host, or whose ranks were removed: first their
-   * actors stop, as when the host ends, then their processes end. The host answers with {@link Ack}
-   * and reports the end of each proc. The control plane repeats this message while the host does
-   * not answer. A repetition reports the end of procs that have ended.
+   * Terminates procs that will be restarted, here or on another host, or whose ranks were removed:
+   * their actors stop first, as in a host shutdown, and then their processes exit. The host replies
+   * with {@link Ack} and reports the exit of each proc. The control plane repeats this message
+   * until the host replies. On a repetition, the host reports again the procs that have exited.
    */
   record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}
 
   /**
-   * Stops every proc on this host as StopWorld does, and then the host itself. Answered with {@link
+   * Stops every proc on this host as StopWorld does, and then the host itself. The reply is {@link
    * HostStopResult}.
    */
   record Stop(Epoch epoch, Duration timeout, String reason, ActorRef<HostStopResult> replyTo)

@@ -14,21 +14,25 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Answer to a Stop or StopWorld: how the procs of a host ended.
+ * Reply to a Stop or StopWorld: how the procs of a host terminated.
  *
  * @param node address of the host's cluster node
- * @param ended the procs that this request ended, grouped by the way they ended
+ * @param ended the procs that this request terminated, grouped by outcome
  * @param ignored the reason when nothing was stopped because the request had an older epoch
  */
 public record HostStopResult(String node, List<ProcTerminations> ended, Optional<String> ignored)
     implements MeshSerializable {
-  /** Creates the result for procs that have ended. */
+  /** Creates the result for procs that have terminated. */
   public static HostStopResult of(String node, List<ProcTermination> ended) {
     Map<ProcTerminations, List<Integer>> ranks = new LinkedHashMap<>();
-    for (ProcTermination end : ended) {
+    for (ProcTermination termination : ended) {
       var alike =
-          new ProcTerminations(end.proc().world(), RankSet.none(), end.outcome(), end.step());
-      ranks.computeIfAbsent(alike, a -> new ArrayList<>()).add(end.proc().rank().value());
+          new ProcTerminations(
+              termination.proc().world(),
+              RankSet.none(),
+              termination.outcome(),
+              termination.step());
+      ranks.computeIfAbsent(alike, a -> new ArrayList<>()).add(termination.proc().rank().value());
     }
     List<ProcTerminations> together = new ArrayList<>();
     ranks.forEach((alike, some) -> together.add(alike.with(some)));
@@ -40,12 +44,12 @@ public record HostStopResult(String node, List<ProcTerminations> ended, Optional
     return new HostStopResult(node, List.of(), Optional.of(why));
   }
 
-  /** Returns each proc that this request ended. */
+  /** Returns each proc that this request terminated. */
   public Stream<ProcTermination> each() {
     return ended.stream().flatMap(ProcTerminations::each);
   }
 
-  /** Procs of a world that ended in the same way. */
+  /** Procs of a world that terminated in the same way. */
   public record ProcTerminations(
       WorldId world, RankSet ranks, ProcExit.Outcome outcome, Step step) {
     private ProcTerminations with(List<Integer> some) {

@@ -4,7 +4,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.WorldId;
 
-/** Answer to SpawnProc. */
+/** Reply to SpawnProc. */
 public sealed interface SpawnProcReply extends MeshSerializable {
   WorldId world();
 

@@ -1,5 +1,5 @@
 /**
- * The messages that a host's agent receives, and its answers: announcement, and start and stop of
+ * The messages that a host's agent receives, and its replies: announcement, and start and stop of
  * procs.
  *
  * <p>A host is a member of the cluster with the host role. It owns the processes that it starts.

@@ -6,13 +6,13 @@ import java.time.Instant;
 /**
  * An event that the owner of an actor should know about: the actor failed or stopped, or one of its
  * messages was returned. Sent by the runtime of a proc, or by another proc that the message was
- * returned to. Not answered. A repetition is recorded again.
+ * returned to. There is no reply. A duplicate is recorded again.
  */
 public record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurredAt)
     implements ProcMessage {
   /**
-   * Returns true for a failure, which poisons the proc. An orderly stop does not poison the proc. A
-   * returned message does not either, because otherwise the end of one proc would affect others.
+   * Returns true for a failure, which poisons the proc. A graceful stop does not. Nor does a
+   * returned message, because the loss of one proc would otherwise affect others.
    */
   public boolean isError() {
     return cause instanceof Cause.Failed;
@@ -33,7 +33,7 @@ public record ActorSupervisionEvent(ActorId actor, Cause cause, Instant occurred
       }
     }
 
-    /** The actor stopped in an orderly way. */
+    /** The actor stopped gracefully. */
     record Stopped(String reason) implements Cause {
       @Override
       public String toString() {

@@ -4,14 +4,11 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.Rank;
 
-/** Answer to Configure and Status. */
+/** Reply to Configure and Status. */
 public sealed interface ConfigureReply extends MeshSerializable {
   /** The agent is configured and has this rank. */
   record Configured(Rank rank) implements ConfigureReply {}
 
-  /**
-   * In answer to Configure: the agent was configured before. In answer to Status: the agent has no
-   * rank.
-   */
+  /** After Configure: the agent was already configured. After Status: the agent has no rank. */
   record NotConfigured(Refusal refusal) implements ConfigureReply {}
 }

@@ -6,7 +6,7 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Rank;
 import java.time.Instant;
 
-/** Answer to Gspawn. */
+/** Reply to Gspawn. */
 public sealed interface GspawnResult extends MeshSerializable {
   /**
    * The actor is running.

@@ -8,20 +8,20 @@ import io.rankmesh.topology.MeshName;
 /** Queries about the state of a proc. Sent by clients. */
 public sealed interface IntrospectMessage extends ProcMessage {
   /**
-   * Requests what is known about a proc or actor. Answered with {@link IntrospectReply} from live
+   * Requests what is known about a proc or actor. The reply is {@link IntrospectReply} from live
    * state.
    */
   record Query(MeshName name, ActorRef<IntrospectReply> replyTo) implements IntrospectMessage {}
 
   /**
-   * Requests the state of the links from this proc's node to other nodes. Answered with {@link
+   * Requests the state of the links from this proc's node to other nodes. The reply is {@link
    * NodeLinks}.
    */
   record Links(ActorRef<NodeLinks> replyTo) implements IntrospectMessage {}
 
   /**
-   * Requests what this proc is doing. Sent by its host; answered with {@link WorldStacks} although
-   * actors may block.
+   * Requests what this proc is doing. Sent by its host; the reply is {@link WorldStacks} even if
+   * actors are blocked.
    */
   record Stacks(ActorRef<WorldStacks> replyTo) implements IntrospectMessage {}
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Answer to an introspection query. */
+/** Reply to an introspection query. */
 public sealed interface IntrospectReply extends MeshSerializable {
   /**
    * The current state of a proc.

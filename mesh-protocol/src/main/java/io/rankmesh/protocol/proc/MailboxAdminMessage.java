@@ -14,7 +14,7 @@ import java.util.Set;
  */
 public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
   /**
-   * Sets the current address of a proc. The control plane sends this message in answer to {@code
+   * Sets the current address of a proc. The control plane sends this message in reply to {@code
    * SystemMessage.Resolve}, and again to the same askers when the address changes. An address of an
    * older incarnation is ignored.
    */
@@ -23,7 +23,7 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
 
   /**
    * Notifies the asker that a proc does not exist. Envelopes that wait for its address are returned
-   * to their senders. This is the other answer to {@code SystemMessage.Resolve}.
+   * to their senders. This is the other reply to {@code SystemMessage.Resolve}.
    *
    * @param missing the world if it does not exist, otherwise the proc
    */
@@ -31,11 +31,11 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
 
   /**
    * Removes the addresses below a name: of a world that was evicted or has stopped, or of a proc
-   * that has ended. The control plane sends this message to all procs that have received an address
-   * below that name.
+   * that has exited. The control plane sends this message to all procs that have received an
+   * address below that name.
    *
    * @param prefix a world or a proc
-   * @param ended Akka uids of nodes whose process is known to have ended. Links to these nodes are
+   * @param ended Akka uids of nodes whose process is known to have exited. Links to these nodes are
    *     closed immediately.
    * @param removed Akka uids of nodes that are lost with their host. Links to these nodes are
    *     closed when their lease has expired.

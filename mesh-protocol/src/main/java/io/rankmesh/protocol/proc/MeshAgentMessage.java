@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 public sealed interface MeshAgentMessage extends ProcMessage {
   /**
-   * Makes an agent part of a mesh. An agent can be configured only once. The answer is a {@link
+   * Makes an agent part of a mesh. An agent can be configured only once. The reply is a {@link
    * ConfigureReply}: the rank, or a refusal when the agent was configured before.
    *
    * @param rank the rank of the proc in the mesh
@@ -42,12 +42,12 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       implements MeshAgentMessage {}
 
   /**
-   * Requests whether this agent is configured, and its rank. Answered with {@link ConfigureReply}.
+   * Requests whether this agent is configured, and its rank. The reply is {@link ConfigureReply}.
    */
   record Status(ActorRef<ConfigureReply> replyTo) implements MeshAgentMessage {}
 
   /**
-   * Starts an actor of a type under a name. Sent by clients; answered with {@link GspawnResult}. A
+   * Starts an actor of a type under a name. Sent by clients; the reply is {@link GspawnResult}. A
    * name that is in use is an error, so a repetition never starts a second actor.
    *
    * @param actorType name under which the type is registered, or its qualified name, {@code
@@ -92,9 +92,9 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * Extends the lifetime of an actor to {@code expiresAfter} from now, measured on the receiver's
    * clock from the arrival of this message.
    *
-   * <p>The owner of an actor mesh sends this message periodically to all members. It is not
-   * answered. The next message makes up for a lost one, and a repetition is harmless. The message
-   * has no effect if the actor does not exist, belongs to another owner or has no limited lifetime.
+   * <p>The owner of an actor mesh sends this message periodically to all members. There is no
+   * reply. The next message makes up for a lost one, and a repetition is harmless. The message has
+   * no effect if the actor does not exist, belongs to another owner or has no limited lifetime.
    */
   record KeepAlive(String actorName, Optional<String> owner, Duration expiresAfter)
       implements MeshAgentMessage {
@@ -104,11 +104,11 @@ public sealed interface MeshAgentMessage extends ProcMessage {
   }
 
   /**
-   * Stops one actor. Sent by clients; answered with {@link StopActorResult}.
+   * Stops one actor. Sent by clients; the reply is {@link StopActorResult}.
    *
-   * <p>The agent interrupts the actor when {@code timeout} has expired, and answers when the actor
-   * has stopped. If the actor does not stop even then, the agent answers a while later. If the
-   * actor does not exist or belongs to another owner, the agent answers NotFound immediately. The
+   * <p>The agent interrupts the actor when {@code timeout} has expired, and replies when the actor
+   * has stopped. If the actor does not stop even then, the agent replies a while later. If the
+   * actor does not exist or belongs to another owner, the agent replies NotFound immediately. The
    * agent handles other messages in the meantime.
    */
   record StopActor(

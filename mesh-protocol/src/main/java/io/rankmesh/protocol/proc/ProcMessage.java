@@ -24,10 +24,10 @@ public sealed interface ProcMessage extends MeshSerializable
   /**
    * Stops all actors and then the proc. The control plane sends this message once to each proc.
    *
-   * <p>The agent answers with {@link ProcStopResult} when all actors have stopped or {@code
-   * timeout} has expired. Then the proc ends. A repetition is answered together with the first
-   * message. A message with an older epoch or for another incarnation is ignored and answered
-   * immediately.
+   * <p>The agent replies with {@link ProcStopResult} when all actors have stopped or {@code
+   * timeout} has expired. Then the proc exits. A repetition gets its reply together with the first
+   * message. A message with an older epoch or for another incarnation has no effect and gets an
+   * immediate reply.
    *
    * @param timeout how long the actors may take to stop; then they are aborted
    */
@@ -44,7 +44,7 @@ public sealed interface ProcMessage extends MeshSerializable
   }
 
   /**
-   * Notifies a proc that a new control plane has taken over. The proc joins again and reports its
+   * Notifies a proc that a new control plane has taken over. The proc rejoins and reports its
    * failed actors.
    *
    * <p>The host that started the proc sends this message. It repeats the message until the proc
@@ -53,6 +53,6 @@ public sealed interface ProcMessage extends MeshSerializable
    */
   record JoinAgain(Epoch epoch) implements ProcMessage, OfEpoch {}
 
-  /** Requests what is running on this proc. Sent by clients; answered with {@link ProcSnapshot}. */
+  /** Requests what is running on this proc. Sent by clients; the reply is {@link ProcSnapshot}. */
   record Snapshot(ActorRef<ProcSnapshot> replyTo) implements ProcMessage {}
 }

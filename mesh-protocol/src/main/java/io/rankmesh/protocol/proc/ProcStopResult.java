@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answer to a Stop: how the stop of a proc or host went.
+ * Reply to a Stop: the outcome of stopping a proc or host.
  *
  * @param proc the proc, or the host as a proc of its shadow world
  * @param stopped actors that stopped in time; at most {@value #MAX_STOPPED}
  * @param unnamed number of further actors that stopped in time
  * @param aborted actors that were still running when the timeout expired, and were interrupted
- * @param running aborted actors that were still running when the proc ended; they end with its
- *     process
+ * @param running aborted actors that were still running when the proc stopped; they terminate with
+ *     its process
  * @param ignored the reason when nothing was stopped because the Stop had an older epoch or was for
  *     another incarnation
  */
@@ -32,8 +32,8 @@ public record ProcStopResult(
   public static final int MAX_STOPPED = 1000;
 
   /**
-   * Creates the result for a proc that ends. {@code running} contains the aborted actors that could
-   * not be ended.
+   * Creates the result for a proc that is stopping. {@code running} contains the aborted actors
+   * that could not be stopped.
    */
   public static ProcStopResult done(
       ProcId proc,

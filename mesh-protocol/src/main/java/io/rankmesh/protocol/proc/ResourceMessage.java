@@ -17,11 +17,11 @@ import java.util.Optional;
  */
 public sealed interface ResourceMessage extends ProcMessage {
   /**
-   * Creates a resource if the name is not in use. The answer is the {@link ResourceState}
-   * afterwards. If the actor fails to start, the answer is a state and not an error. A repetition
+   * Creates a resource if the name is not in use. The reply is the {@link ResourceState}
+   * afterwards. If the actor fails to start, the reply is a state and not an error. A repetition
    * changes nothing.
    *
-   * @param rank the rank that the creator assigns to this proc; if empty, the answer is a Failed
+   * @param rank the rank that the creator assigns to this proc; if empty, the reply is a Failed
    *     state
    */
   record CreateOrUpdate(
@@ -38,31 +38,31 @@ public sealed interface ResourceMessage extends ProcMessage {
   record ActorSpec(String actorType, Payload params, Shape shape) {}
 
   /**
-   * Stops a resource. Not answered. Has no effect if the resource is unknown, has stopped or failed
-   * to start.
+   * Stops a resource. There is no reply. Has no effect if the resource is unknown, has stopped or
+   * failed to start.
    */
   record Stop(ResourceName name, String reason) implements ResourceMessage {}
 
-  /** Stops every actor and then the proc. Not answered; watch the exit of the proc instead. */
+  /** Stops every actor and then the proc. There is no reply; watch the exit of the proc instead. */
   record StopAll(String reason) implements ResourceMessage {}
 
   /**
-   * Requests the status of a resource. Answered immediately with {@link RankStatus}, which is empty
+   * Requests the status of a resource. The immediate reply is {@link RankStatus}, which is empty
    * for an unknown name.
    */
   record GetRankStatus(ResourceName name, ActorRef<RankStatus> replyTo)
       implements ResourceMessage {}
 
   /**
-   * Waits until a resource has reached at least the given status. Answered then with {@link
+   * Waits until a resource has reached at least the given status, then replies with {@link
    * RankStatus}. The resource may be created after this message.
    */
   record WaitRankStatus(ResourceName name, Status atLeast, ActorRef<RankStatus> replyTo)
       implements ResourceMessage {}
 
   /**
-   * Requests the state of a resource. Answered immediately with {@link ResourceState}; the status
-   * of an unknown name is NotExist.
+   * Requests the state of a resource. The immediate reply is {@link ResourceState}; the status of
+   * an unknown name is NotExist.
    */
   record GetState(ResourceName name, ActorRef<ResourceState> replyTo) implements ResourceMessage {}
 

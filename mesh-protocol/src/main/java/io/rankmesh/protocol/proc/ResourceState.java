@@ -12,7 +12,7 @@ import java.util.Optional;
  * The state of a resource.
  *
  * @param actor empty when the actor was never started
- * @param generation grows with every change; 0 for a resource that does not exist
+ * @param generation increases with every change; 0 for a resource that does not exist
  * @param timestamp time of the last change on the proc's clock
  */
 public record ResourceState(

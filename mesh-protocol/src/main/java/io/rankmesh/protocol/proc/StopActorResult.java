@@ -4,7 +4,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 
-/** Answer to StopActor. */
+/** Reply to StopActor. */
 public sealed interface StopActorResult extends MeshSerializable {
   ActorId actor();
 

@@ -6,9 +6,8 @@ import io.rankmesh.topology.Labels;
 import java.util.function.Supplier;
 
 /**
- * The headers of the message that a thread handles. Each message that the thread sends by name or
- * by cast meanwhile has the same headers, so that a trace id reaches all messages that follow from
- * the first one.
+ * The headers of the message that the current thread is handling. Every message that the thread
+ * sends by name or by cast inherits them, which propagates a trace id to all downstream messages.
  */
 public final class CurrentHeaders {
   private static final ThreadLocal<Labels> CURRENT = ThreadLocal.withInitial(Labels::none);

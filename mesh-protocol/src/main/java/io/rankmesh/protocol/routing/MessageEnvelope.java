@@ -8,7 +8,7 @@ import io.rankmesh.topology.PortId;
 /**
  * A message to a port, addressed by name.
  *
- * @param sender notified when the message can't be delivered
+ * @param sender notified when the message cannot be delivered
  * @param destination the port that receives the message
  * @param headers name/value pairs that are sent with the message, such as trace ids
  * @param hopsLeft number of times the envelope may still be forwarded, at most {@value #HOP_LIMIT};
@@ -33,9 +33,9 @@ public record MessageEnvelope(
   }
 
   /**
-   * Returns a copy of the envelope with one hop less.
+   * Returns a copy of the envelope with one hop fewer.
    *
-   * @throws IllegalStateException when no hop is left; return the envelope to its sender instead
+   * @throws IllegalStateException if no hop is left; return the envelope to its sender instead
    */
   public MessageEnvelope nextHop() {
     if (hopsLeft == 0) {

@@ -7,7 +7,7 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 
 /**
- * An envelope that is returned to its sender. If it can't be returned, it is logged and dropped.
+ * An envelope that is returned to its sender. If it cannot be returned, it is logged and dropped.
  */
 public record ReturnedMessage(MessageEnvelope envelope, UndeliverableReason reason)
     implements Undeliverable, MeshSerializable {

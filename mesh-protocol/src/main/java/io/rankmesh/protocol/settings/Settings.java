@@ -26,7 +26,7 @@ public final class Settings {
   /**
    * Returns the section at {@code path}.
    *
-   * @throws IllegalArgumentException when the section does not exist, which usually means that
+   * @throws IllegalArgumentException if the section does not exist, which usually means that
    *     reference.conf is not on the class path
    */
   public static Settings at(Config root, String path) {
@@ -43,7 +43,7 @@ public final class Settings {
     return limited(key);
   }
 
-  /** Returns a duration of more than zero, at most {@link Timeouts#LONGEST}. */
+  /** Returns a positive duration, at most {@link Timeouts#LONGEST}. */
   public Duration positiveDuration(String key) {
     checked(
         key, section::getDuration, value -> value.compareTo(Duration.ZERO) > 0, "longer than 0");
@@ -72,12 +72,12 @@ public final class Settings {
 
   /** Returns a string, which may be empty. */
   public String text(String key) {
-    return checked(key, section::getString, value -> true, "a text");
+    return checked(key, section::getString, value -> true, "a string");
   }
 
   /** Returns a list of strings. */
   public List<String> texts(String key) {
-    return checked(key, section::getStringList, value -> true, "a list of texts");
+    return checked(key, section::getStringList, value -> true, "a list of strings");
   }
 
   /** Returns an object whose values are strings. */

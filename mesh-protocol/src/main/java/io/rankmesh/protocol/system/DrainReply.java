@@ -4,7 +4,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.Refusal;
 import java.util.List;
 
-/** Answer to DrainHost. */
+/** Reply to DrainHost. */
 public sealed interface DrainReply extends MeshSerializable {
   /**
    * The host is being drained.
@@ -22,7 +22,7 @@ public sealed interface DrainReply extends MeshSerializable {
     }
   }
 
-  /** No host is being drained at this address: it has ended, or the drain was cancelled. */
+  /** No host is being drained at this address: it has shut down, or the drain was cancelled. */
   record NotDraining(boolean isRunning) implements DrainReply {}
 
   /** The request was refused. Nothing has changed. */

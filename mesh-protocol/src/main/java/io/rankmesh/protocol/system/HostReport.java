@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Reports from a host to the control plane about the procs that the host has started. Reports are
- * not answered unless stated otherwise.
+ * Reports from a host to the control plane about the procs that the host has started. Reports get
+ * no reply unless stated otherwise.
  */
 public sealed interface HostReport extends SystemMessage {
   /**
-   * A proc waits for its code, its turn or the lease of its host. The host repeats this report
-   * while it loads code.
+   * A proc is waiting for its code, its turn to start, or its host's lease. The host repeats this
+   * report while it loads code.
    *
-   * @param progress what the proc waits for, or how much has been loaded
+   * @param progress what the proc is waiting for, or how much has been loaded
    */
   record ProcLoading(ProcId proc, long start, String hostNode, String progress)
       implements HostReport {}
@@ -32,39 +32,42 @@ public sealed interface HostReport extends SystemMessage {
   record ProcStarted(ProcId proc, long start, String hostNode, long pid) implements HostReport {}
 
   /**
-   * The process of a proc has ended or could not be started, or the host gave it up because the
+   * The process of a proc has exited or could not be started, or the host gave up on it because the
    * proc did not join in time. The host sends this report in {@link AckRequested}, once per start,
    * and again whenever SpawnProc is repeated afterwards.
    */
   record ProcExited(ProcId proc, long start, ProcExit exit) implements ExitReport {}
 
   /**
-   * The process of a proc that has joined does not answer its host any more, or answers again. The
-   * host repeats the first report while the proc is silent, and the second one when SpawnProc is
-   * repeated. A proc that stays silent is killed.
+   * The process of a joined proc has stopped responding to its host, or is responding again. The
+   * host repeats the first report while the proc is unresponsive, and the second one when SpawnProc
+   * is repeated. A proc that stays unresponsive is killed.
    */
   record ProcResponsiveness(ProcId proc, long start, boolean isResponsive) implements HostReport {}
 
   /** Same as {@link ProcStarted}, for many procs inside the host's own process. */
   record ProcsStarted(ProcStarts procs, String hostNode, long pid) implements HostReport {}
 
-  /** Same as {@link ProcExited}, for many procs that ended in the same way. */
+  /** Same as {@link ProcExited}, for many procs that exited in the same way. */
   record ProcsExited(ProcStarts procs, ProcExit exit) implements ExitReport {}
 
-  /** The end of procs. It must not be lost, because nobody else notices it. */
+  /**
+   * A report that procs have exited. It must not be lost, because nothing else would detect the
+   * exit.
+   */
   sealed interface ExitReport extends HostReport {}
 
   /**
-   * Delivers a report reliably. The answer is an {@link Ack}, as soon as the control plane has
-   * stored what follows from the report. The host repeats this message until then. A repetition
+   * Delivers a report reliably. The reply is an {@link Ack}, as soon as the control plane has
+   * stored the consequences of the report. The host repeats this message until then. A repetition
    * changes nothing.
    */
   record AckRequested(ExitReport report, ActorRef<Ack> replyTo) implements HostReport {}
 
   /**
    * Reports how procs have stopped after a StopProcs. The host may send several of these messages;
-   * each proc is in one of them. The answer is an {@link Ack}. The host waits for it before it
-   * reports that all procs have ended.
+   * each proc is in one of them. The reply is an {@link Ack}. The host waits for it before it
+   * reports that all procs have terminated.
    *
    * @param procs the procs that stopped without any actors running on them
    * @param nodeUid the second part of the procs' incarnations
@@ -73,7 +76,7 @@ public sealed interface HostReport extends SystemMessage {
   record ProcsStopped(
       ProcStarts procs, long nodeUid, List<ProcStopResult> others, ActorRef<Ack> replyTo)
       implements HostReport {
-    /** Returns the same report with another recipient of the answer. */
+    /** Returns a copy with a different {@code replyTo}. */
     public ProcsStopped withReplyTo(ActorRef<Ack> recipient) {
       return new ProcsStopped(procs, nodeUid, others, recipient);
     }

@@ -7,11 +7,11 @@ import io.rankmesh.protocol.host.ProcStarts;
 import java.util.Optional;
 
 /**
- * Answer to JoinLocal.
+ * Reply to JoinLocal.
  *
  * @param joined the procs that were registered
  * @param epoch the epoch of the control plane. Commands carry this epoch or a later one.
- * @param refused the procs that can't join and should end
+ * @param refused the procs that cannot join and should exit
  * @param why the reason for the first refusal; empty when no proc was refused
  */
 public record JoinLocalReply(

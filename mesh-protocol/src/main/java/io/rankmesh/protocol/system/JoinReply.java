@@ -6,13 +6,11 @@ import io.rankmesh.protocol.OfEpoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.ProcId;
 
-/**
- * Answer to Join. The proc ignores an answer whose epoch is older than the newest one it has seen.
- */
+/** Reply to Join. The proc ignores a reply whose epoch is older than the newest one it has seen. */
 public sealed interface JoinReply extends MeshSerializable, OfEpoch {
   /** The proc is registered. Commands carry this epoch or a later one. */
   record Joined(ProcId proc, Epoch epoch) implements JoinReply {}
 
-  /** The proc can't join and should end, for example because another proc has taken its name. */
+  /** The proc cannot join and should exit, for example because another proc has taken its name. */
   record Refused(Refusal refusal, Epoch epoch) implements JoinReply {}
 }

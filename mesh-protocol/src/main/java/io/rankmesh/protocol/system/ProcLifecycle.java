@@ -10,6 +10,6 @@ public enum ProcLifecycle {
   DETACHED,
   /** The proc is supervised and a member of its world. */
   MANAGED_BY_SYSTEM,
-  /** The proc is supervised. The whole system stops when the proc has ended. */
+  /** The proc is supervised. The whole system stops when the proc exits. */
   MANAGING_SYSTEM
 }

@@ -18,7 +18,7 @@ public record ProcSupervisionState(
     ProcAddress address,
     ProcHealth health,
     List<ActorSupervisionEvent> failedActors) {
-  /** Returns true when the proc has completed, or is alive and has no failed actors. */
+  /** Returns true if the proc has completed, or is alive and has no failed actors. */
   public boolean isHealthy() {
     return health instanceof ProcHealth.Completed
         || health instanceof ProcHealth.Alive && failedActors.isEmpty();

@@ -17,7 +17,7 @@ public sealed interface Recovery {
    * evicted if it does not become LIVE again in time.
    *
    * @param maxRestarts maximum number of restarts of one rank within {@code window}; at least 1
-   * @param window period in which restarts are counted; more than zero
+   * @param window period in which restarts are counted; positive
    * @param isJoint whether the loss of a rank restarts all ranks. {@code maxRestarts} then limits
    *     the restarts of the world.
    */

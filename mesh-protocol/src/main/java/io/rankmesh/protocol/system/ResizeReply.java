@@ -4,14 +4,15 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.Refusal;
 import java.util.List;
 
-/** Answer to ResizeWorld. */
+/** Reply to ResizeWorld. */
 public sealed interface ResizeReply extends MeshSerializable {
   /**
    * The world has the requested shape.
    *
-   * @param remaining ranks that still start or end, with their progress; some of them if there are
-   *     many. When it is empty, the resize is complete.
-   * @param failures why ranks have ended that are not restarted, so that the resize can't complete
+   * @param remaining ranks that are still starting or stopping, with their progress; some of them
+   *     if there are many. When it is empty, the resize is complete.
+   * @param failures failures of ranks that are not restarted, which prevent the resize from
+   *     completing
    */
   record Resized(List<String> remaining, List<String> failures) implements ResizeReply {
     /** Limits the size of the message. */

@@ -4,7 +4,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.RankSet;
 
-/** Answer to RestartRanks. */
+/** Reply to RestartRanks. */
 public sealed interface RestartReply extends MeshSerializable {
   /**
    * The ranks are being restarted, or have been restarted by an earlier copy of the request.

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** The scope of a Stop. */
 public sealed interface StopScope {
-  /** Stops these worlds. The system continues to run. */
+  /** Stops these worlds. The system keeps running. */
   record Worlds(List<WorldId> worlds) implements StopScope {
     public Worlds {
       worlds = List.copyOf(worlds);

@@ -46,7 +46,7 @@ public sealed interface SystemMessage extends MeshSerializable
    * A newer incarnation replaces the older one.
    *
    * @param node address of the proc's node
-   * @param member the cluster member that the proc depends on: its own node or, if that is no
+   * @param member the cluster member that the proc depends on: its own node or, if that is not a
    *     member, the node of its host
    * @param pid operating system process id of the proc
    */
@@ -61,7 +61,7 @@ public sealed interface SystemMessage extends MeshSerializable
       ActorRef<ProcMessage> agent,
       ActorRef<JoinReply> replyTo)
       implements SystemMessage {
-    /** Returns the same request with another recipient of the answer. */
+    /** Returns a copy with a different {@code replyTo}. */
     public Join withReplyTo(ActorRef<JoinReply> recipient) {
       return new Join(proc, incarnation, node, member, pid, labels, lifecycle, agent, recipient);
     }
@@ -69,7 +69,7 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Registers many procs inside one host's JVM; replaces one {@link Join} per proc. The host sends
-   * this message, and again as long as one of the procs repeats its Join. The answer is a {@link
+   * this message, and again as long as one of the procs repeats its Join. The reply is a {@link
    * JoinLocalReply}. A repetition has the same effect as a repeated Join.
    *
    * @param nodeUid the second part of the procs' incarnations
@@ -119,16 +119,16 @@ public sealed interface SystemMessage extends MeshSerializable
       implements SystemMessage {}
 
   /**
-   * Requests the state of the matching worlds. Clients send this message and repeat it until it is
-   * answered. The answer is a {@link SystemSnapshot}, which may arrive in several parts.
+   * Requests the state of the matching worlds. Clients send this message and repeat it until they
+   * receive a reply. The reply is a {@link SystemSnapshot}, which may arrive in several parts.
    */
   record Snapshot(SnapshotFilter filter, ActorRef<SystemSnapshot> replyTo)
       implements SystemMessage {}
 
   /**
-   * Stops some worlds, or the whole system. Clients send this message and repeat it until it is
-   * answered with a {@link StopReply}. The answer is sent when every proc has been notified or,
-   * with {@code awaitOutcome}, when the outcome is known.
+   * Stops some worlds, or the whole system. Clients send this message and repeat it until they
+   * receive a {@link StopReply}. The reply is sent when every proc has been notified or, with
+   * {@code awaitOutcome}, when the outcome is known.
    *
    * @param procTimeout how long the actors of a proc may take to stop
    */
@@ -142,13 +142,13 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Restarts ranks, on their hosts or on other ones. Clients send this message and repeat it until
-   * it is answered with a {@link RestartReply}. Their subscription shows when the ranks have joined
-   * again. A repetition changes nothing, because of {@code newestStart}.
+   * they receive a {@link RestartReply}. Their subscription shows when the ranks have rejoined. A
+   * repetition changes nothing, because of {@code newestStart}.
    *
    * @param ranks the ranks to restart; all ranks of a world that restarts jointly are restarted
    * @param newestStart newest start number that the client knows. Ranks with a larger one have been
    *     restarted since.
-   * @param move where the ranks go; empty if they stay on their hosts
+   * @param move the target of a move; empty if they stay on their hosts
    */
   record RestartRanks(
       WorldId world,
@@ -167,7 +167,7 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Begins, observes or cancels the drain of a host: its ranks move to other hosts, then the host
-   * ends. Clients send this message and repeat it until it is answered with a {@link DrainReply}. A
+   * shuts down. Clients send this message and repeat it until they receive a {@link DrainReply}. A
    * repetition changes nothing.
    *
    * @param node address of the host, such as {@code akka://mesh@10.0.0.1:25520} or {@code
@@ -176,22 +176,25 @@ public sealed interface SystemMessage extends MeshSerializable
   record DrainHost(String node, Step step, ActorRef<DrainReply> replyTo) implements SystemMessage {
     /** What to do with the drain. */
     public enum Step {
-      /** Begins the drain. It is refused if a rank can't move. */
+      /** Begins the drain. It is refused if a rank cannot move. */
       BEGIN,
-      /** Begins the drain, or continues it, and stops ranks that can't move. */
+      /** Begins the drain, or continues it, and stops ranks that cannot move. */
       FORCE,
       /** Returns the progress. */
       OBSERVE,
-      /** Ends the drain. The host gets ranks again; those that have moved stay where they are. */
+      /**
+       * Cancels the drain. The host receives ranks again; those that have moved stay where they
+       * are.
+       */
       CANCEL
     }
   }
 
   /**
    * Changes the size of a world's outermost dimension. The last ranks are added or removed. Clients
-   * send this message, and repeat it until it is answered with a {@link ResizeReply}. A repetition
-   * changes nothing. To observe the progress, they send it again with the new shape as {@code
-   * before}, so that a change by another client is not undone.
+   * send this message, and repeat it until they receive a {@link ResizeReply}. A repetition changes
+   * nothing. To observe the progress, they send it again with the new shape as {@code before}, so
+   * that a change by another client is not undone.
    *
    * @param before the shape that the client knows; refused if the world has neither this shape nor
    *     the requested one
@@ -213,9 +216,9 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Requests the address of a proc. A proc sends this message when it has an envelope for a proc
-   * whose address it does not know, and repeats it while the envelope waits. The answer is {@link
-   * MailboxAdminMessage.UpdateAddress} or {@link MailboxAdminMessage.NoSuchProc}. A repetition is
-   * answered again.
+   * whose address it does not know, and repeats it while the envelope waits. The reply is {@link
+   * MailboxAdminMessage.UpdateAddress} or {@link MailboxAdminMessage.NoSuchProc}. Each repetition
+   * gets a reply.
    *
    * @param asker the proc that is notified when the address changes, unless it is in {@code user}
    */
@@ -224,7 +227,7 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Reports that an envelope was returned because the proc was unreachable. Each proc that loses
-   * its route to another one sends this message once. It is not answered. The control plane then
+   * its route to another one sends this message once. There is no reply. The control plane then
    * checks the proc.
    */
   record ReportUnreachable(ProcId proc) implements SystemMessage {}
@@ -238,8 +241,8 @@ public sealed interface SystemMessage extends MeshSerializable
       implements SystemMessage {}
 
   /**
-   * Requests the health of a world's procs. The answer is a {@link WorldSupervisionReply}. A
-   * repetition is answered again.
+   * Requests the health of a world's procs. The reply is a {@link WorldSupervisionReply}. Each
+   * repetition gets a reply.
    */
   record QuerySupervision(WorldId world, ActorRef<WorldSupervisionReply> replyTo)
       implements SystemMessage {}

@@ -4,7 +4,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.topology.WorldId;
 
-/** Answer to UpsertWorld. */
+/** Reply to UpsertWorld. */
 public sealed interface UpsertWorldReply extends MeshSerializable {
   /** The world was created, and its procs are being started. */
   record Accepted(WorldId world) implements UpsertWorldReply {}

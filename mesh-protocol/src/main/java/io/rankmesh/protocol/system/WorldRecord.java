@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The persistent state of a world, from which a new control plane recovers after a take-over. It
+ * The persistent state of a world, from which a new control plane recovers after a takeover. It
  * does not contain what hosts and procs know themselves; they report that again.
  *
  * <p>A majority of the control plane's nodes stores a record before the control plane acts on it or
@@ -26,21 +26,21 @@ public sealed interface WorldRecord extends MeshSerializable {
   WorldId world();
 
   /**
-   * Returns the version of this record. The record of a world with the largest version is valid.
+   * Returns the version of this record. For each world, the record with the highest version wins.
    */
   RecordVersion version();
 
   /**
-   * A world that was created and has not ended.
+   * A world that was created and has not terminated.
    *
    * @param request the request that created the world
    * @param hosts the host of each host rank, in rank order
    * @param starts the newest start number of every scheduled rank
-   * @param moved ranks that run on another host than their number determines
+   * @param moved ranks that run on a host other than the default one for their rank
    * @param restarts ranks that are being stopped to be restarted
    * @param rendezvous where the programs of the world find each other
-   * @param lost the ranks whose newest start has ended
-   * @param deaths ends of ranks that are restarted, in order of time
+   * @param lost the ranks whose newest start has exited
+   * @param deaths losses of ranks that are restarted, in chronological order
    * @param failures the failures since the world was last LIVE
    * @param evictionAt time at which the world is evicted unless it recovers
    */
@@ -66,11 +66,11 @@ public sealed interface WorldRecord extends MeshSerializable {
   }
 
   /**
-   * A world that has ended.
+   * A world that has terminated.
    *
    * @param newestStart procs with this start number or an older one belonged to the world and may
    *     not join
-   * @param at time at which the world ended. The record is kept for a limited time.
+   * @param at time at which the world terminated. The record is kept for a limited time.
    */
   record Ended(RecordVersion version, WorldId world, long newestStart, Instant at)
       implements WorldRecord {}
@@ -94,7 +94,7 @@ public sealed interface WorldRecord extends MeshSerializable {
   /**
    * A host that is being drained.
    *
-   * @param isForced whether ranks that can't move are stopped
+   * @param isForced whether ranks that cannot move are stopped
    */
   record DrainedHost(HostNode host, boolean isForced) {}
 
@@ -102,7 +102,7 @@ public sealed interface WorldRecord extends MeshSerializable {
   record Moved(RankSet ranks, int hostRank) {}
 
   /**
-   * Ranks that are restarted as soon as their newest start has ended.
+   * Ranks that are restarted as soon as their newest start has exited.
    *
    * @param hostRank the host rank to which they move; empty if they stay
    */
@@ -114,7 +114,7 @@ public sealed interface WorldRecord extends MeshSerializable {
   /** Ranks that were lost in the same way. */
   record Lost(RankSet ranks, ProcHealth health) {}
 
-  /** The end of a rank, with the reason as text. */
+  /** The loss of a rank, with the reason as text. */
   record Death(int rank, Instant at, String reason) {}
 
   /**

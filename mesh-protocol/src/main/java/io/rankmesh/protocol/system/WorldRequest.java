@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 /**
  * A user's request for a world.
  *
- * @param id unique id of the request. A repetition keeps it, and is answered again instead of being
- *     refused.
+ * @param id unique id of the request. A repetition keeps it, and gets the original reply instead of
+ *     a refusal.
  * @param procsPerHost number of ranks on each host, at least 1
  * @param labels labels of the world
  * @param procLabels labels of every proc, in addition to those that a proc brings when it joins

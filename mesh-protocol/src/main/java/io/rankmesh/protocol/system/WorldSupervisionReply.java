@@ -4,7 +4,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 
-/** Answer to a query for the health of a world. */
+/** Reply to a query for the health of a world. */
 public sealed interface WorldSupervisionReply extends MeshSerializable {
   /** The world is not supervised because it is unknown or a world of hosts. */
   record NotSupervised(WorldId world) implements WorldSupervisionReply {}

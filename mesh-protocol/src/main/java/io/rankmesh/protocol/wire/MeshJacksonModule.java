@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 public final class MeshJacksonModule extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
-  /** Earlier versions do not find the creators of some records. */
+  /** Earlier Jackson versions do not find the creators of some records. */
   private static final int FIRST_MINOR = 18;
 
   public MeshJacksonModule() {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Splits what one message cannot carry, because the size of a message is limited. */
+/** Splits content that exceeds the size limit of one message. */
 public final class MessageSplitter {
   private MessageSplitter() {}
 

@@ -26,9 +26,9 @@ public final class PayloadCodec {
   }
 
   /**
-   * Serializes a value in the caller's thread.
+   * Serializes a value on the caller's thread.
    *
-   * @throws IllegalArgumentException when no serializer is bound for the class or the serializer
+   * @throws IllegalArgumentException if no serializer is bound for the class or the serializer
    *     fails; names the class
    */
   public Payload encode(Object value) {
@@ -57,7 +57,7 @@ public final class PayloadCodec {
   /**
    * Deserializes a value of the given type.
    *
-   * @throws IllegalArgumentException when the bytes can't be read or contain another type
+   * @throws IllegalArgumentException if the bytes cannot be read or contain another type
    */
   public <T> T decode(Payload payload, Class<T> type) {
     Object value;
@@ -66,7 +66,7 @@ public final class PayloadCodec {
           serialization
               .deserialize(payload.bytes(), payload.serializerId(), manifest(payload, type))
               .get();
-    } catch (Exception | LinkageError e) { // They throw undeclared checked exceptions.
+    } catch (Exception | LinkageError e) { // Akka and Jackson throw undeclared checked exceptions.
       throw new IllegalArgumentException(
           "cannot read a " + type.getName() + ": " + rootCause(e), e);
     }

@@ -21,9 +21,9 @@ import java.util.Set;
 /**
  * Describes the mesh's own messages to Jackson.
  *
- * <p>Refuses null or missing components, unless they are Optional, and nulls in collections. A
- * missing list of a {@link WorldRecord} is empty, because earlier versions have stored records
- * without it.
+ * <p>Rejects null or missing components, unless they are Optional, and nulls in collections. A
+ * missing list of a {@link WorldRecord} is empty, because earlier versions stored records without
+ * it.
  *
  * <p>Adds a {@code "type"} property with the simple name of the record to fields whose type is a
  * sealed interface. The subtypes come from {@link Class#getPermittedSubclasses()}, so no list of

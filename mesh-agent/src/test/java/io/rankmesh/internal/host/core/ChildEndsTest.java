@@ -136,7 +136,7 @@ class ChildEndsTest {
         .containsExactly(
             new HostProc(SERVE0, STARTING, 0, Duration.ofSeconds(3), ""),
             new HostProc(new ProcStart(TRAIN1.proc(), 6), STARTING, 0, Duration.ofSeconds(2), ""),
-            new HostProc(TRAIN0, FAILED, 10, Duration.ofSeconds(5), "was ended by signal 15"),
+            new HostProc(TRAIN0, FAILED, 10, Duration.ofSeconds(5), "was killed by signal 15"),
             new HostProc(
                 TRAIN1, ChildState.STOPPED, 11, Duration.ofSeconds(5), "exited with code 0"));
     assertThat(table.show(NOW.minusSeconds(9))).extracting(HostProc::age).containsOnly(ZERO);

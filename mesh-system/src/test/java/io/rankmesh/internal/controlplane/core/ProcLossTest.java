@@ -196,7 +196,7 @@ class ProcLossTest {
     scene.worlds.procExited(FIRST, scene.startOf(FIRST), exit, scene.now);
 
     assertThat(scene.snapshot(TRAIN).pending().get(0).doing())
-        .startsWith("lost before it joined: it was ended by signal 9")
+        .startsWith("lost before it joined: it was killed by signal 9")
         .endsWith("\n  loading\n  out of memory");
   }
 
