@@ -249,10 +249,7 @@ public final class StackAnalysis {
       case BUSY -> 4;
       case WAITING -> 7;
       case BLOCKED -> 8;
-      case WORKING, IDLE -> {
-        boolean isSuspect = !actor.frames().isEmpty(); // it may hold a lock
-        yield one.hasLongQueue() ? 5 : actor.unanswered().isPresent() ? 6 : isSuspect ? 8 : 10;
-      }
+      case WORKING, IDLE -> one.hasLongQueue() ? 5 : actor.unanswered().isPresent() ? 6 : 10;
     };
   }
 

@@ -236,7 +236,17 @@ class StackAnalysisTest {
   @Test
   @DisplayName("ST-7: a rank that waits for another one is not merged with it")
   void separatesRanksThatWait() {
-    RankActivity both = on(3, 5, actor(State.IDLE, "onFetch", false), 9);
+    Actor owesAReply =
+        new Actor(
+            "trainer",
+            State.IDLE,
+            "Fetch",
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.of("Fetch"));
+    RankActivity both = on(3, 5, owesAReply, 9);
 
     WorldStacks merged =
         StackAnalysis.merge(

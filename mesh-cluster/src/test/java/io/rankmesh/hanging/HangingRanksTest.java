@@ -104,7 +104,11 @@ class HangingRanksTest {
   }
 
   private static List<String> frames(RankActivity one) {
-    return ((Activity.Actor) one.activity()).frames();
+    return actor(one).frames();
+  }
+
+  private static Activity.Actor actor(RankActivity one) {
+    return (Activity.Actor) one.activity();
   }
 
   @Test
@@ -144,14 +148,19 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: an idle rank that may keep the permit of a semaphore comes with its lines")
+  @DisplayName("ST-1: an idle rank that keeps the permit of a semaphore comes first")
   void namesTheRankThatKeepsAPermit() {
-    RankActivity first =
-        first(
-            Way.FORGOTTEN_PERMIT,
-            actor -> actor.state() == State.IDLE && !actor.frames().isEmpty());
-
-    assertThat(frames(first)).singleElement().asString().startsWith("Hanging.java:");
+    Waiting.untilAsserted(
+        () ->
+            assertThat(stacks(spec(Way.FORGOTTEN_PERMIT)).activities())
+                .filteredOn(one -> one.activity() instanceof Activity.Actor)
+                .satisfiesExactly(
+                    first -> {
+                      assertThat(first.ranks()).isEqualTo(CULPRIT_ONLY);
+                      assertThat(actor(first).state()).isEqualTo(State.IDLE);
+                      assertThat(actor(first).message()).isEqualTo("Step");
+                    },
+                    others -> assertThat(actor(others).state()).isEqualTo(State.WAITING)));
   }
 
   @Test
@@ -221,7 +230,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-2: a rank that never answers is named with the lines that handle the question")
+  @DisplayName("ST-2: a rank that never replies is named with the type of the request")
   void namesTheRankThatDoesNotAnswer() {
     Waiting.until(
         "the answers of the others",
@@ -233,7 +242,7 @@ class HangingRanksTest {
     List<AskProgress> open =
         stacks(spec(Way.ANSWER)).asks().stream().filter(AskProgress::isOpen).toList();
 
-    assertThat(frames(first)).singleElement().asString().startsWith("Hanging.java:");
+    assertThat(actor(first).unanswered()).contains("Step");
     assertThat(open).singleElement().extracting(AskProgress::missing).isEqualTo(CULPRIT_ONLY);
     assertThat(open.get(0).asked()).isEqualTo(8);
   }

@@ -135,7 +135,7 @@ public final class StacksReport {
               who,
               doing(thread.state()),
               waiting(thread.waitsFor(), thread.blocksOthers()),
-              frames(thread.frames(), "at "));
+              frames(thread.frames()));
     }
     return count + (count == 1 ? " rank   " : " ranks  ") + who + doing(one);
   }
@@ -217,12 +217,7 @@ public final class StacksReport {
     return String.join(", ", parts)
         + waiting(actor.waitsFor(), actor.blocksOthers())
         + answers(one, actor)
-        + frames(actor.frames(), isIdle && !isStack(actor) ? "handled at " : "at ");
-  }
-
-  /** The lines that handle a message have no class and method, unlike the frames of a stack. */
-  private static boolean isStack(Activity.Actor actor) {
-    return actor.frames().stream().anyMatch(frame -> frame.endsWith(")"));
+        + frames(actor.frames());
   }
 
   private static String doing(State state) {
@@ -240,10 +235,10 @@ public final class StacksReport {
         + waitsFor.map(lock -> "\n    waits for " + lock).orElse("");
   }
 
-  private String frames(List<String> frames, String prefix) {
+  private String frames(List<String> frames) {
     StringBuilder text = new StringBuilder();
     int shown = full ? frames.size() : Math.min(frames.size(), FRAMES);
-    frames.subList(0, shown).forEach(frame -> text.append("\n    ").append(prefix).append(frame));
+    frames.subList(0, shown).forEach(frame -> text.append("\n    at ").append(frame));
     if (shown < frames.size()) {
       text.append("\n    and ").append(frames.size() - shown).append(" more; see --full");
     }

@@ -27,9 +27,7 @@ public sealed interface Activity {
    * An actor.
    *
    * @param message type of the message that it is handling or handled last; empty before the first
-   * @param frames innermost frame, then those of the user's code. For an idle actor that owes a
-   *     reply, has a long queue, or may hold a lock that others wait for, the source lines that
-   *     handle the message, if known.
+   * @param frames innermost frame, then those of the user's code; empty for an idle actor
    * @param waitsFor the lock or condition that its thread waits for, and who holds the lock
    * @param lockedBy the actor that holds this lock, if known for certain
    * @param blocksOthers whether it holds a lock that other threads wait for

@@ -61,17 +61,11 @@ public final class StackReader {
   /** Threads with a lock that actors wait for, and when the first of these became busy. */
   private final Map<Long, Long> holders = new HashMap<>();
 
-  /**
-   * Whether an actor waits for a semaphore, latch or read lock, which an idle one may have taken.
-   */
-  private boolean isHolderUnknown;
-
   private final List<RankActivity> ranksWithoutActors = new ArrayList<>();
   private final ActorClasses classes = new ActorClasses();
   private final ActorClasses classesOfOthers = new ActorClasses(); // of other worlds
   private boolean othersHaveBusyChildren; // actors outside the requested ranks
 
-  private final MessageHandlers handlers = new MessageHandlers();
   private final long now;
 
   private record Seen(GuardedActor actor, Observation observed, int rank) {}
@@ -126,9 +120,7 @@ public final class StackReader {
     for (Seen seen : actors) {
       if (isStuck(seen)) {
         long since = seen.observed().since();
-        Optional<ThreadInfo> thread = thread(seen);
-        thread.ifPresent(info -> holders.merge(info.getLockOwnerId(), since, Math::min));
-        isHolderUnknown |= thread.filter(StackReader::waitsForAnyThread).isPresent();
+        thread(seen).ifPresent(info -> holders.merge(info.getLockOwnerId(), since, Math::min));
       }
     }
     List<RankActivity> all = new ArrayList<>();
@@ -143,15 +135,6 @@ public final class StackReader {
     return seen.observed().isBusy() && now - seen.observed().since() >= LONG_NANOS;
   }
 
-  /**
-   * Returns whether the thread waits for a lock of which the JVM does not know who has taken it.
-   */
-  private static boolean waitsForAnyThread(ThreadInfo thread) {
-    return state(thread) == State.WAITING
-        && thread.getLockInfo() != null
-        && thread.getLockInfo().getClassName().endsWith("Sync"); // all locks but not futures
-  }
-
   /** Returns the thread of an actor that still handles the same message as before the dump. */
   private Optional<ThreadInfo> thread(Seen seen) {
     Observation observed = seen.observed();
@@ -162,8 +145,7 @@ public final class StackReader {
 
   private RankActivity activity(Seen seen) {
     Observation observed = seen.observed();
-    Optional<Cell> cell = cell(seen.actor().ref());
-    int messages = cell.map(Cell::numberOfMessages).orElse(0);
+    int messages = cell(seen.actor().ref()).map(Cell::numberOfMessages).orElse(0);
     Duration time = Duration.ofNanos(Math.max(0, now - observed.since()));
     String name = seen.actor().id().name();
     String message = observed.message().map(Class::getSimpleName).orElse("");
@@ -183,27 +165,21 @@ public final class StackReader {
               thread.filter(info -> holders.containsKey(info.getThreadId())).isPresent(),
               question);
     } else {
-      List<String> place =
-          messages >= RankActivity.LONG_QUEUE || owed.isPresent() || isHolderUnknown
-              ? place(seen, cell, messages == 0 ? question.orElse(message) : message)
-              : List.of();
+      List<String> frames =
+          messages >= RankActivity.LONG_QUEUE || owed.isPresent() ? frames(seen) : List.of();
       State state = observed.isBusy() ? State.WORKING : State.IDLE;
       activity =
           new Activity.Actor(
-              name, state, message, place, Optional.empty(), Optional.empty(), false, question);
+              name, state, message, frames, Optional.empty(), Optional.empty(), false, question);
       time = owed.map(AskProgress::age).orElse(time);
     }
     return new RankActivity(
         RankSet.range(seen.rank(), seen.rank() + 1), activity, time, time, messages, messages);
   }
 
-  /** Returns the stack of an actor, or the lines that handle a message if it is idle. */
-  private List<String> place(Seen seen, Optional<Cell> cell, String message) {
-    List<String> frames =
-        thread(seen).map(thread -> UserCode.frames(thread.getStackTrace())).orElse(List.of());
-    return frames.isEmpty() && cell.isPresent() && cell.get() instanceof ActorCell actor
-        ? handlers.find(actor.actor(), seen.actor().messages(), message).stream().toList()
-        : frames;
+  /** Returns the stack of an actor; empty if it is idle. */
+  private List<String> frames(Seen seen) {
+    return thread(seen).map(thread -> UserCode.frames(thread.getStackTrace())).orElse(List.of());
   }
 
   /**
