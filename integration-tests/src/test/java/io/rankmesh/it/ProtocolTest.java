@@ -42,13 +42,6 @@ class ProtocolTest {
   private static final String REMOVED = "- ";
   private static final String ROOT = "io.rankmesh.";
 
-  /**
-   * Removed messages between a host and its own JVM procs, which always have the same version. They
-   * may change without a new protocol.
-   */
-  private static final List<String> WITHIN_A_HOST =
-      List.of("protocol.host.HostMessage$ProcAlive", "protocol.proc.ProcMessage$Heartbeat");
-
   /** Messages with a format of their own, in which all properties are required. */
   private static final String LINK = "internal.link.";
 
@@ -177,7 +170,6 @@ class ProtocolTest {
   /** Returns the changes that make nodes with these messages refuse those of the others. */
   private static List<String> incompatible(Set<String> before, Set<String> now) {
     return changes(before, now).stream()
-        .filter(change -> WITHIN_A_HOST.stream().noneMatch(change::contains))
         .filter(
             change -> {
               String line = change.substring(NEW.length());

@@ -23,7 +23,6 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.ChildProcess;
-import io.rankmesh.internal.process.HeartbeatSocket;
 import io.rankmesh.internal.process.JvmCommand;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.process.OutputLog;
@@ -74,7 +73,6 @@ final class ChildLauncher {
   private final ProgramLauncher programs;
   private final ProcArchive archive;
   private final ProcConfig config;
-  private final HeartbeatSocket heartbeats;
   private final LeasedProcs leased;
   private final StartTurns turns;
   private final SpareProcs spares;
@@ -82,18 +80,15 @@ final class ChildLauncher {
 
   /**
    * @param controlPlane the {@link ControlPlaneBatcher}
-   * @param heartbeats receives the heartbeats of the JVMs
    */
   ChildLauncher(
       ActorContext<Command> context,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
-      HeartbeatSocket heartbeats,
       LeasedProcs leased) {
     this.context = context;
     this.setup = setup;
     this.controlPlane = controlPlane;
-    this.heartbeats = heartbeats;
     this.leased = leased;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.processes =
@@ -358,7 +353,6 @@ final class ChildLauncher {
       throws IOException {
     JvmCommand jvm = setup.settings().jvmCommand(setup.procMain());
     variables.put(ProcConfig.FILE, config.file().toString());
-    variables.put(HeartbeatSocket.VARIABLE, heartbeats.address());
     return new ArrayList<>(
         jvm.with(archive.now(jvm)).with(template.jars()).command(template.environment().options()));
   }
@@ -401,7 +395,6 @@ final class ChildLauncher {
             (launched, failure) -> {
               processes.close();
               config.close();
-              heartbeats.close();
             });
   }
 }

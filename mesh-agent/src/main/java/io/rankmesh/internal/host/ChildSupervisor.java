@@ -32,7 +32,6 @@ import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.SpawnPlanner;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.proc.agent.ProcAgent;
-import io.rankmesh.internal.process.HeartbeatSocket;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Refusal;
@@ -126,17 +125,12 @@ final class ChildSupervisor {
     this.logs = logs;
     this.controlPlane = controlPlane;
     this.rejoins = rejoins;
-    HeartbeatSocket heartbeats = new HeartbeatSocket();
     this.leased = new LeasedProcs(timers, setup, controlPlane.narrow(), this::onLeaseExpired);
-    this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), heartbeats, leased);
+    this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), leased);
     this.stacks = new HostStacks(context.getSystem(), context.getExecutionContext());
     this.monitor =
         new ProcMonitor(
-            timers,
-            setup.detection(),
-            controlPlane.narrow(),
-            heartbeats,
-            proc -> end(proc, Step.KILLED));
+            timers, setup.detection(), controlPlane.narrow(), proc -> end(proc, Step.KILLED));
   }
 
   /**

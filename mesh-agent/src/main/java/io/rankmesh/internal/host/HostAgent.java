@@ -9,6 +9,8 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.remote.PriorityMessage;
+import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination.Step;
@@ -111,6 +113,16 @@ public final class HostAgent {
   /** The next heartbeats to JVM procs are due. */
   record NextHeartbeat() implements Command {}
 
+  /**
+   * The heartbeat of a JVM proc, sent for each request that the proc reads from its pipe. There is
+   * no reply. A lost or repeated heartbeat has no effect if the next ones arrive.
+   *
+   * <p>Send it to an actor selection. Artery then puts a {@link PriorityMessage} on its control
+   * stream, as it does with the heartbeats of Akka Cluster, so that user messages can neither delay
+   * nor displace it.
+   */
+  public record Heartbeat(ProcStart proc) implements Command, MeshSerializable, PriorityMessage {}
+
   /** The next check of the lease is due. */
   record CheckLease() implements Command {}
 
@@ -184,9 +196,15 @@ public final class HostAgent {
               children.monitor().beat();
               return Behaviors.same();
             })
+        .onMessage(Heartbeat.class, this::onHeartbeat)
         .onMessage(NotifyAgain.class, rejoins::onNotifyAgain)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
+  }
+
+  private Behavior<Command> onHeartbeat(Heartbeat heartbeat) {
+    children.monitor().onHeartbeat(heartbeat.proc());
+    return Behaviors.same();
   }
 
   private Behavior<Command> onReceived(HostMessage message) {

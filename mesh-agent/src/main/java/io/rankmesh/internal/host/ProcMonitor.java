@@ -7,7 +7,6 @@ import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.HostAgent.NextHeartbeat;
 import io.rankmesh.internal.host.core.Heartbeats;
 import io.rankmesh.internal.process.ChildProcess;
-import io.rankmesh.internal.process.HeartbeatSocket;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcStart;
@@ -27,25 +26,21 @@ final class ProcMonitor {
   private final FailureDetection detection;
   private final ActorRef<SystemMessage> controlPlane;
   private final Consumer<ProcStart> kill;
-  private final HeartbeatSocket socket;
   private final Heartbeats heartbeats;
   private final Map<ProcStart, ChildProcess> procs = new HashMap<>();
   private final Set<ProcStart> killed = new HashSet<>();
 
   /**
-   * @param socket receives the answers of the procs
    * @param kill ends a proc that stays silent
    */
   ProcMonitor(
       TimerScheduler<Command> timers,
       FailureDetection detection,
       ActorRef<SystemMessage> controlPlane,
-      HeartbeatSocket socket,
       Consumer<ProcStart> kill) {
     this.timers = timers;
     this.detection = detection;
     this.controlPlane = controlPlane;
-    this.socket = socket;
     this.kill = kill;
     long interval = detection.interval().toNanos();
     this.heartbeats =
@@ -70,14 +65,13 @@ final class ProcMonitor {
     }
   }
 
+  void onHeartbeat(ProcStart proc) {
+    if (heartbeats.answered(proc)) {
+      report(proc, true);
+    }
+  }
+
   void beat() {
-    Set<Long> answered = socket.takeReceived();
-    procs.forEach(
-        (proc, process) -> {
-          if (answered.contains(process.pid()) && heartbeats.answered(proc)) {
-            report(proc, true);
-          }
-        });
     Heartbeats.Silent silent = heartbeats.next();
     silent.unreachable().forEach(proc -> report(proc, false));
     for (ProcStart proc : silent.lost()) {

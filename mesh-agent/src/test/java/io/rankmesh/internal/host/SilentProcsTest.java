@@ -7,23 +7,17 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** JVM procs that answer the heartbeats of their host, or do not. */
 class SilentProcsTest extends HostTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
   private static final ProcStart PROC = TestHost.proc(TRAIN, 0);
   private static final Duration UNREACHABLE = Duration.ofMillis(30);
-
-  @TempDir Path directory;
 
   @Override
   @BeforeEach
@@ -32,16 +26,9 @@ class SilentProcsTest extends HostTest {
   /** Starts a proc that has joined. */
   private void start(Duration lostAfter) {
     host = new TestHost(kit, new FailureDetection(UNREACHABLE, lostAfter));
-    List<String> options =
-        List.of("-D" + HelloProc.STAYS + "=true", "-D" + HelloProc.ANSWERS + "=" + answers());
-    host.spawn(new Environment.Jvm(options), TRAIN, 0);
+    host.spawn(new Environment.Jvm(List.of("-D" + HelloProc.STAYS + "=true")), TRAIN, 0);
     host.starts.receiveMessage();
     host.ready(PROC);
-  }
-
-  /** The proc answers while this file exists. */
-  private Path answers() {
-    return directory.resolve("answers");
   }
 
   @Test
@@ -59,11 +46,11 @@ class SilentProcsTest extends HostTest {
 
   @Test
   @DisplayName("HA-12: a proc that answers again is reachable again")
-  void aProcRecovers() throws IOException {
+  void aProcRecovers() {
     start(TestHost.LONG);
     host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
 
-    Files.createFile(answers());
+    host.agent.<Object>unsafeUpcast().tell(new HostAgent.Heartbeat(PROC));
 
     ProcResponsiveness last = host.answers.receiveMessage();
     while (!last.isResponsive()) { // repeated while the proc is silent

@@ -1,12 +1,12 @@
 package io.rankmesh.internal.launch;
 
+import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.host.HostAgent;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.process.HeartbeatSocket;
 import io.rankmesh.internal.process.JvmCommand;
 import io.rankmesh.internal.process.ParentWatch;
 import io.rankmesh.internal.process.ProcConfig;
@@ -15,15 +15,14 @@ import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.topology.ProcStart;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -60,10 +59,11 @@ public final class ProcMain {
    * archive passes {@value JvmCommand#WARM_UP}. With {@value JvmCommand#SPARE}, the settings arrive
    * later.
    */
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) {
     CompletableFuture<Map<String, String>> variables = new CompletableFuture<>();
-    AtomicReference<Runnable> answer = new AtomicReference<>(() -> {});
-    ParentWatch.listen(new FileInputStream(FileDescriptor.in), new HostListener(variables, answer));
+    AtomicReference<Runnable> sendHeartbeat = new AtomicReference<>(() -> {});
+    ParentWatch.listen(
+        new FileInputStream(FileDescriptor.in), new HostListener(variables, sendHeartbeat));
     System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages
     if (List.of(args).equals(List.of(JvmCommand.WARM_UP))) {
       System.exit(warmUp());
@@ -75,15 +75,14 @@ public final class ProcMain {
         variables.complete(System.getenv());
       }
       ClusterNode host = ProcEnvironment.host(System.getenv());
-      HeartbeatSocket.Sender heartbeat = HeartbeatSocket.sender(System.getenv());
       ActorSystem<Void> system = start(host);
       ActorRef<HostMessage> hostAgent = NodeActors.hostAgent(system, host.address());
       if (isSpare) {
         ProcNode.rehearse(system, host).thenRun(() -> hostAgent.tell(new HostMessage.SpareReady()));
       }
-      ActorRef<ProcMessage> agent = run(system, ProcEnvironment.from(variables.join()));
-      Executor dispatcher = system.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER);
-      answer.set(() -> dispatcher.execute(heartbeat::send));
+      ProcEnvironment environment = ProcEnvironment.from(variables.join());
+      sendHeartbeat.set(heartbeatSender(system, hostAgent, environment));
+      run(system, environment);
     } catch (IllegalArgumentException e) {
       System.err.println("proc: " + e.getMessage() + "; this program is started by a mesh host");
       System.exit(FAILED);
@@ -93,14 +92,14 @@ public final class ProcMain {
   /**
    * Ends this JVM with its host, and receives the identity of a spare.
    *
-   * @param answer lets the agent answer the host
+   * @param sendHeartbeat sends a heartbeat to the host
    */
   private record HostListener(
-      CompletableFuture<Map<String, String>> variables, AtomicReference<Runnable> answer)
+      CompletableFuture<Map<String, String>> variables, AtomicReference<Runnable> sendHeartbeat)
       implements ParentWatch.Listener {
     @Override
     public void onHeartbeatRequest() {
-      answer.get().run();
+      sendHeartbeat.get().run();
     }
 
     @Override
@@ -139,7 +138,15 @@ public final class ProcMain {
     }
   }
 
-  private static ActorRef<ProcMessage> run(ActorSystem<Void> system, ProcEnvironment environment) {
+  private static Runnable heartbeatSender(
+      ActorSystem<?> system, ActorRef<HostMessage> hostAgent, ProcEnvironment environment) {
+    ActorSelection host = system.classicSystem().actorSelection(hostAgent.path());
+    HostAgent.Heartbeat heartbeat =
+        new HostAgent.Heartbeat(new ProcStart(environment.proc(), environment.start()));
+    return () -> host.tell(heartbeat, akka.actor.ActorRef.noSender());
+  }
+
+  private static void run(ActorSystem<Void> system, ProcEnvironment environment) {
     environment.variables().forEach(System::setProperty);
     CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     NodeEnd end = NodeEnd.of(system, Duration.ofSeconds(END_S));
@@ -160,7 +167,6 @@ public final class ProcMain {
           agent.tell(new ResourceMessage.StopAll("its process received a signal"));
           end.whenOver().toCompletableFuture().join();
         });
-    return agent;
   }
 
   /** Actors that do not stop keep an ActorSystem from terminating. Halting the JVM ends them. */
