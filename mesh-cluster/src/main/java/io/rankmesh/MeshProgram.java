@@ -13,7 +13,6 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.ClusterEntry;
 import io.rankmesh.internal.launch.NodeEnd;
-import io.rankmesh.internal.launch.WarmUp;
 import io.rankmesh.internal.membership.SeedDiagnosis;
 import io.rankmesh.internal.process.ParentWatch;
 import java.net.BindException;
@@ -167,15 +166,6 @@ public final class MeshProgram {
       Runtime.getRuntime().halt(code);
     }
     return OptionalInt.of(code);
-  }
-
-  /**
-   * Runs a proc in this JVM, from its start to its end, beside a control plane. Blocks until both
-   * have ended. Call this method in a JVM with {@code -XX:ArchiveClassesAtExit}, so that the
-   * archive has the classes of JVM procs.
-   */
-  public static void warmUp() {
-    WarmUp.run();
   }
 
   /**

@@ -2,7 +2,6 @@ package io.rankmesh.cli;
 
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
-import io.rankmesh.MeshProgram;
 import io.rankmesh.TlsKeys;
 import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ClassPath;
@@ -43,7 +42,6 @@ final class WarmUpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    MeshProgram.warmUp();
     // The user's keys must not become part of a container image.
     System.setProperty(TlsOptions.SETTING, TlsKeys.temporary().directory().toString());
     ConfigFactory.invalidateCaches();

@@ -61,9 +61,7 @@ public final class Distribution {
     if (directory.equals(directory())) {
       return mesh();
     }
-    List<String> command = java(directory, "-Xshare:auto");
-    command.add(command.size() - 3, "-Dmesh.host.jvm.shared-archive=");
-    return command;
+    return java(directory, "-Xshare:auto");
   }
 
   /** Returns the JVM options that give a program the timeouts of this JVM. */

@@ -26,7 +26,6 @@ import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.JvmCommand;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.internal.process.OutputLog;
-import io.rankmesh.internal.process.ProcArchive;
 import io.rankmesh.internal.process.ProcConfig;
 import io.rankmesh.internal.process.ProcEnvironment;
 import io.rankmesh.internal.process.ProcLauncher;
@@ -71,7 +70,6 @@ final class ChildLauncher {
   private final ActorRef<SystemMessage> controlPlane;
   private final ProcLauncher processes;
   private final ProgramLauncher programs;
-  private final ProcArchive archive;
   private final ProcConfig config;
   private final LeasedProcs leased;
   private final StartTurns turns;
@@ -99,7 +97,6 @@ final class ChildLauncher {
             setup.settings().orphanGrace());
     String address = AddressFromURIString.parse(setup.node()).host().get();
     this.programs = new ProgramLauncher(processes, address, blocking);
-    this.archive = new ProcArchive(setup.settings().sharedArchive(), blocking, setup.clock());
     this.turns = new StartTurns(setup.settings().concurrentStarts());
     this.config = new ProcConfig(context.getSystem().settings().config());
     this.spares =
@@ -353,8 +350,7 @@ final class ChildLauncher {
       throws IOException {
     JvmCommand jvm = setup.settings().jvmCommand(setup.procMain());
     variables.put(ProcConfig.FILE, config.file().toString());
-    return new ArrayList<>(
-        jvm.with(archive.now(jvm)).with(template.jars()).command(template.environment().options()));
+    return new ArrayList<>(jvm.with(template.jars()).command(template.environment().options()));
   }
 
   private ClusterNode host() {
@@ -381,7 +377,6 @@ final class ChildLauncher {
    * launched. The guard of the launcher kills processes that ignore the termination.
    */
   void close(Collection<RunningChild> running) {
-    archive.close();
     spares.close();
     List<CompletableFuture<?>> launches = new ArrayList<>();
     for (RunningChild child : running) {

@@ -2,9 +2,10 @@ package io.rankmesh.internal.host;
 
 import com.typesafe.config.Config;
 import io.rankmesh.internal.process.JvmCommand;
-import io.rankmesh.internal.process.ProcArchive;
 import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.topology.Labels;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import java.util.Optional;
  * @param jvmOptions options of every JVM proc
  * @param concurrentStarts maximum number of JVM procs that start at the same time
  * @param spareProcs number of JVMs that are kept for the next procs
- * @param sharedArchive source of the class-data archive for JVM procs
+ * @param sharedArchive class data archive of JVM procs
  */
 public record HostSettings(
     Duration terminateAfter,
@@ -40,7 +41,7 @@ public record HostSettings(
     List<String> jvmOptions,
     int concurrentStarts,
     int spareProcs,
-    ProcArchive.Source sharedArchive) {
+    Optional<Path> sharedArchive) {
   /**
    * Reads {@code mesh.host}.
    *
@@ -62,19 +63,16 @@ public record HostSettings(
         in.texts("jvm.options"),
         concurrentStarts(in.integer("jvm.concurrent-starts", 0, 10_000)),
         in.integer("spare-procs", 0, 1_000),
-        ProcArchive.Source.parse(
-            in.text("jvm.shared-archive"), in.text("jvm.shared-archive-directory")));
+        Optional.of(in.text("jvm.shared-archive")).filter(file -> !file.isEmpty()).map(Path::of));
   }
 
   private static int concurrentStarts(int configured) {
     return configured == 0 ? Runtime.getRuntime().availableProcessors() : configured;
   }
 
-  /**
-   * Returns the command that runs {@code mainClass} as a proc on this JVM's class path, without a
-   * class-data archive.
-   */
+  /** Returns the command that runs {@code mainClass} as a proc on this JVM's class path. */
   JvmCommand jvmCommand(String mainClass) {
-    return JvmCommand.ofThisJvm(mainClass, jvmOptions, Optional.empty());
+    // If the file is missing, JDK 17 does not use its own default archive either.
+    return JvmCommand.ofThisJvm(mainClass, jvmOptions, sharedArchive.filter(Files::isRegularFile));
   }
 }

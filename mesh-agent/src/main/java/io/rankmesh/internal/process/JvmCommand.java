@@ -33,12 +33,6 @@ public record JvmCommand(
   /** First Java version that prints a warning about Akka's memory access. */
   private static final int UNSAFE_WARNS_SINCE = 24;
 
-  /**
-   * Argument with which a proc's main class only runs the start-up steps of a proc once. The
-   * classes that are loaded in this run are written to an archive.
-   */
-  public static final String WARM_UP = "warm-up";
-
   /** Argument with which a proc's main class starts, and then waits until it becomes a proc. */
   public static final String SPARE = "spare";
 
@@ -47,8 +41,6 @@ public record JvmCommand(
       Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")
           .map(name -> System.getenv().getOrDefault(name, ""))
           .toList();
-
-  private static final Path NICE = Path.of("/usr/bin/nice");
 
   /** A JVM that can't start prints the reason to stdout by default, but exits report stderr. */
   private static final String ERRORS_TO_STDERR = "-XX:+DisplayVMOutputToStderr";
@@ -113,58 +105,22 @@ public record JvmCommand(
     return new JvmCommand(javaHome, all, mainClass, options, cdsArchive);
   }
 
-  /** Returns the same command with this archive, or without one. */
-  public JvmCommand with(Optional<Path> archive) {
-    return new JvmCommand(javaHome, classPath, mainClass, options, archive);
-  }
-
-  /**
-   * Returns the command line that writes an archive instead of running a proc. The archive fits the
-   * processes that {@link #command} starts. The JVM runs with little memory and, if {@code nice} is
-   * installed, at the lowest priority.
-   *
-   * @param archive file to write; complete only if the JVM exits with 0, and possibly missing even
-   *     then
-   */
-  public List<String> archiving(Path archive) {
-    List<String> command = new ArrayList<>();
-    if (Files.isExecutable(NICE)) {
-      command.addAll(List.of(NICE.toString(), "-n", "19"));
-    }
-    command.addAll(
-        with(Optional.empty())
-            .command(
-                List.of(
-                    "-XX:ArchiveClassesAtExit=" + archive,
-                    "-Xlog:cds*=off",
-                    "-Xms16m",
-                    "-XX:-AlwaysPreTouch",
-                    "-XX:TieredStopAtLevel=1")));
-    command.add(WARM_UP);
-    return List.copyOf(command);
-  }
-
   /**
    * Starts a process. If it is a JVM and one of its arguments is too long for the system, such as a
    * class path with a thousand jars, the JVM reads its arguments from a temporary file.
    */
   static Process start(ProcessBuilder builder) throws IOException {
     List<String> command = builder.command();
-    int java = 0;
-    while (java < command.size() && !command.get(java).endsWith("/bin/java")) {
-      java++; // a JVM can run with nice
-    }
-    if (java == command.size() || command.stream().noneMatch(JvmCommand::isTooLong)) {
+    if (!command.get(0).endsWith("/bin/java")
+        || command.stream().noneMatch(JvmCommand::isTooLong)) {
       return builder.start();
     }
     Path file = Files.createTempFile("rankmesh-", ".args"); // only the user has access
     boolean started = false;
     try {
-      List<String> arguments = command.subList(java + 1, command.size());
+      List<String> arguments = command.subList(1, command.size());
       Files.write(file, arguments.stream().map(JvmCommand::quoted).toList(), NATIVE);
-      List<String> all = new ArrayList<>(command.subList(0, java + 1));
-      all.add("@" + file);
-      Process process = builder.command(all).start();
+      Process process = builder.command(command.get(0), "@" + file).start();
       process.onExit().thenRun(() -> file.toFile().delete());
       started = true;
       return process;
@@ -187,7 +143,7 @@ public record JvmCommand(
    * Returns the options with which a JVM uses an archive, and silently ignores one that does not
    * fit.
    */
-  public static List<String> archiveOptions(Path archive) {
+  private static List<String> archiveOptions(Path archive) {
     // Measured on JDK 17 and 25 with archives for another JDK, jar or heap option, and with
     // garbage. JDK 25 logs warnings and errors under the tags cds and cds+dynamic, JDK 17 under
     // cds+dynamic. The star includes every other combination with the tag.

@@ -42,7 +42,7 @@ public final class ManifestClassPath {
    *
    * @throws IOException if the jar cannot be read or names a file that is not a path
    */
-  public static List<Path> of(Path jar) throws IOException {
+  private static List<Path> of(Path jar) throws IOException {
     List<Path> files = new ArrayList<>();
     for (String name : names(jar)) {
       try {

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.internal.process.ProcArchive.Source;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,7 @@ class HostSettingsTest {
                 List.of("-Xms16m", "-Xss512k", "-XX:+UseSerialGC", "-XX:CompileThresholdScaling=4"),
                 Runtime.getRuntime().availableProcessors(),
                 0,
-                Source.parse("auto", "")));
+                Optional.empty()));
   }
 
   @Test
@@ -60,7 +60,7 @@ class HostSettingsTest {
                 List.of("-Xmx1g"),
                 3,
                 2,
-                new Source.At(Path.of("/tmp/mesh.jsa"))));
+                Optional.of(Path.of("/tmp/mesh.jsa"))));
   }
 
   @ParameterizedTest
@@ -101,7 +101,7 @@ class HostSettingsTest {
             List.of("-Xmx1g"),
             1,
             0,
-            new Source.None());
+            Optional.empty());
 
     assertThat(settings.jvmCommand("com.example.Main").command(List.of("-Dworld=1")))
         .containsSubsequence(

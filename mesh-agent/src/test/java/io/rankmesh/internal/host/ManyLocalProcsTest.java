@@ -14,7 +14,6 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.process.ProcArchive.Source;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
@@ -88,7 +87,7 @@ class ManyLocalProcsTest {
                 List.of(),
                 1,
                 0,
-                new Source.None()),
+                Optional.empty()),
             TestHost.DETECTION,
             () -> HostLease.UNLIMITED,
             ProcSettings.from(kit.system().settings().config()),

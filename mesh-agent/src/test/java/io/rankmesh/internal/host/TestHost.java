@@ -16,7 +16,6 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.OutputSink;
-import io.rankmesh.internal.process.ProcArchive.Source;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
@@ -146,7 +145,7 @@ final class TestHost implements AutoCloseable {
                 List.of("-XX:TieredStopAtLevel=1"),
                 CONCURRENT_STARTS,
                 0,
-                new Source.None()),
+                Optional.empty()),
             detection,
             lease,
             ProcSettings.from(kit.system().settings().config()),

@@ -24,21 +24,16 @@ class ArchiveOnThisJdkTest {
   @Test
   void aProcLoadsItsClassesFromTheArchive(@TempDir Path directory) throws Exception {
     Path javaHome = Path.of(System.getProperty("java.home"));
-    JvmCommand command =
-        new JvmCommand(
-            javaHome,
-            jarOf(Idle.class, directory).toString(),
-            Idle.class.getName(),
-            List.of("-Xms16m", "-Xss512k", "-XX:+UseSerialGC"),
-            Optional.empty());
+    String jar = jarOf(Idle.class, directory).toString();
     Path archive = directory.resolve("archive.jsa");
+    List<String> dump =
+        new JvmCommand(javaHome, jar, Idle.class.getName(), List.of(), Optional.empty())
+            .command(List.of("-XX:ArchiveClassesAtExit=" + archive));
+    List<String> proc =
+        new JvmCommand(javaHome, jar, Idle.class.getName(), List.of(), Optional.of(archive))
+            .command(List.of("-Xlog:class+load"));
     try (Children children = new Children()) {
-      List<String> making = command.archiving(archive);
-      int java = making.indexOf(javaHome.resolve("bin/java").toString());
-      // Without nice, which would take minutes on a busy machine.
-      assertThat(run(children, making.subList(java, making.size())).isClean()).isTrue();
-
-      List<String> proc = command.with(Optional.of(archive)).command(List.of("-Xlog:class+load"));
+      assertThat(run(children, dump).isClean()).isTrue();
       assertThat(run(children, proc).isClean()).isTrue();
 
       assertThat(children.stdout())

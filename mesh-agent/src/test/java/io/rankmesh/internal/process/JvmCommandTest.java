@@ -80,19 +80,6 @@ class JvmCommandTest {
   }
 
   @Test
-  void makesAnArchiveWithTheOptionsOfTheMesh() {
-    JvmCommand jvm =
-        new JvmCommand(
-            Path.of("/jdk"), "a.jar", "Main", List.of("-Xms8g"), Optional.of(Path.of("/p.jsa")));
-
-    assertThat(jvm.archiving(Path.of("/new.jsa")))
-        .containsSubsequence(
-            "/jdk/bin/java", "-Xms8g", "-XX:ArchiveClassesAtExit=/new.jsa", "-Xms16m", "Main")
-        .endsWith("-cp", "a.jar", "Main", JvmCommand.WARM_UP)
-        .doesNotContain("-XX:SharedArchiveFile=/p.jsa");
-  }
-
-  @Test
   @DisplayName("HA-4: a JVM that can't start reports the reason")
   void aJvmThatCannotStartReportsTheReason() throws Exception {
     JvmCommand jvm =

@@ -55,9 +55,8 @@ public final class ProcMain {
 
   /**
    * Runs the proc without arguments; its settings are in the environment variables of {@link
-   * ProcEnvironment}. They are also system properties. Only a host that creates a class-data
-   * archive passes {@value JvmCommand#WARM_UP}. With {@value JvmCommand#SPARE}, the settings arrive
-   * later.
+   * ProcEnvironment}. They are also system properties. With {@value JvmCommand#SPARE}, the settings
+   * arrive later.
    */
   public static void main(String[] args) {
     CompletableFuture<Map<String, String>> variables = new CompletableFuture<>();
@@ -65,9 +64,6 @@ public final class ProcMain {
     ParentWatch.listen(
         new FileInputStream(FileDescriptor.in), new HostListener(variables, sendHeartbeat));
     System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages
-    if (List.of(args).equals(List.of(JvmCommand.WARM_UP))) {
-      System.exit(warmUp());
-    }
     boolean isSpare = List.of(args).equals(List.of(JvmCommand.SPARE));
     try {
       if (!isSpare) {
@@ -110,16 +106,6 @@ public final class ProcMain {
     @Override
     public void onAssigned(Map<String, String> assigned) {
       variables.complete(assigned);
-    }
-  }
-
-  private static int warmUp() {
-    try {
-      WarmUp.run();
-      return 0;
-    } catch (RuntimeException e) {
-      System.err.println("warm-up: " + e);
-      return FAILED;
     }
   }
 
