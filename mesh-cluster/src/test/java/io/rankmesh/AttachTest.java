@@ -212,8 +212,7 @@ class AttachTest {
     assertThatThrownBy(() -> get(Mesh.attach(client, List.of(NOBODY, "akka://mesh@127.0.0.1:2"))))
         .isInstanceOf(MeshException.class)
         .hasMessage(
-            "no mesh responds at akka://mesh@127.0.0.1:1 or akka://mesh@127.0.0.1:2, where nothing"
-                + " listens yet; start `mesh system` there, or correct the address");
+            "no mesh responds at akka://mesh@127.0.0.1:1 or akka://mesh@127.0.0.1:2, where nothing listens yet; start `mesh system` there, or correct the address");
   }
 
   @ParameterizedTest
@@ -226,7 +225,7 @@ class AttachTest {
     ActorSystem<Void> client = outside.client("remote", "mesh.client.attach-timeout = 300ms");
 
     String expected =
-        "no mesh responds at " + contact + ", whose node has another address; use " + address;
+        "no mesh responds at " + contact + ", whose node has a different address; use " + address;
     Waiting.until( // a busy node may not answer in time, which the error can't explain
         "the error '" + expected + "'",
         () ->
@@ -250,9 +249,11 @@ class AttachTest {
       String second = "akka://mesh@127.0.0.1:" + closing.getLocalPort();
       assertThatThrownBy(() -> get(Mesh.attach(client, List.of(first, second))))
           .hasMessageStartingWith(
-              "no mesh responds at " + first + ", which does not answer; a seed")
+              "no mesh responds at " + first + ", which does not respond; a seed")
           .hasMessageContaining(
-              "; or " + second + ", which accepts only connections with TLS, or is no node");
+              "; or "
+                  + second
+                  + ", which accepts only connections with TLS, or is not a mesh node");
     }
   }
 

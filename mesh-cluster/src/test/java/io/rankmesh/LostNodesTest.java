@@ -97,7 +97,8 @@ class LostNodesTest {
         .hasSize(2)
         .allSatisfy(
             failure ->
-                assertThat(failure).containsPattern("before\\[.*(has ended|cannot reply|is lost)"));
+                assertThat(failure)
+                    .containsPattern("before\\[.*(has terminated|cannot reply|is lost)"));
     next(WorldEvent.Unhealthy.class);
     int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     Nodes.joinTo(Nodes.address(control), nodes.node(port, MeshRoles.HOST));

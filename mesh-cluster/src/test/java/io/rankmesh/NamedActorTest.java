@@ -113,10 +113,10 @@ class NamedActorTest {
 
     assertThatThrownBy(() -> get(actor(world, "echo", 1).spawn("ecco", "{}")))
         .hasMessageStartingWith("world wrong: cannot spawn echo:\n  wrong[1].echo: ")
-        .hasMessageContaining("no actor type is called ecco; registered are")
+        .hasMessageContaining("no actor type is named ecco; the registered types are")
         .hasMessageContaining("echo");
     assertThatThrownBy(() -> get(actor(world, "echo", 1).spawn("echo", "[]")))
-        .hasMessageContaining("wrong[1].echo: bad parameters: ");
+        .hasMessageContaining("wrong[1].echo: invalid parameters: ");
   }
 
   @Test

@@ -116,7 +116,7 @@ class WorldTest {
     ActorType<Greeter.Greet, Greeter.Params> inNoField =
         ActorType.of("greeter", Greeter.Greet.class, Greeter.Params.class, Greeter::create);
     assertThatThrownBy(() -> get(world.spawn("greeter", inNoField, new Greeter.Params("Hello"))))
-        .hasMessageContaining("unknown[0].greeter: no actor type is called greeter")
+        .hasMessageContaining("unknown[0].greeter: no actor type is named greeter")
         .hasMessageContaining("unknown[1].greeter")
         .hasMessageContaining("echo");
   }

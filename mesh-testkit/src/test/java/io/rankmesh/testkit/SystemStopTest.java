@@ -90,7 +90,7 @@ class SystemStopTest {
   @DisplayName("SA-16: a caller that waits is answered when the proc and the host have answered")
   void aCallerThatWaitsReceivesTheResult() {
     TestProbe<StopReply> caller = plane.stop(worlds(TRAIN), true);
-    procAnswers();
+    procResponsiveness();
     plane.expectNoMessage(caller);
     worldStopped(stopWorld());
 
@@ -123,7 +123,7 @@ class SystemStopTest {
     TestProbe<StopReply> callerForEval = plane.stop(worlds(EVAL), true);
     HostMessage.StopWorld train = stopWorld();
     HostMessage.StopWorld eval = stopWorld();
-    procAnswers();
+    procResponsiveness();
     worldStopped(eval);
     outcome(callerForEval);
     assertThat(plane.snapshot().worlds()).extracting(WorldSnapshot::world).containsExactly(TRAIN);
@@ -136,7 +136,7 @@ class SystemStopTest {
   @DisplayName("SA-17: when all have answered, the system sends its replies and ends once")
   void theSystemEnds() {
     TestProbe<StopReply> caller = plane.stop(new StopScope.Everything(), true);
-    procAnswers();
+    procResponsiveness();
     HostMessage.Stop stop = host.expectMessageClass(HostMessage.Stop.class);
     assertThat(stop.epoch()).isEqualTo(EPOCH);
     assertThat(stop.timeout()).isEqualTo(PROC_TIMEOUT);
@@ -162,7 +162,7 @@ class SystemStopTest {
     assertThat(plane.ends).hasValue(1);
   }
 
-  private void procAnswers() {
+  private void procResponsiveness() {
     ProcMessage.Stop stop = agent.expectMessageClass(ProcMessage.Stop.class);
     stop.replyTo()
         .tell(ProcStopResult.done(PROC, stop.incarnation(), List.of(), List.of(), List.of()));

@@ -140,7 +140,7 @@ final class LiveWorld {
 
   private void passes(Deadline deadline) {
     require(deadlines.remove(deadline), "nobody waits for " + deadline);
-    worlds.deadlineOver(deadline, NOW);
+    worlds.deadlineExpired(deadline, NOW);
     heed();
   }
 

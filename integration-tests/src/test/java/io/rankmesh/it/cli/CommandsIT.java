@@ -145,7 +145,7 @@ class CommandsIT {
     try (Program host = Program.mesh("host", "--seed", otherName)) {
       host.stderr()
           .awaitLine(
-              "host: waits for %s, whose node has another address; use %s"
+              "host: waits for %s, whose node has a different address; use %s"
                   .formatted(otherName, mesh.seed()));
       assertThat(host.stdout().lines()).singleElement().asString().contains("joins " + otherName);
     }
@@ -261,7 +261,7 @@ class CommandsIT {
     assertThat(failed.stderr())
         .contains(
             "mesh actor spawn: world train: cannot spawn x:",
-            "  train[1].x: no actor type is called wordcounter; registered are [word-counter]");
+            "  train[1].x: no actor type is named wordcounter; the registered types are [word-counter]");
 
     Ran absent = mesh.run("actor", "status", "train", "x");
     assertThat(absent.exitCode()).isEqualTo(1);

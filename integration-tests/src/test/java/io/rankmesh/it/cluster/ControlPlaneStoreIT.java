@@ -64,7 +64,10 @@ class ControlPlaneStoreIT {
       assertThat(system.stderr().lines())
           .singleElement()
           .asString()
-          .startsWith("mesh system: store " + term + ": this is no file of a control plane");
+          .startsWith(
+              "mesh system: store "
+                  + term
+                  + ": the file is corrupt, or is not a control plane file");
     }
   }
 

@@ -177,12 +177,12 @@ class NodeIT {
         RunningMesh.addressOf("host", host);
         RunningMesh.runAt(seed, concat(WORLD, "--tls", keys)).succeeds();
 
-        stranger.stderr().awaitLine(seed + ", which has other keys than");
+        stranger.stderr().awaitLine(seed + ", whose keys differ from");
         plain.stderr().awaitLine(seed + ", which accepts only connections with TLS");
         try (Program stop = IMPATIENT.start("shutdown", "--seed", seed, "--tls", others);
             Program read = IMPATIENT.start("logs", "hand[0]", "--seed", seed)) {
           assertThat(stop.awaitExit()).isEqualTo(1);
-          stop.stderr().awaitLine(seed + ", which has other keys than");
+          stop.stderr().awaitLine(seed + ", whose keys differ from");
           assertThat(read.awaitExit()).isEqualTo(1);
           read.stderr().awaitLine(seed + ", which accepts only connections with TLS");
           assertThat(read.stdout().lines()).isEmpty();
@@ -217,7 +217,7 @@ class NodeIT {
       String[] list = {"world", "list", seed};
       try (Program command = Program.ofTests(machine, Main.class, IMPATIENT.options(), list)) {
         assertThat(command.awaitExit()).isEqualTo(1);
-        assertThat(command.stderr().text()).contains("which does not answer");
+        assertThat(command.stderr().text()).contains("which does not respond");
       }
     }
   }

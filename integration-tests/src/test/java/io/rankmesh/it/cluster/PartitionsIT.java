@@ -169,9 +169,9 @@ class PartitionsIT {
     }
   }
 
-  /** Counts the reports of a node that it waits. Some may be from its start. */
+  /** Counts the reports of a node that it is waiting for the other side. */
   private static long waits(Program node) {
-    return node.stderr().lines().stream().filter(line -> line.contains("waits for")).count();
+    return node.stderr().lines().stream().filter(line -> line.contains(" is waiting for ")).count();
   }
 
   /** Creates a world with one writer, and returns its file. */

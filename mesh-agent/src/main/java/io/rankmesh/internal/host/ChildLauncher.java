@@ -13,7 +13,7 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodePolicy;
 import io.rankmesh.internal.code.ProgramFiles;
-import io.rankmesh.internal.host.HostAgent.ChildEnded;
+import io.rankmesh.internal.host.HostAgent.ChildExited;
 import io.rankmesh.internal.host.HostAgent.ChildLaunched;
 import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
@@ -58,7 +58,7 @@ import java.util.function.IntConsumer;
 
 /**
  * Starts the procs of a host, as agents in its own JVM or as processes. The host's agent receives
- * the result as {@link ChildLaunched} or {@link ChildEnded}.
+ * the result as {@link ChildLaunched} or {@link ChildExited}.
  */
 final class ChildLauncher {
   private static final ProcExit ABANDONED =
@@ -72,7 +72,7 @@ final class ChildLauncher {
   private final ProgramLauncher programs;
   private final ProcConfig config;
   private final LeasedProcs leased;
-  private final StartTurns turns;
+  private final StartLimiter starts;
   private final SpareProcs spares;
   private final Executor blocking;
 
@@ -97,7 +97,7 @@ final class ChildLauncher {
             setup.settings().orphanGrace());
     String address = AddressFromURIString.parse(setup.node()).host().get();
     this.programs = new ProgramLauncher(processes, address, blocking);
-    this.turns = new StartTurns(setup.settings().concurrentStarts());
+    this.starts = new StartLimiter(setup.settings().concurrentStarts());
     this.config = new ProcConfig(context.getSystem().settings().config());
     this.spares =
         new SpareProcs(
@@ -109,7 +109,7 @@ final class ChildLauncher {
   /**
    * Starts a LOCAL proc.
    *
-   * @param epoch the newest known control plane; the proc ignores older ones
+   * @param epoch the epoch of the newest known control plane; the proc ignores older ones
    */
   LocalChild startLocal(ProcStart proc, Epoch epoch) {
     ActorRef<Command> host = context.getSelf();
@@ -121,7 +121,7 @@ final class ChildLauncher {
         agent,
         () -> {
           context.stop(agent);
-          host.tell(new ChildEnded(proc, ABANDONED));
+          host.tell(new ChildExited(proc, ABANDONED));
         });
   }
 
@@ -129,7 +129,7 @@ final class ChildLauncher {
    * Starts the agent of a proc in this JVM. The agent joins the control plane.
    *
    * @param pid process of the proc
-   * @param onEnd called with the exit code when the agent has ended
+   * @param onEnd called with the exit code when the agent has terminated
    */
   private ActorRef<ProcMessage> startAgent(
       ProcStart proc, long pid, Epoch epoch, IntConsumer onEnd) {
@@ -156,12 +156,13 @@ final class ChildLauncher {
             ProcAgent.create(procSetup, epoch, mayRun),
             proc.agentName(),
             ProcSettings.AGENT_DISPATCHER);
-    context.watchWith(agent, new HostAgent.AgentEnded(proc));
+    context.watchWith(agent, new HostAgent.AgentTerminated(proc));
     return agent;
   }
 
   /**
-   * Starts the agent of a program whose process is running. The program ends when its agent does.
+   * Starts the agent of a program whose process is running. The program is terminated when its
+   * agent stops.
    */
   ProcessChild startAgent(ProcStart proc, ProcessChild program, Epoch epoch) {
     long pid = program.launched().join().pid();
@@ -184,9 +185,11 @@ final class ChildLauncher {
             .thenCompose(
                 jars -> {
                   spare.set(takeSpare(launch, jars));
-                  CompletableFuture<Void> turn =
-                      spare.get() == null ? turn(launch) : CompletableFuture.completedFuture(null);
-                  return turn.thenCompose(now -> admission(launch)).thenApply(now -> jars);
+                  CompletableFuture<Void> permit =
+                      spare.get() == null
+                          ? acquirePermit(launch)
+                          : CompletableFuture.completedFuture(null);
+                  return permit.thenCompose(now -> admission(launch)).thenApply(now -> jars);
                 });
     CompletableFuture<ChildProcess> launched =
         code.thenApplyAsync(jars -> launchNow(launch, jars, spare.get(), localRank, log), blocking);
@@ -234,29 +237,32 @@ final class ChildLauncher {
     }
   }
 
-  /** Lets the next spare start, because one is ready. */
+  /** Starts the next spare, now that the previous one is ready. */
   void spareReady() {
     spares.ready();
     replenishSpares();
   }
 
   private void replenishSpares() {
-    if (turns.isIdle()) {
+    if (starts.isIdle()) {
       spares.replenish();
     }
   }
 
-  /** Waits until a JVM may start. A program is small, or its user wants all ranks at once. */
-  private CompletableFuture<Void> turn(Launch launch) {
+  /**
+   * Waits until a JVM may start. Programs are not throttled: they are small, or need all ranks at
+   * once.
+   */
+  private CompletableFuture<Void> acquirePermit(Launch launch) {
     boolean joinsInTime = !setup.settings().procStartTimeout().isZero();
     if (!joinsInTime || launch.environment() instanceof Exec) {
       return CompletableFuture.completedFuture(null);
     }
-    CompletableFuture<Void> turn = turns.take(launch.proc());
-    if (!turn.isDone()) {
+    CompletableFuture<Void> permit = starts.acquire(launch.proc());
+    if (!permit.isDone()) {
       reportWaiting(launch.proc());
     }
-    return turn;
+    return permit;
   }
 
   /** Waits until the host holds its lease, if the proc needs it. */
@@ -267,13 +273,13 @@ final class ChildLauncher {
   }
 
   private void reportWaiting(ProcStart proc) {
-    String text = "waits until other procs of its host have started";
+    String text = "is waiting for other procs on its host to start";
     controlPlane.tell(new ProcLoading(proc.proc(), proc.start(), setup.node(), text));
   }
 
-  /** Lets the next JVM start, because this proc has joined or ended. */
-  void endTurn(ProcStart proc) {
-    turns.end(proc).ifPresent(this::reportWaiting);
+  /** Releases the start permit of a proc that has joined or exited. */
+  void releasePermit(ProcStart proc) {
+    starts.release(proc).ifPresent(this::reportWaiting);
     replenishSpares();
   }
 
@@ -290,7 +296,7 @@ final class ChildLauncher {
         launch.environment().code().isEmpty() ? Runnable::run : blocking);
   }
 
-  /** Loads the jars or files of the proc's world, which are in use until the proc has ended. */
+  /** Loads the jars or files of the proc's world, which are in use until the proc has exited. */
   private CompletableFuture<List<Path>> code(Launch launch) {
     List<CodeJar> wanted = launch.environment().code();
     if (wanted.isEmpty()) {
@@ -368,13 +374,13 @@ final class ChildLauncher {
     return cause instanceof IOException e ? e.getMessage() : cause.toString();
   }
 
-  private static ChildEnded ended(ProcStart proc, Outcome outcome) {
-    return new ChildEnded(proc, new ProcExit(outcome, List.of()));
+  private static ChildExited ended(ProcStart proc, Outcome outcome) {
+    return new ChildExited(proc, new ProcExit(outcome, List.of()));
   }
 
   /**
    * Terminates all processes because the host stops. This includes processes that are still being
-   * launched. The guard of the launcher kills processes that ignore the termination.
+   * launched. The guard of the launcher kills processes that ignore SIGTERM.
    */
   void close(Collection<RunningChild> running) {
     spares.close();

@@ -11,7 +11,7 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.internal.host.HostAgent.ChildEnded;
+import io.rankmesh.internal.host.HostAgent.ChildExited;
 import io.rankmesh.internal.host.HostAgent.ChildLaunched;
 import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.HostAgent.Escalate;
@@ -19,7 +19,7 @@ import io.rankmesh.internal.host.HostAgent.JoinTimeout;
 import io.rankmesh.internal.host.HostAgent.KillTimeout;
 import io.rankmesh.internal.host.HostAgent.LogsExpired;
 import io.rankmesh.internal.host.HostAgent.ProgramReady;
-import io.rankmesh.internal.host.HostAgent.StopAnswered;
+import io.rankmesh.internal.host.HostAgent.StopReplySent;
 import io.rankmesh.internal.host.HostAgent.StopTimeout;
 import io.rankmesh.internal.host.HostStacks.HostProcess;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
@@ -65,18 +65,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Starts, monitors and ends the procs of a host. Reports each start and each end to the control
- * plane once, and again if the control plane repeats its SpawnProc.
+ * Starts, monitors and stops the procs of a host. Reports each start and each exit to the control
+ * plane once, and again if the control plane resends its SpawnProc.
  *
- * <p>A stop first waits until its procs have ended by themselves. It then terminates (SIGTERM) and
- * finally kills (SIGKILL) those that are still running. Every stop completes, because SIGKILL ends
- * any process, and a LOCAL proc that cannot be ended is abandoned.
+ * <p>A stop first waits for its procs to exit by themselves. It then terminates (SIGTERM) and
+ * finally kills (SIGKILL) those that are still running. Every stop completes, because no process
+ * survives SIGKILL, and a LOCAL proc that cannot be stopped is abandoned.
  */
 final class ChildSupervisor {
   /** Clean exits of this and higher ranks are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
-  /** Time in which clients read the rest of the output of a stopped world. */
+  /** How long clients have to read the rest of the output of a stopped world. */
   private static final Duration LOGS_KEPT = Duration.ofMinutes(1);
 
   private final ActorContext<Command> context;
@@ -104,7 +104,7 @@ final class ChildSupervisor {
 
   private final CompletableFuture<Done> shutDown = new CompletableFuture<>();
   private boolean hostIsStopping;
-  private boolean processEnds;
+  private boolean isProcessExiting;
 
   /**
    * @param controlPlane the {@link ControlPlaneBatcher}
@@ -134,11 +134,12 @@ final class ChildSupervisor {
   }
 
   /**
-   * Replies immediately, then starts the procs. Does not reply while the host's own process ends:
-   * the control plane then starts the procs elsewhere, as soon as the host has left the cluster.
+   * Replies immediately, then starts the procs. Does not reply while the host's own process is
+   * exiting: the control plane then starts the procs elsewhere, as soon as the host has left the
+   * cluster.
    */
   void spawn(SpawnProc spawn) {
-    if (processEnds) {
+    if (isProcessExiting) {
       return;
     }
     WorldId world = spawn.procs().world();
@@ -161,8 +162,8 @@ final class ChildSupervisor {
   private Optional<Refusal> refusal(WorldId world) {
     String host = "host on " + setup.node();
     if (world.isHostWorld()) {
-      String reason = world + " is a world of hosts, which start procs of others";
-      return Optional.of(new Refusal(host, reason, "name a world that is not one of hosts"));
+      String reason = world + " is a world of hosts, which start the procs of other worlds";
+      return Optional.of(new Refusal(host, reason, "choose a world that is not a world of hosts"));
     }
     return hostIsStopping
         ? Optional.of(new Refusal(host, "it is stopping", "start them on another host"))
@@ -208,7 +209,7 @@ final class ChildSupervisor {
             startLocal(proc);
           } else {
             ProcExit exit = new ProcExit(LeasedProcs.STOPPED_WAITING, List.of());
-            context.getSelf().tell(new ChildEnded(proc, exit));
+            context.getSelf().tell(new ChildExited(proc, exit));
           }
         });
   }
@@ -229,8 +230,8 @@ final class ChildSupervisor {
   }
 
   /**
-   * Ends a proc. A newer start replaces it as soon as it has ended. Only a JVM proc, whose actors
-   * count as lost, is killed at once.
+   * Terminates a proc, which a newer start replaces as soon as it has exited. Only a JVM proc,
+   * whose actors count as lost, is killed immediately.
    */
   private void replace(ProcStart older) {
     context.getLog().info("proc {}: start {} is replaced", older.proc(), older.start());
@@ -244,7 +245,7 @@ final class ChildSupervisor {
   Behavior<Command> onLaunched(ChildLaunched launched) {
     ProcStart proc = launched.proc();
     if (running.get(proc.proc()) instanceof ProcessChild process) {
-      context.pipeToSelf(process.exit(), (exit, failure) -> new ChildEnded(proc, exit));
+      context.pipeToSelf(process.exit(), (exit, failure) -> new ChildExited(proc, exit));
     }
     Optional<ChildState> state = table.launched(proc, launched.pid());
     reportStart(proc, launched.pid());
@@ -288,7 +289,7 @@ final class ChildSupervisor {
     return monitor;
   }
 
-  /** Answers with what the running procs of a world are doing. */
+  /** Replies with what the running procs of a world are doing. */
   void readStacks(ReadStacks read) {
     List<Integer> local = new ArrayList<>();
     List<HostProcess> processes = new ArrayList<>();
@@ -320,14 +321,14 @@ final class ChildSupervisor {
     }
   }
 
-  Behavior<Command> onAgentEnded(ProcStart proc) {
+  Behavior<Command> onAgentTerminated(ProcStart proc) {
     if (localAgents.remove(proc)) {
       abandoned.remove(proc);
       ProcExit exit =
           leased.hasExpired(proc)
               ? new ProcExit(new Outcome.LeaseExpired(), List.of())
               : new ProcExit(new Outcome.Exited(1), List.of("its agent was stopped or has failed"));
-      onEnded(new ChildEnded(proc, exit)); // has no effect if the agent has reported its exit
+      onEnded(new ChildExited(proc, exit)); // has no effect if the agent has reported its exit
       completeShutdown();
     } else if (table.find(proc).filter(child -> !child.state().isOver()).isPresent()) {
       terminateThenKill(proc);
@@ -339,14 +340,16 @@ final class ChildSupervisor {
   void onReady(ProcReady ready) {
     if (table.joined(ready.proc())) {
       timers.cancel(new JoinTimeout(ready.proc()));
-      launcher.endTurn(ready.proc());
+      launcher.releasePermit(ready.proc());
       rejoins.onJoined(ready.proc(), ready.agent(), ready.epoch());
       monitor.joined(ready.proc());
     }
     ready.replyTo().tell(new Ack());
   }
 
-  /** Reports the proc as lost immediately. A stop still waits until the proc has really ended. */
+  /**
+   * Reports the proc as lost immediately. A stop still waits until the proc has actually exited.
+   */
   Behavior<Command> onJoinTimeout(JoinTimeout timeout) {
     ProcStart proc = timeout.proc();
     Outcome outcome = new Outcome.NeverJoined(setup.settings().procStartTimeout());
@@ -375,21 +378,21 @@ final class ChildSupervisor {
 
   /**
    * Stops all procs because the host's own process exits. The actors of procs have the usual time
-   * to stop. Other programs receive SIGTERM at once.
+   * to stop. Other programs receive SIGTERM immediately.
    */
   Behavior<Command> shutDown() {
-    processEnds = true;
-    table.procs().forEach(proc -> endInOrder(proc, "its host ends"));
+    isProcessExiting = true;
+    table.procs().forEach(proc -> stopGracefully(proc, "its host is shutting down"));
     completeShutdown();
     return Behaviors.same();
   }
 
-  /** Ends procs on request. Reports those that have ended before, or have not begun. */
-  void endInOrder(TerminateProcs end) {
+  /** Stops procs on request. Reports those that have already exited, or have not been started. */
+  void stopGracefully(TerminateProcs end) {
     for (ProcStart proc : end.procs().stream().toList()) {
       Optional<Child> child = table.find(proc);
       if (child.filter(running -> running.exit().isEmpty()).isPresent()) {
-        endInOrder(proc, "a user has restarted or removed its rank");
+        stopGracefully(proc, "a user has restarted or removed its rank");
       } else {
         ProcExit forgotten = new ProcExit(new Outcome.Forgotten(), List.of());
         Optional<ProcExit> cancelled = planner.cancel(proc).map(SpawnPlanner.Ended::exit);
@@ -399,8 +402,10 @@ final class ChildSupervisor {
     end.replyTo().tell(new Ack());
   }
 
-  /** Lets the actors of the proc stop first. A program whose agent has stopped gets SIGTERM. */
-  private void endInOrder(ProcStart proc, String reason) {
+  /**
+   * Stops a proc gracefully, its actors first. A program gets SIGTERM when its agent has stopped.
+   */
+  private void stopGracefully(ProcStart proc, String reason) {
     Optional<ActorRef<ProcMessage>> agent = rejoins.agent(proc);
     if (agent.isPresent()) {
       agent.get().tell(new ResourceMessage.StopAll(reason));
@@ -420,7 +425,7 @@ final class ChildSupervisor {
 
   /** Releases the lease after the last proc, unless an abandoned actor may still be running. */
   private void completeShutdown() {
-    if (processEnds
+    if (isProcessExiting
         && !shutDown.isDone()
         && running.isEmpty()
         && abandoned.containsAll(localAgents)) {
@@ -447,7 +452,7 @@ final class ChildSupervisor {
   }
 
   private void end(ProcStart proc, Step step) {
-    if (table.endingBy(proc, step)) {
+    if (table.stoppingBy(proc, step)) {
       signal(proc, step);
     }
   }
@@ -461,8 +466,11 @@ final class ChildSupervisor {
     }
   }
 
-  /** Handles the end of a proc. Completes stops, and begins the start that waited for this end. */
-  Behavior<Command> onEnded(ChildEnded ended) {
+  /**
+   * Handles the exit of a proc. Completes stops, and begins the start that was waiting for this
+   * exit.
+   */
+  Behavior<Command> onEnded(ChildExited ended) {
     ProcStart proc = ended.proc();
     ProcExit exit = monitor.ended(proc, leased.ended(proc, ended.exit()));
     Optional<Ended> effect = table.ended(proc, exit);
@@ -474,7 +482,7 @@ final class ChildSupervisor {
     timers.cancel(new JoinTimeout(proc));
     timers.cancel(new StopTimeout(proc));
     timers.cancel(new KillTimeout(proc));
-    launcher.endTurn(proc);
+    launcher.releasePermit(proc);
     programs.remove(proc);
     inputs.remove(proc);
     if (running.remove(proc.proc()) instanceof ProcessChild process) {
@@ -493,12 +501,12 @@ final class ChildSupervisor {
       context
           .getLog()
           .info(
-              "proc {} has ended after its failure to join was reported: {}",
+              "proc {} has exited after its failure to join was reported: {}",
               proc.proc(),
               exit.outcome());
     }
-    answer(effect.stops());
-    if (!processEnds) {
+    sendReply(effect.stops());
+    if (!isProcessExiting) {
       planner.ended(proc.proc(), setup.now()).ifPresent(this::start);
     }
     completeShutdown();
@@ -537,13 +545,13 @@ final class ChildSupervisor {
         stop,
         new Escalate(stop, Step.TERMINATED, 0),
         timeout.plus(setup.settings().terminateAfter()));
-    answer(table.complete());
+    sendReply(table.complete());
     return Behaviors.same();
   }
 
   /**
-   * Ends the procs that a stop still waits for. Waits again if others have ended since the last
-   * check, because many JVMs on few CPUs take longer to end.
+   * Escalates against the procs that a stop is still waiting for. Keeps waiting instead if others
+   * have exited since the last check, because many JVMs on few CPUs take longer to exit.
    */
   Behavior<Command> onEscalate(Escalate escalate) {
     long stop = escalate.stop();
@@ -566,7 +574,7 @@ final class ChildSupervisor {
    * Replies to the callers of completed stops after the control plane has been notified of the
    * stopped procs.
    */
-  private void answer(List<StopDone> done) {
+  private void sendReply(List<StopDone> done) {
     for (StopDone stop : done) {
       timers.cancel(stop.stop());
       HostStopResult result = HostStopResult.of(setup.node(), stop.ended());
@@ -576,13 +584,13 @@ final class ChildSupervisor {
           new ControlPlaneBatcher.AfterReports(
               () -> {
                 caller.tell(result);
-                self.tell(new StopAnswered(stop.stop()));
+                self.tell(new StopReplySent(stop.stop()));
               }));
     }
   }
 
-  /** Ends the host if its stop was requested and no other stop is open. */
-  Behavior<Command> onStopAnswered(StopAnswered answered) {
+  /** Shuts down the host if its stop was requested and no other stop is in progress. */
+  Behavior<Command> onStopReplySent(StopReplySent answered) {
     stopCallers.remove(answered.stop());
     if (hostIsStopping && stopCallers.isEmpty()) {
       setup.onEnd().run();
@@ -591,11 +599,13 @@ final class ChildSupervisor {
     return Behaviors.same();
   }
 
-  /** Terminates all processes because the host ends. LOCAL procs end with its agent. */
+  /**
+   * Terminates all processes because the host is shutting down. LOCAL procs stop with its agent.
+   */
   void close() {
     launcher.close(running.values());
     leased.close();
-    processEnds |= hostIsStopping;
+    isProcessExiting |= hostIsStopping;
     localAgents.clear(); // an actor stops after its children
     abandoned.clear();
     completeShutdown();

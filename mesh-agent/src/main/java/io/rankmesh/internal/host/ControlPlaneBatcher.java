@@ -29,19 +29,20 @@ import java.util.Optional;
 
 /**
  * Forwards the messages of a host and its LOCAL procs to the control plane. Tens of thousands of
- * procs can start, join and end at the same time. Their messages about this are therefore collected
+ * procs can start, join and stop at the same time. The resulting messages are therefore collected
  * for a short time and combined into a few. All other messages are forwarded unchanged.
  *
  * <p>The behaviour accepts messages of several protocols: every {@link SystemMessage}, the stop
- * results of LOCAL procs, replies of the control plane, {@link TakenOver} and {@link AfterReports}.
+ * results of LOCAL procs, replies from the control plane, {@link TakenOver} and {@link
+ * AfterReports}.
  */
 final class ControlPlaneBatcher {
   static final Duration PAUSE = Duration.ofMillis(20);
 
-  /** Maximum time to wait for acknowledgements of the control plane. */
+  /** Maximum time to wait for acknowledgements from the control plane. */
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Time after which unanswered joins are sent again if the procs repeat them. */
+  /** Time after which joins without a reply are resent if the procs retry them. */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
 
   private final HostSetup setup;
@@ -65,8 +66,8 @@ final class ControlPlaneBatcher {
 
   private record PauseExpired() {}
 
-  /** The control plane has acknowledged a report, or has not answered in time. */
-  private record ReportAnswered(HostReport.ExitReport report, boolean isAcknowledged) {}
+  /** The control plane has acknowledged a report, or has not replied in time. */
+  private record ReportAcknowledged(HostReport.ExitReport report, boolean isAcknowledged) {}
 
   private record AckTimeout() {}
 
@@ -110,7 +111,7 @@ final class ControlPlaneBatcher {
         .onMessage(JoinLocalReply.class, this::onJoinReply)
         .onMessage(Ack.class, ack -> onAcknowledged(unacknowledged - 1))
         .onMessage(AckTimeout.class, timeout -> onAcknowledged(0))
-        .onMessage(ReportAnswered.class, this::onReportAnswered)
+        .onMessage(ReportAcknowledged.class, this::onReportAcknowledged)
         .onMessage(PauseExpired.class, expired -> onPauseExpired())
         .onMessage(JoinsPending.class, expired -> Behaviors.same())
         .build();
@@ -132,7 +133,7 @@ final class ControlPlaneBatcher {
   }
 
   /**
-   * Collects a join unless the same join is already in progress. A proc repeats its join after a
+   * Collects a join unless the same join is already in progress. A proc retries its join after a
    * short interval, but the reply takes longer when many procs join.
    */
   private Behavior<Object> onJoin(Join join) {
@@ -144,8 +145,7 @@ final class ControlPlaneBatcher {
   }
 
   /**
-   * Allows joins that were sent to the older control plane to be sent again when the procs repeat
-   * them.
+   * Allows joins that were sent to the older control plane to be resent when the procs retry them.
    */
   private Behavior<Object> onTakenOver(TakenOver takeover) {
     epochs.observe(takeover.epoch());
@@ -208,17 +208,20 @@ final class ControlPlaneBatcher {
     }
   }
 
-  /** Repeats the report of an end, because the control plane would not notice that it is lost. */
+  /**
+   * Resends the report of an exit until it is acknowledged, because the control plane would not
+   * notice its loss.
+   */
   private void sendUntilAcknowledged(HostReport.ExitReport report) {
     context.ask(
         Ack.class,
         setup.controlPlane(),
         setup.procSettings().retryInterval(),
         (ActorRef<Ack> replyTo) -> new HostReport.AckRequested(report, replyTo),
-        (ack, silence) -> new ReportAnswered(report, silence == null));
+        (ack, silence) -> new ReportAcknowledged(report, silence == null));
   }
 
-  private Behavior<Object> onReportAnswered(ReportAnswered answered) {
+  private Behavior<Object> onReportAcknowledged(ReportAcknowledged answered) {
     if (!answered.isAcknowledged()) {
       sendUntilAcknowledged(answered.report());
     }
@@ -234,13 +237,13 @@ final class ControlPlaneBatcher {
     }
     epochs.observe(reply.epoch());
     reply.joined().stream()
-        .forEach(proc -> answer(proc, new JoinReply.Joined(proc.proc(), reply.epoch())));
+        .forEach(proc -> sendReply(proc, new JoinReply.Joined(proc.proc(), reply.epoch())));
     reply
         .why()
         .ifPresent(
             why ->
                 reply.refused().stream()
-                    .forEach(proc -> answer(proc, refused(proc, why, reply.epoch()))));
+                    .forEach(proc -> sendReply(proc, refused(proc, why, reply.epoch()))));
     return Behaviors.same();
   }
 
@@ -249,8 +252,8 @@ final class ControlPlaneBatcher {
     return new JoinReply.Refused(own, epoch);
   }
 
-  /** Forwards a reply to the proc. Drops duplicates and replies to other starts than the last. */
-  private void answer(ProcStart proc, JoinReply reply) {
+  /** Forwards a reply to the proc. Drops duplicates and replies to any start but the latest. */
+  private void sendReply(ProcStart proc, JoinReply reply) {
     forget(proc.proc(), proc.start()).ifPresent(join -> join.replyTo().tell(reply));
   }
 

@@ -6,9 +6,9 @@ import java.time.Duration;
  * How long a host may be silent before the cluster considers it lost. The host applies the same
  * limits to its JVM procs.
  *
- * @param unreachableAfter time of silence after which a node counts as unreachable
- * @param removedAfter shortest time of silence after which a node is removed; its ranks then start
- *     elsewhere
+ * @param unreachableAfter duration of silence after which a node counts as unreachable
+ * @param removedAfter minimum duration of silence after which a node is removed; its ranks then
+ *     start elsewhere
  */
 public record FailureDetection(Duration unreachableAfter, Duration removedAfter) {
   private static final int CHECKS = 2;

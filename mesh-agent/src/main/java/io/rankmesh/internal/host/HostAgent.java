@@ -76,22 +76,24 @@ public final class HostAgent {
   record ChildLaunched(ProcStart proc, long pid, Optional<ChildProcess> process)
       implements Command {}
 
-  /** A proc has ended, or could not be started. */
-  record ChildEnded(ProcStart proc, ProcExit exit) implements Command {}
+  /** A proc has exited, or could not be started. */
+  record ChildExited(ProcStart proc, ProcExit exit) implements Command {}
 
   /** A program is ready, so that its rank can join. */
   record ProgramReady(ProcStart proc) implements Command {}
 
   /** The agent of a program or LOCAL proc has terminated, and so have all its actors. */
-  record AgentEnded(ProcStart proc) implements Command {}
+  record AgentTerminated(ProcStart proc) implements Command {}
 
   /** The time for a proc to join has expired. */
   record JoinTimeout(ProcStart proc) implements Command {}
 
-  /** The actors of a proc have not stopped in time after the host's own process began to end. */
+  /**
+   * The actors of a proc have not stopped in time after the host's own process began to shut down.
+   */
   record StopTimeout(ProcStart proc) implements Command {}
 
-  /** A proc has not ended in time after it was given up or replaced. */
+  /** A proc has not exited in time after it was declared lost or replaced. */
   record KillTimeout(ProcStart proc) implements Command {}
 
   /** The rest of the output of a stopped world has been kept for long enough. */
@@ -100,15 +102,15 @@ public final class HostAgent {
   /**
    * The current step of a stop has timed out, so the stop continues with {@code step}.
    *
-   * @param ended number of the stop's procs that had ended when the time began
+   * @param ended number of the stop's procs that had exited when the timer started
    */
   record Escalate(long stop, Step step, int ended) implements Command {}
 
   /** The result of a stop has been sent to its caller. */
-  record StopAnswered(long stop) implements Command {}
+  record StopReplySent(long stop) implements Command {}
 
-  /** The process of the host ends, because of a signal or because its node leaves the cluster. */
-  private record HostEnds() implements Command {}
+  /** The host's process is exiting, because of a signal or because its node leaves the cluster. */
+  private record ShutDown() implements Command {}
 
   /** The next heartbeats to JVM procs are due. */
   record NextHeartbeat() implements Command {}
@@ -147,8 +149,9 @@ public final class HostAgent {
   }
 
   /**
-   * Lets the actors in the host's procs stop before the host's ActorSystem does. The procs of a
-   * host that was removed from the cluster may already run elsewhere, so they end immediately.
+   * Stops the actors in the host's procs before the host's ActorSystem terminates. The procs of a
+   * host that was removed from the cluster may already be running elsewhere, so they are terminated
+   * immediately.
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<Command> self) {
     shutdown.addTask(
@@ -160,7 +163,7 @@ public final class HostAgent {
               .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
             return CompletableFuture.completedFuture(Done.getInstance());
           }
-          self.tell(new HostEnds());
+          self.tell(new ShutDown());
           return children.whenShutDown();
         });
   }
@@ -179,16 +182,16 @@ public final class HostAgent {
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, received -> onReceived(received.message()))
         .onMessage(ChildLaunched.class, children::onLaunched)
-        .onMessage(ChildEnded.class, children::onEnded)
+        .onMessage(ChildExited.class, children::onEnded)
         .onMessage(ProgramReady.class, ready -> children.onProgramReady(ready.proc()))
-        .onMessage(AgentEnded.class, ended -> children.onAgentEnded(ended.proc()))
+        .onMessage(AgentTerminated.class, ended -> children.onAgentTerminated(ended.proc()))
         .onMessage(JoinTimeout.class, children::onJoinTimeout)
         .onMessage(StopTimeout.class, children::onStopTimeout)
         .onMessage(KillTimeout.class, children::onKillTimeout)
         .onMessage(LogsExpired.class, children::onLogsExpired)
         .onMessage(Escalate.class, children::onEscalate)
-        .onMessage(StopAnswered.class, children::onStopAnswered)
-        .onMessage(HostEnds.class, ends -> children.shutDown())
+        .onMessage(StopReplySent.class, children::onStopReplySent)
+        .onMessage(ShutDown.class, ends -> children.shutDown())
         .onMessage(CheckLease.class, check -> children.onCheckLease())
         .onMessage(
             NextHeartbeat.class,
@@ -234,7 +237,7 @@ public final class HostAgent {
 
   private Behavior<Command> ignore(HostMessage message, String why) {
     if (message instanceof HostMessage.Announce again) {
-      if (again.epoch().equals(lastIgnoredAnnounce)) { // repeated until answered, logged once
+      if (again.epoch().equals(lastIgnoredAnnounce)) { // resent until acknowledged, logged once
         return Behaviors.same();
       }
       lastIgnoredAnnounce = again.epoch();
@@ -266,7 +269,7 @@ public final class HostAgent {
     if (message instanceof HostMessage.SpawnProc spawn) {
       children.spawn(spawn);
     } else if (message instanceof HostMessage.TerminateProcs end) {
-      children.endInOrder(end);
+      children.stopGracefully(end);
     } else if (message instanceof HostMessage.StopProcs stop) {
       children.stopLocal(stop);
     } else if (message instanceof HostMessage.StopProc stop) {
@@ -343,7 +346,10 @@ public final class HostAgent {
       context
           .getLog()
           .warn(
-              "host on {} ends, and its procs: {} {}", setup.node(), procs.world(), procs.ranks());
+              "host on {} is shutting down with its procs: {} {}",
+              setup.node(),
+              procs.world(),
+              procs.ranks());
     }
     children.close();
     return Behaviors.same();

@@ -19,9 +19,10 @@ import java.util.Optional;
  * @param procStartTimeout time within which a running proc must join; 0: unlimited
  * @param stderrTailLines number of stderr lines in the report of an exit
  * @param logLines number of output lines that are kept per process; 0: none
- * @param endedProcs number of ended procs that are kept
+ * @param endedProcs number of exited procs that are kept
  * @param outputTimeout time for which processes wait while the host's output is blocked
- * @param orphanGrace time that processes get to end after their host, before and after SIGTERM
+ * @param orphanGrace time that processes get to exit after their host is gone, before and after
+ *     SIGTERM
  * @param labels labels of every proc on the host
  * @param jvmOptions options of every JVM proc
  * @param concurrentStarts maximum number of JVM procs that start at the same time

@@ -25,12 +25,12 @@ import java.util.stream.Collectors;
 
 /**
  * Reads what the procs of this host are doing. LOCAL procs are read directly. JVM procs are asked,
- * and processes that do not answer are described as the operating system sees them, like programs.
+ * and processes that do not reply are described as the operating system sees them, like programs.
  *
  * @param executor threads that user code cannot block
  */
 record HostStacks(ActorSystem<?> system, Executor executor) {
-  /** Time between two looks at the CPU time of a process. */
+  /** Interval between two samples of a process's CPU time. */
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
   private static final int MAX_LINE = 200;
@@ -45,7 +45,7 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
   record HostProcess(
       int rank, long pid, Optional<ActorRef<ProcMessage>> agent, Optional<OutputLog> log) {}
 
-  /** Answers the request when all processes have answered or the time is up. */
+  /** Replies when all processes have replied or the timeout has expired. */
   void read(ReadStacks request, RankSet local, List<HostProcess> processes) {
     List<CompletableFuture<WorldStacks>> parts = new ArrayList<>();
     if (!local.isEmpty()) {
@@ -93,12 +93,12 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
   }
 
   private static Activity silent(HostProcess process, Activity seen) {
-    String doing = seen instanceof Activity.Program program ? program.doing() : "has ended";
+    String doing = seen instanceof Activity.Program program ? program.doing() : "has exited";
     return new Activity.Other(
-        "does not answer its host; process " + process.pid() + " " + doing, true);
+        "does not respond to its host; process " + process.pid() + " " + doing, true);
   }
 
-  /** Looks at a process twice, because only that shows whether it uses CPU time. */
+  /** Samples a process twice, because only that shows whether it uses CPU time. */
   private CompletableFuture<Activity> probe(HostProcess process) {
     if (process.pid() == 0) {
       return CompletableFuture.completedFuture(new Activity.Other("is starting", true));

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LeasedProcs {
   static final Outcome STOPPED_WAITING =
-      new Outcome.NotStarted("it was stopped while it waited for its host's lease");
+      new Outcome.NotStarted("it was stopped while waiting for its host's lease");
 
   private static final Logger LOG = LoggerFactory.getLogger(HostAgent.class);
   private static final Outcome SIGKILL = new Outcome.Signaled(9);
@@ -90,7 +90,7 @@ final class LeasedProcs {
   }
 
   private void defer(ProcStart proc, CompletableFuture<LeaseTerm> admission) {
-    String text = "waits until its host holds a lease";
+    String text = "is waiting for its host to acquire a lease";
     if (waiting.isEmpty()) {
       LOG.info("proc {} {}, which requires contact with the cluster", proc.proc(), text);
     }
@@ -144,7 +144,10 @@ final class LeasedProcs {
     return term(proc).filter(LeaseTerm::hasExpired).isPresent();
   }
 
-  /** Removes a proc. Returns its exit, with the lease as the reason if it was. */
+  /**
+   * Removes a proc. Returns its exit, with the expired lease as the reason if the proc was killed
+   * for it.
+   */
   synchronized ProcExit ended(ProcStart proc, ProcExit exit) {
     Outcome outcome = exit.outcome();
     if (waiting.remove(proc) != null) {

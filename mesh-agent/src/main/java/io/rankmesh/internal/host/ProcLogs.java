@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 
 /**
  * The recent output of a host's processes. Each start of a proc has its own log. The host forgets
- * ended procs after a while, but the latest output of each rank is kept until shortly after the
- * stop of its world, so that clients can read the output of many ranks that end at once.
+ * exited procs after a while, but the latest output of each rank is kept until shortly after the
+ * stop of its world, so that clients can read the output of many ranks that exit at the same time.
  */
 final class ProcLogs {
   /**
@@ -52,7 +52,7 @@ final class ProcLogs {
   private final Map<ProcId, ProcStart> forgotten = new HashMap<>(); // of these worlds
 
   /**
-   * What a client has not read of a proc, oldest first.
+   * The lines of a proc that a client has not read, oldest first.
    *
    * @param hasOutput false if the only line is the reason why the proc has no output
    */
@@ -109,7 +109,7 @@ final class ProcLogs {
     return logs.get(proc);
   }
 
-  /** Handles that the host has forgotten an ended proc. */
+  /** Called when the host has forgotten an exited proc. */
   void forget(ProcStart proc) {
     if (!worlds.contains(proc.proc().world())) {
       remove(proc);
@@ -157,9 +157,9 @@ final class ProcLogs {
   }
 
   /**
-   * Reads the output of several ranks, in the order in which it has arrived.
+   * Reads the output of several ranks, in the order in which it arrived.
    *
-   * @param running the procs that have not ended
+   * @param running the procs that have not exited
    */
   HostLog read(ReadLogs question, List<ProcStart> running) {
     LogPosition from = question.from();
@@ -199,7 +199,7 @@ final class ProcLogs {
     LogPosition from = question.from();
     long after =
         Math.max(
-            from.after() > newest ? 0 : from.after(), // the host was started again
+            from.after() > newest ? 0 : from.after(), // the host was restarted
             begins.getOrDefault(question.world(), 0L));
     Map<ProcId, List<ProcStart>> ranks =
         logs.keySet().stream()
@@ -224,7 +224,7 @@ final class ProcLogs {
     return unread;
   }
 
-  /** Returns the place after which the last lines of a rank begin, at the start of the reading. */
+  /** Returns the position after which the last lines of a rank begin, for a client's first read. */
   private long skip(List<ProcStart> starts, long start, int last) {
     long[] all =
         starts.stream()

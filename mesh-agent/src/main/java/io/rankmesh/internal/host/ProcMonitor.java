@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Monitors the JVM procs of a host, which are no members of the cluster. The host requests a
- * heartbeat from each process at intervals. A proc that does not answer is reported as unreachable,
- * and killed if it stays silent.
+ * Monitors the JVM procs of a host, which are not members of the cluster. The host periodically
+ * requests a heartbeat from each process. A proc that does not reply is reported as unreachable,
+ * and killed if it stays unresponsive.
  */
 final class ProcMonitor {
   private final TimerScheduler<Command> timers;
@@ -58,7 +58,7 @@ final class ProcMonitor {
     }
   }
 
-  /** Expects answers from a proc; has no effect on procs inside the host's JVM. */
+  /** Expects heartbeats from a proc; has no effect on procs inside the host's JVM. */
   void joined(ProcStart proc) {
     if (procs.containsKey(proc)) {
       heartbeats.add(proc);
@@ -66,7 +66,7 @@ final class ProcMonitor {
   }
 
   void onHeartbeat(ProcStart proc) {
-    if (heartbeats.answered(proc)) {
+    if (heartbeats.received(proc)) {
       report(proc, true);
     }
   }
@@ -82,18 +82,18 @@ final class ProcMonitor {
     procs.values().forEach(ChildProcess::requestHeartbeat);
   }
 
-  /** Reports that a proc answers, in case an earlier report was lost. */
+  /** Reports that a proc is responsive, in case an earlier report was lost. */
   void reportAgain(ProcStart proc) {
-    if (heartbeats.isAnswering(proc)) {
+    if (heartbeats.isResponsive(proc)) {
       report(proc, true);
     }
   }
 
-  private void report(ProcStart proc, boolean isAnswering) {
-    controlPlane.tell(new ProcResponsiveness(proc.proc(), proc.start(), isAnswering));
+  private void report(ProcStart proc, boolean isResponsive) {
+    controlPlane.tell(new ProcResponsiveness(proc.proc(), proc.start(), isResponsive));
   }
 
-  /** Stops to monitor a proc. Returns its exit, with the reason if the proc was silent. */
+  /** Stops monitoring a proc. Returns its exit, with the reason if the proc was unresponsive. */
   ProcExit ended(ProcStart proc, ProcExit exit) {
     procs.remove(proc);
     heartbeats.remove(proc);

@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
  * read uses no memory. Thread-safe.
  */
 final class ProgramInput {
-  /** Has as many threads as programs that do not read. Each of them blocks one. */
+  /** Grows by one thread for each program that does not read its input. */
   private static final Executor WRITERS =
       Executors.newCachedThreadPool(
           task -> {
@@ -34,10 +34,10 @@ final class ProgramInput {
     this.process = process;
   }
 
-  /** Writes new bytes, and answers when the program's pipe has taken them. */
+  /** Writes new bytes, and replies when the program's pipe has accepted them. */
   synchronized void write(WriteInput message) {
     if (latest.filter(known -> isRepeated(message, known)).isPresent()) {
-      latest = Optional.of(message); // the client expects the answer to its latest message
+      latest = Optional.of(message); // the client expects the reply to its latest message
       answer();
     } else if (!isWriting) {
       latest = Optional.of(message);

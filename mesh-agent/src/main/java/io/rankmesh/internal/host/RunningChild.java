@@ -51,16 +51,16 @@ sealed interface RunningChild {
   /**
    * A LOCAL proc.
    *
-   * @param abandon stops the agent and reports the end of the proc
+   * @param abandon stops the agent and reports the exit of the proc
    */
   record LocalChild(ActorRef<ProcMessage> agent, Runnable abandon) implements RunningChild {
     /**
-     * Requests the agent to stop all actors, in case no stop was requested before. The agent still
-     * reports how its actors ended.
+     * Asks the agent to stop all actors, in case no stop was requested before. The agent still
+     * reports how its actors terminated.
      */
     @Override
     public void terminate() {
-      agent.tell(new ResourceMessage.StopAll("its host ends it"));
+      agent.tell(new ResourceMessage.StopAll("its host is terminating it"));
     }
 
     /**
@@ -85,10 +85,10 @@ sealed interface RunningChild {
 
   /**
    * A process. Signals are sent as soon as it has been launched. A process whose code has not
-   * arrived is not launched any more.
+   * arrived is then no longer launched.
    *
    * @param code the jars or files of the process's world
-   * @param exit completes when the process has ended and its working directory is deleted
+   * @param exit completes when the process has exited and its working directory is deleted
    * @param blocking executor for blocking calls
    * @param agentInHost the agent of a program that is ready; a JVM proc has its agent inside
    */

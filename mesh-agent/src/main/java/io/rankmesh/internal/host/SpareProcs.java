@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * JVMs that have started but belong to no proc yet, so that the next procs of the host start at
- * once. They have the options and code of the JVM proc that the host has started last. Thread-safe.
+ * JVMs that have started but belong to no proc yet, so that the next procs of the host start
+ * immediately. They have the options and code of the JVM proc that the host started most recently.
+ * Thread-safe.
  */
 final class SpareProcs {
   private final int count;
@@ -55,8 +56,8 @@ final class SpareProcs {
   }
 
   /**
-   * Starts the next spare if one is missing, and ends spares that no proc needs any more. Call this
-   * when no proc is starting.
+   * Starts the next spare if one is missing, and terminates spares that are no longer needed. Call
+   * this when no proc is starting.
    */
   synchronized void replenish() {
     for (Spare spare : List.copyOf(spares)) {
@@ -88,7 +89,7 @@ final class SpareProcs {
   }
 
   private synchronized void ended(Spare spare) {
-    if (spares.remove(spare)) { // it has ended before a proc has taken it
+    if (spares.remove(spare)) { // it exited before a proc took it
       isStarting = false;
     }
   }

@@ -18,13 +18,13 @@ public final class ActorTypes {
   private final Map<String, Registered> byName = new TreeMap<>();
 
   /**
-   * An actor type and its registrant. The registrant distinguishes types with the same message
-   * class in error messages.
+   * An actor type and who registered it. Error messages use the latter to distinguish types with
+   * the same message class.
    */
   private record Registered(ActorType<?, ?> type, String by) {
     @Override
     public String toString() {
-      return "one of " + type.messages().getName() + ", registered by " + by;
+      return "one for " + type.messages().getName() + ", registered by " + by;
     }
   }
 
@@ -33,7 +33,7 @@ public final class ActorTypes {
       Registered first = byName.putIfAbsent(each.type().name(), each);
       if (first != null && first.type() != each.type()) {
         throw new IllegalArgumentException(
-            "two actor types are called %s: %s, and %s; rename one of them"
+            "two actor types are named %s: %s, and %s; rename one of them"
                 .formatted(each.type().name(), first, each));
       }
     }
@@ -51,8 +51,8 @@ public final class ActorTypes {
   /**
    * Returns a registry of all types that the {@link ActorTypeProvider}s on the class path offer.
    *
-   * @throws IllegalArgumentException if two types share a name; the message describes both. Also if
-   *     a provider can't be loaded; the message gives the reason
+   * @throws IllegalArgumentException if two types share a name; the message describes both. Also
+   *     thrown if a provider can't be loaded; the message gives the reason
    */
   public static ActorTypes load(ClassLoader loader) {
     List<Registered> all = new ArrayList<>();
@@ -62,7 +62,7 @@ public final class ActorTypes {
         provider.actorTypes().forEach(type -> all.add(new Registered(type, by)));
       }
     } catch (ServiceConfigurationError | LinkageError | RuntimeException e) {
-      String cause = e.getCause() == null ? "" : ", because of " + e.getCause();
+      String cause = e.getCause() == null ? "" : ", caused by " + e.getCause();
       throw new IllegalArgumentException(
           "the actor types on the class path can't be loaded: " + e.getMessage() + cause, e);
     }
@@ -103,8 +103,7 @@ public final class ActorTypes {
         problem = "; no static field of " + definedBy + " has it";
       } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
         problem =
-            ("; its class can't be loaded (%s); send it with jvm() and code(..) of the world's"
-                    + " specification, or start the host with `mesh host --classpath PATH`")
+            ("; its class can't be loaded (%s); ship it with jvm() and code(..) of the WorldSpec, or start the host with `mesh host --classpath PATH`")
                 .formatted(e);
       }
     }
@@ -112,7 +111,7 @@ public final class ActorTypes {
       return registered.get();
     }
     throw new IllegalArgumentException(
-        "no actor type is called " + simpleName + "; registered are " + names() + problem);
+        "no actor type is named " + simpleName + "; the registered types are " + names() + problem);
   }
 
   /** Returns the name without its class. */

@@ -26,7 +26,7 @@ public sealed interface Command {
   /** The grace period of the proc's interrupted actors has expired. */
   record ProcAbortTimeout() implements Command {}
 
-  /** The proc may no longer run. */
+  /** The proc has lost its permission to run. */
   record Kill() implements Command {}
 
   /** Starts an actor without a registered type. */

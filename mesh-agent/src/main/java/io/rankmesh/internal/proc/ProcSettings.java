@@ -12,17 +12,17 @@ import java.time.Duration;
  * @param mode whether the procs of a node join the control plane or wait to be configured
  * @param startActorTimeout maximum time to create an actor's behaviour
  * @param stopActorTimeout time that actors have to stop if the request contains no timeout
- * @param abortGrace time that actors have to end after an interrupt
- * @param joinInterval delay before the first retry to join
- * @param joinIntervalMax maximum delay between retries to join
- * @param retryInterval interval at which requests for addresses and reports of failures are
- *     repeated until the control plane replies
+ * @param abortGrace time that actors have to stop after an interrupt
+ * @param joinInterval delay before the first join retry
+ * @param joinIntervalMax maximum delay between join retries
+ * @param retryInterval interval at which requests for addresses and reports of failures are resent
+ *     until the control plane replies
  * @param orphanTimeout maximum time that resources and actors keep running after their lease has
  *     expired; 0 disables the check
  * @param reportDelay time for which failures are collected before they are reported to the control
  *     plane
  * @param outgoingQueue maximum number of messages that wait for an address
- * @param terminatedRetention number of ended actors that introspection can still describe
+ * @param terminatedRetention number of terminated actors that introspection can still describe
  * @param actorDispatcher configuration path of the dispatcher of user actors
  */
 public record ProcSettings(
@@ -68,7 +68,7 @@ public record ProcSettings(
         dispatcher(root, in.text("actor-dispatcher")));
   }
 
-  /** Returns the interval that follows the given one: twice as long, up to the maximum. */
+  /** Returns the next backoff interval: twice the given one, up to the maximum. */
   public Duration nextJoinInterval(Duration last) {
     Duration doubled = last.multipliedBy(2);
     return doubled.compareTo(joinIntervalMax) < 0 ? doubled : joinIntervalMax;

@@ -17,14 +17,14 @@ import java.util.function.IntConsumer;
  *
  * @param mode whether the proc joins the control plane or waits to be configured
  * @param node address of the proc's node
- * @param member the cluster member that the proc depends on: its own node or, if that is no member,
- *     the node of its host
+ * @param member the cluster member that the proc depends on: its own node or, if that is not a
+ *     member, the node of its host
  * @param pid operating system process that contains the proc
  * @param host agent of the host that started the proc, which is notified when the proc has joined;
  *     empty if no host started the proc
  * @param controlPlane the control plane, wherever it runs
  * @param clock clock for event times and leases; must be monotonic, such as {@link SteadyClock}
- * @param onEnd called once with the exit code when the proc has ended. The callback ends the
+ * @param onEnd called once with the exit code when the proc has terminated. The callback exits the
  *     process, unless the proc runs inside another program.
  */
 public record ProcSetup(

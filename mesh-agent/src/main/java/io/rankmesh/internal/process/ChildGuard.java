@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 
 /**
  * Ensures that no child outlives this JVM or its lease (docs/adr/0010). A small shell process,
- * {@code guard.sh}, is notified of each child. It detects the exit of this JVM by the end of its
- * own input. The children then have a grace period to exit by themselves. The guard sends SIGTERM
- * to the others, and kills them after another grace period. If they have a lease, its expiry or the
- * exit of this JVM kills them at once, even if this JVM is paused.
+ * {@code guard.sh}, is notified of each child. It detects the exit of this JVM by EOF on its input.
+ * The children then have a grace period to exit by themselves. The guard sends SIGTERM to the
+ * others, and kills them after another grace period. If they have a lease, its expiry or the exit
+ * of this JVM kills them immediately, even if this JVM is paused.
  *
  * <p>The same applies to descendants. Those whose parent has exited, and children that are forked
  * but not registered yet, are found by their {@link OrphanReaper#MARK}, which requires {@code
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * before. Thread-safe.
  */
 final class ChildGuard implements AutoCloseable {
-  /** A guard that exits sooner would probably exit again. */
+  /** A guard that exits sooner than this would probably exit again. */
   private static final Duration MIN_LIFE = Duration.ofSeconds(1);
 
   private final String marks = UUID.randomUUID() + ".";
@@ -48,7 +48,8 @@ final class ChildGuard implements AutoCloseable {
    * @param grace time in whole seconds that the children get to exit by themselves, and again after
    *     SIGTERM
    * @param lease returns how long the children may still run
-   * @param minLife a guard that exits sooner is replaced only with the next child or renewal
+   * @param minLife a guard that exits sooner than this is replaced only with the next child or
+   *     renewal
    */
   ChildGuard(Duration grace, Supplier<Duration> lease, Duration minLife) {
     this.grace = grace;
@@ -106,16 +107,16 @@ final class ChildGuard implements AutoCloseable {
         start();
       }
     } catch (IOException e) {
-      // The previous deadline stays in force. watch() tries again and reports the failure.
+      // The previous deadline stays in force. watch() retries and reports the failure.
     }
   }
 
-  /** Returns whether a guard has begun to kill the children because its deadline had passed. */
+  /** Returns whether a guard has started killing the children because its deadline had passed. */
   synchronized boolean hasExpired() {
     return expired || guard.filter(GuardProcess::hasExpired).isPresent();
   }
 
-  /** Stops the remaining children, as at the exit of this JVM, and the guard. */
+  /** Stops the guard and the remaining children, as if this JVM had exited. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -24,11 +24,11 @@ import java.util.stream.Collectors;
  * A process that {@link ProcLauncher} started.
  *
  * <p>The standard input of a JVM proc is a pipe that stays open while this JVM runs. The child
- * detects the end of its host by the end of this pipe, even if the host was killed ({@link
+ * detects the exit of its host by EOF on this pipe, even if the host was killed ({@link
  * ParentWatch}).
  */
 public final class ChildProcess {
-  /** Time that orphans get to write their last output after the end of the process. */
+  /** Time that orphans get to write their last output after the process has exited. */
   private static final long OUTPUT_GRACE_MS = 1000;
 
   private static final long CHECK_MS = 50;
@@ -47,7 +47,7 @@ public final class ChildProcess {
   private final OomKills oomKills;
   private final long oomKillsBefore;
 
-  /** Descendants that were terminated with the process, and may end later than it. */
+  /** Descendants that were terminated with the process, and may outlive it. */
   private final Queue<ProcessHandle> terminated = new ConcurrentLinkedQueue<>();
 
   private volatile boolean killed;
@@ -64,7 +64,7 @@ public final class ChildProcess {
    * @param orphans kills the processes that this one has left running
    * @param mark the {@link OrphanReaper#MARK} of the process
    * @param tail the last lines of its stderr
-   * @param oomKills the processes that were killed because memory had run out
+   * @param oomKills the processes that were killed by the OOM killer
    */
   ChildProcess(
       Process process,
@@ -88,7 +88,7 @@ public final class ChildProcess {
             .thenCompose(
                 ended -> {
                   endedAt = endedByHost ? Optional.empty() : Optional.of(Instant.now());
-                  if (!isWritten) { // else a blocked write would block this thread, too
+                  if (!isWritten) { // otherwise a blocked write would block this thread, too
                     closeInput(ended);
                   }
                   return endOfTerminated();
@@ -110,17 +110,17 @@ public final class ChildProcess {
     return new ProcExit(outcome, tail.lines(), !owner.log().isUnused(), endedAt);
   }
 
-  /** Completes when the terminated descendants have ended, at the latest when they are killed. */
+  /** Completes when the terminated descendants have exited, at the latest when they are killed. */
   private CompletableFuture<Void> endOfTerminated() {
     if (killed || terminated.stream().noneMatch(ChildProcess::isRunning)) {
       return CompletableFuture.completedFuture(null);
     }
-    // ProcessHandle.onExit checks processes that are no children of this JVM too rarely.
+    // ProcessHandle.onExit polls too rarely for processes that are not children of this JVM.
     Executor later = CompletableFuture.delayedExecutor(CHECK_MS, MILLISECONDS);
     return CompletableFuture.runAsync(() -> {}, later).thenCompose(checked -> endOfTerminated());
   }
 
-  /** Returns false for a zombie, which remains if the first process of a container ends none. */
+  /** Returns false for a zombie, which lingers if a container's init process does not reap it. */
   private static boolean isRunning(ProcessHandle process) {
     return process.isAlive() && process.info().command().isPresent();
   }
@@ -141,7 +141,7 @@ public final class ChildProcess {
     return mark;
   }
 
-  /** Ends the standard input of the process. */
+  /** Closes the standard input of the process. */
   public void closeInput() {
     closeInput(process);
   }
@@ -149,8 +149,8 @@ public final class ChildProcess {
   /**
    * Writes to the standard input of the process. Blocks while the process does not read.
    *
-   * @param bytes none to end the input
-   * @return false if the process has ended or closed its input
+   * @param bytes empty to close the input
+   * @return false if the process has exited or closed its input
    */
   public boolean write(byte[] bytes) {
     isWritten = true;
@@ -176,7 +176,7 @@ public final class ChildProcess {
   }
 
   /**
-   * Lets a spare JVM become a proc. Its output belongs to that proc from now on.
+   * Turns a spare JVM into a proc. Its output belongs to that proc from now on.
    *
    * @param variables the variables of {@link ProcEnvironment}, which other procs have in their
    *     environment
@@ -197,16 +197,16 @@ public final class ChildProcess {
       process.getOutputStream().write(message.array());
       process.getOutputStream().flush();
     } catch (IOException e) {
-      // The process has ended.
+      // The process has exited.
     }
   }
 
   /**
    * Returns the exit of the process. The stage always completes normally. It completes after the
-   * process has ended, its output has been read, and its remaining descendants have been killed. A
-   * blocked output delays it by a limited time. Dependent actions must not block.
+   * process has exited, its output has been read, and its remaining descendants have been killed.
+   * Blocked output delays it for a limited time. Dependent actions must not block.
    *
-   * <p>The JVM reports an end by signal n as exit code 128 + n. A shell reports the end of its own
+   * <p>The JVM reports death by signal n as exit code 128 + n. A shell reports the death of its own
    * child in the same way, so the two cases cannot be distinguished. Codes 129 to 159 (signals 1 to
    * 31) are treated as signals, which is almost always correct.
    */
@@ -221,8 +221,8 @@ public final class ChildProcess {
 
   /**
    * Sends SIGTERM to the process and its descendants, so that a program behind a shell receives it
-   * too. The exit is reported when all of them have ended. Has no effect after the end of the
-   * process. Takes milliseconds, because all processes of the system are inspected.
+   * too. The exit is reported when all of them have exited. Has no effect after the process has
+   * exited. Takes milliseconds, because all processes of the system are inspected.
    */
   public void terminate() {
     endedByHost = endedByHost || handle.isAlive();
@@ -233,7 +233,7 @@ public final class ChildProcess {
   }
 
   /**
-   * Sends SIGKILL to the process and its descendants. Takes milliseconds, as {@link #terminate}.
+   * Sends SIGKILL to the process and its descendants. Takes milliseconds, like {@link #terminate}.
    */
   public void kill() {
     killed = true;
@@ -245,8 +245,8 @@ public final class ChildProcess {
   }
 
   /**
-   * Closes the input, so that grandchildren detect the end of their parent. The JDK also closes the
-   * input, but only after the outputs, and these stay open until no grandchild holds them.
+   * Closes the input, so that grandchildren detect the exit of their parent. The JDK also closes
+   * the input, but only after the outputs, and these stay open until no grandchild holds them.
    */
   private static void closeInput(Process ended) {
     try {

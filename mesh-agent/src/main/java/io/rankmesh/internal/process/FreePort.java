@@ -5,8 +5,8 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds free TCP ports below the range from which the kernel assigns ports, so that no other
- * process gets a port before its user opens it.
+ * Finds free TCP ports below the kernel's ephemeral port range, so that no other process gets a
+ * port before its user opens it.
  */
 public final class FreePort {
   private static final int FIRST = 20_000;

@@ -18,8 +18,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Supplier;
 
 /**
- * One run of {@code guard.sh}, which describes its input. A separate thread writes that input, so
- * that a paused guard never blocks the host. Thread-safe.
+ * One run of {@code guard.sh}, whose header describes its input. A separate thread writes that
+ * input, so that a paused guard never blocks the host. Thread-safe.
  */
 final class GuardProcess {
   /** A lease of at least this length has no deadline, so its guard needs no renewals. */
@@ -30,7 +30,7 @@ final class GuardProcess {
   private static final boolean HAS_UPTIME = Files.isReadable(UPTIME);
   private static final long TICK_MS = 10;
 
-  /** A guard that is further behind is killed. */
+  /** A guard that falls further behind is killed. */
   private static final int MAX_QUEUED_LINES = 100_000;
 
   private final String mark = UUID.randomUUID().toString();
@@ -112,12 +112,12 @@ final class GuardProcess {
     }
   }
 
-  /** Lets the guard exit without a search for processes. */
+  /** Tells the guard to exit without searching for processes. */
   void dismiss() {
     send("exit");
   }
 
-  /** Lets the guard act as if this JVM had exited. */
+  /** Makes the guard act as if this JVM had exited. */
   void closeInput() {
     write(OutputStream::close);
   }

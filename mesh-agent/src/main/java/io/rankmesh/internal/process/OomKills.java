@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Detects processes that the kernel has killed because memory had run out. The kernel only counts
- * such kills: for a cgroup with its descendants, or else for the whole machine. Each kill explains
- * the end of one process. Thread-safe.
+ * Detects processes that the kernel's OOM killer has killed. The kernel only counts such kills: per
+ * cgroup including its descendants, or else for the whole machine. Each kill accounts for the death
+ * of one process. Thread-safe.
  */
 final class OomKills {
   private static final String COUNT = "oom_kill ";
@@ -44,7 +44,7 @@ final class OomKills {
   }
 
   /**
-   * Returns whether a kill explains the end of a process by SIGKILL.
+   * Returns whether an OOM kill accounts for a process's death by SIGKILL.
    *
    * @param before the number of kills when the process was started
    */
@@ -59,7 +59,7 @@ final class OomKills {
     try {
       return Files.readAllLines(file);
     } catch (IOException e) {
-      return List.of(); // other systems than Linux have no such file
+      return List.of(); // systems other than Linux have no such file
     }
   }
 }

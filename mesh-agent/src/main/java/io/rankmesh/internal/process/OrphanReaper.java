@@ -14,11 +14,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 
 /**
  * Kills processes that a child has started and left running. They cannot be found through their
- * parent, because it has ended. They are identified by the environment variable {@link #MARK},
+ * parent, because it has exited. They are identified by the environment variable {@link #MARK},
  * which they inherit and whose value is unique for each launch.
  *
  * <p>Requires {@code /proc} and does nothing without it. Does not find processes that have
- * overwritten their environment. One scan of all processes serves all children that ended before
+ * overwritten their environment. One scan of all processes serves all children that exited before
  * it.
  */
 final class OrphanReaper {
@@ -41,7 +41,7 @@ final class OrphanReaper {
   }
 
   /**
-   * Kills all processes that the ended child with this mark has left running. The returned future
+   * Kills all processes that the exited child with this mark has left running. The returned future
    * completes afterwards.
    */
   synchronized CompletableFuture<Void> end(String mark) {
@@ -77,7 +77,9 @@ final class OrphanReaper {
         > 0;
   }
 
-  /** Returns the mark of a process; empty if it has none, has ended, or belongs to another user. */
+  /**
+   * Returns the mark of a process; empty if it has none, has exited, or belongs to another user.
+   */
   private static String markOf(long pid) {
     try {
       Path file = PROC.resolve(pid + "/environ");

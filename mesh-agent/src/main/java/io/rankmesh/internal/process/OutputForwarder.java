@@ -91,7 +91,7 @@ final class OutputForwarder {
     }
   }
 
-  /** Waits for room in the queue, unless the sink has been blocked for longer. */
+  /** Waits for room in the queue, unless the sink has been blocked for too long. */
   private void onFull(Runnable task, ThreadPoolExecutor full) {
     try {
       if (waiting.offer(task, stuck ? 0 : patience.toMillis(), MILLISECONDS)) {

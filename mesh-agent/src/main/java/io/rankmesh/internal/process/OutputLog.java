@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * limited, because they are sent in messages. The oldest lines are removed first. Thread-safe.
  */
 public final class OutputLog {
-  /** Maximum number of characters, with one more per line for its end. */
+  /** Maximum number of characters, with one more per line for its terminator. */
   static final int MAX_CHARS = 256 * 1024;
 
   /**
@@ -49,7 +49,7 @@ public final class OutputLog {
   /**
    * A line of the log.
    *
-   * @param place place among the lines of all logs that share a counter, from 1
+   * @param place position among the lines of all logs that share a counter, from 1
    * @param number number in this log, from 0
    */
   public record Line(long place, long number, String text) {}
@@ -97,7 +97,7 @@ public final class OutputLog {
     }
   }
 
-  /** Completes when a line that has not been discarded, or a later one, has a match. */
+  /** Completes when a line that has not been discarded, or a later one, matches. */
   public synchronized CompletableFuture<Void> await(Pattern expression) {
     CompletableFuture<Void> found = new CompletableFuture<>();
     if (lines.stream().anyMatch(line -> expression.matcher(line.text()).find())) {

@@ -11,13 +11,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Reads one output of a child to its end, so that the child never blocks on a full pipe, and splits
- * it into lines of text, in bounded memory.
+ * Reads one output stream of a child until EOF, so that the child never blocks on a full pipe, and
+ * splits it into lines of text, in bounded memory.
  *
  * <p>Lines end with {@code \n} or {@code \r\n}. Text before another {@code \r} is dropped, as a
  * terminal overwrites it. A line of more than 4096 bytes is delivered in pieces, split between
- * characters. So is a line whose end is not written in time: a prompt when nothing has followed for
- * a moment, and a progress bar every few seconds. Malformed UTF-8 is replaced. The consumer of the
+ * characters. So is a line that is not terminated in time: a prompt when nothing has followed for a
+ * moment, and a progress bar every few seconds. Malformed UTF-8 is replaced. The consumer of the
  * lines must not throw exceptions.
  */
 final class OutputReader {
@@ -29,7 +29,7 @@ final class OutputReader {
    */
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-  /** Number of checks after which an unfinished line is delivered although it still changes. */
+  /** Number of checks after which an unfinished line is delivered although it is still changing. */
   static final int MAX_CHECKS = 10;
 
   private static final int BUFFER_BYTES = 8192;
@@ -78,10 +78,10 @@ final class OutputReader {
     return ended;
   }
 
-  // When a process has ended, the JDK closes its pipes as soon as it acquires the stream's monitor.
-  // If this thread is not inside read at that moment, a grandchild that still writes is ended by
-  // SIGPIPE. Holding the monitor prevents this, unless the process ended within the milliseconds
-  // before this thread acquired the monitor.
+  // When a process has exited, the JDK closes its pipes as soon as it acquires the stream's
+  // monitor. If this thread is not inside read at that moment, a grandchild that is still writing
+  // is killed by SIGPIPE. Holding the monitor prevents this, unless the process exited within the
+  // milliseconds before this thread acquired the monitor.
   private void readToEnd(InputStream output) {
     try (output) {
       synchronized (output) {
@@ -91,7 +91,7 @@ final class OutputReader {
         }
       }
     } catch (IOException e) {
-      // A pipe that cannot be read is treated as ended.
+      // A pipe that cannot be read is treated as closed.
     }
     end();
   }
@@ -127,7 +127,7 @@ final class OutputReader {
     }
   }
 
-  /** Handles the end of the stream. Text after the last line end is delivered as a line. */
+  /** Handles the end of the stream. Text after the last line terminator is delivered as a line. */
   synchronized void end() {
     if (lineBytes > 0) {
       endLine();

@@ -13,7 +13,7 @@ import java.io.PrintStream;
  */
 @FunctionalInterface
 public interface OutputSink {
-  /** The output that a child wrote to. */
+  /** The stream that a child wrote to. */
   enum Stream {
     STDOUT,
     STDERR
@@ -22,8 +22,8 @@ public interface OutputSink {
   /**
    * Receives one line that {@code proc} wrote.
    *
-   * @param text the line without its end, at most 4096 bytes of UTF-8 as read; longer lines are
-   *     split
+   * @param text the line without its terminator, at most 4096 bytes of UTF-8 as read; longer lines
+   *     are split
    */
   void line(ProcId proc, Stream stream, String text);
 

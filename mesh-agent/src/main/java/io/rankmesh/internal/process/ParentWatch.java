@@ -9,11 +9,11 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Runs in a child and detects the end of the host that started it, however the host ends. */
+/** Runs in a child and detects the exit of the host that started it, whatever the cause. */
 public final class ParentWatch {
   private ParentWatch() {}
 
-  /** Reads the standard input until it ends. */
+  /** Reads the standard input until EOF. */
   private interface Reader {
     void readToEnd(InputStream stdin) throws IOException;
   }
@@ -30,13 +30,15 @@ public final class ParentWatch {
 
   /** Receives what the host of a JVM proc sends to it. */
   public interface Listener {
-    /** The host has ended. */
+    /** Called when the host has exited. */
     void onEnd();
 
-    /** The host requests a heartbeat. */
+    /** Called when the host requests a heartbeat. */
     void onHeartbeatRequest();
 
-    /** This spare JVM becomes a proc with these variables of {@link ProcEnvironment}. */
+    /**
+     * Called when this spare JVM becomes a proc with these variables of {@link ProcEnvironment}.
+     */
     void onAssigned(Map<String, String> variables);
   }
 
@@ -74,8 +76,7 @@ public final class ParentWatch {
               try {
                 reader.readToEnd(stdin);
               } catch (IOException e) {
-                // The end of the input, or an input that can't be read, which is treated as its
-                // end.
+                // EOF, or a read error, which is treated as EOF.
               }
               onEnd.run();
             },

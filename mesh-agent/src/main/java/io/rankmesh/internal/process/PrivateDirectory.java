@@ -41,7 +41,7 @@ public final class PrivateDirectory {
   }
 
   /**
-   * Creates the directory if it does not exist, and closes it to other users.
+   * Creates the directory if it does not exist, and denies other users access.
    *
    * @throws IOException if it cannot be created, or others may have written to it; the message
    *     states the reason
@@ -51,7 +51,7 @@ public final class PrivateDirectory {
       Files.createDirectories(directory, permissions("rwx------"));
     }
     if (POSIX && !(isOwn(directory.toRealPath()) && allowsAtMost(directory, "rwxr-xr-x"))) {
-      throw new IOException(directory + " belongs to, or can be written by, others");
+      throw new IOException(directory + " is owned or writable by other users");
     }
     restrict(directory);
   }
@@ -106,10 +106,10 @@ public final class PrivateDirectory {
   }
 
   /**
-   * Locks an existing directory. The lock ends when it is closed, or with this process, however it
-   * ends.
+   * Locks an existing directory. The lock is released when it is closed or when this process exits
+   * for any reason.
    *
-   * @return empty if it is locked already, in this JVM or by another process
+   * @return empty if the directory is already locked, in this JVM or by another process
    */
   public static Optional<Closeable> lock(Path directory) throws IOException {
     Path file = directory.resolve("lock").toAbsolutePath().normalize();

@@ -30,7 +30,7 @@ public record ProcEnvironment(
   /** Akka address of the host, with which a program can attach to the mesh. */
   public static final String BOOTSTRAP_ADDR = "MESH_BOOTSTRAP_ADDR";
 
-  /** Akka uid of the host, which differs each time that the host is started. */
+  /** Akka uid of the host, which differs after each restart of the host. */
   public static final String HOST_UID = "MESH_HOST_UID";
 
   /** Number of ranks in the world. */
@@ -76,20 +76,19 @@ public record ProcEnvironment(
         read(
             variables,
             LOCAL_RANK,
-            "a whole number in 0.." + (shape.size() - 1),
+            "an integer in 0.." + (shape.size() - 1),
             Integer::parseInt,
             rank -> rank >= 0 && rank < shape.size());
-    long start =
-        read(variables, START, "a whole number >= 0", Long::parseLong, number -> number >= 0);
+    long start = read(variables, START, "an integer >= 0", Long::parseLong, number -> number >= 0);
     ProcEnvironment environment = new ProcEnvironment(proc, start, host, shape, localRank);
     Map<String, String> expected = environment.variables();
-    for (String name : List.of(WORLD_ID, RANK, WORLD_SIZE)) { // these follow from the others
+    for (String name : List.of(WORLD_ID, RANK, WORLD_SIZE)) { // these are derived from the others
       read(variables, name, expected.get(name), text -> text, expected.get(name)::equals);
     }
     return environment;
   }
 
-  /** Returns the variables from which a spare JVM knows its host. */
+  /** Returns the variables from which a spare JVM learns its host. */
   public static Map<String, String> variables(ClusterNode host) {
     return Map.of(BOOTSTRAP_ADDR, host.address(), HOST_UID, Long.toString(host.uid()));
   }
@@ -97,12 +96,12 @@ public record ProcEnvironment(
   /**
    * Reads the host from the variables of a proc or spare JVM.
    *
-   * @throws IllegalArgumentException as {@link #from}
+   * @throws IllegalArgumentException like {@link #from}
    */
   public static ClusterNode host(Map<String, String> variables) {
     String address =
         read(variables, BOOTSTRAP_ADDR, ADDRESS_EXAMPLE, text -> text, ProcEnvironment::isAddress);
-    long uid = read(variables, HOST_UID, "a whole number", Long::parseLong, number -> true);
+    long uid = read(variables, HOST_UID, "an integer", Long::parseLong, number -> true);
     return new ClusterNode(address, uid);
   }
 

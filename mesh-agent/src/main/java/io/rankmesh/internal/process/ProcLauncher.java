@@ -29,8 +29,8 @@ public final class ProcLauncher implements AutoCloseable {
    * @param outputTimeout maximum time that children, and their exits, wait for a blocked sink
    * @param stderrTailLines number of stderr lines in an exit; together they have at most 16,384
    *     characters
-   * @param orphanGrace time in whole seconds that children get to end after this JVM has ended, and
-   *     again after SIGTERM
+   * @param orphanGrace time in whole seconds that children get to exit after this JVM has exited,
+   *     and again after SIGTERM
    */
   public ProcLauncher(
       OutputSink sink, Duration outputTimeout, int stderrTailLines, Duration orphanGrace) {
@@ -52,7 +52,7 @@ public final class ProcLauncher implements AutoCloseable {
   }
 
   /**
-   * Starts a process. Blocks for some milliseconds, so call this method on a dispatcher for
+   * Starts a process. Blocks for a few milliseconds, so call this method on a dispatcher for
    * blocking calls.
    *
    * @param proc the proc that the process belongs to; identifies its output
@@ -100,7 +100,8 @@ public final class ProcLauncher implements AutoCloseable {
   }
 
   /**
-   * Ends the remaining processes within seconds. Must not be called while a launch is in progress.
+   * Terminates the remaining processes within seconds. Must not be called while a launch is in
+   * progress.
    */
   @Override
   public void close() {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the kernel shows of a process in {@code /proc}. Never reads files that block while the
+ * What the kernel reports about a process in {@code /proc}. Never reads files that block while the
  * process hangs.
  *
  * @param pid process ID of the process or, if it waits for its only child, of that child
@@ -29,7 +29,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
           ? Map.of("63", "reads", "64", "writes", "67", "reads", "68", "writes", "32", "locks")
           : Map.of("0", "reads", "1", "writes", "17", "reads", "18", "writes", "73", "locks");
 
-  /** Returns the state of a process; empty if it has ended or the system has no {@code /proc}. */
+  /** Returns the state of a process; empty if it has exited or the system has no {@code /proc}. */
   public static Optional<ProcessState> of(long pid) {
     return of(pid, MAX_DEPTH);
   }
@@ -75,7 +75,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
     return switch (state) {
       case 'T' -> "is stopped by a signal";
       case 't' -> "is stopped by a debugger";
-      case 'Z' -> "has ended, but its parent has not noticed";
+      case 'Z' -> "has exited, but its parent has not reaped it";
       case 'D' ->
           "waits for a disk or network file system" + onFile().map(" and "::concat).orElse("");
       default -> onFile().orElseGet(this::sleeping);

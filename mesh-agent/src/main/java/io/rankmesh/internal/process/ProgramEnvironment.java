@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The environment variables by which programs of process groups know their rank, as {@code
+ * The environment variables from which the programs of a process group learn their rank, as {@code
  * torchrun} sets them.
  *
  * @param localRank from 0; no other running proc of the world has this local rank on its host
@@ -32,7 +32,7 @@ public record ProgramEnvironment(Rank rank, Shape shape, int localRank, Rendezvo
     variables.put("GROUP_RANK", Integer.toString(hostRank));
     variables.put("MASTER_ADDR", rendezvous.address());
     variables.put("MASTER_PORT", Integer.toString(rendezvous.port()));
-    // Python prints to a pipe only when it has 8 KiB, or at its end.
+    // Python flushes output to a pipe only every 8 KiB, or on exit.
     variables.put("PYTHONUNBUFFERED", ofHost.getOrDefault("PYTHONUNBUFFERED", "1"));
     if (localSize > 1 && !ofHost.containsKey(THREADS)) {
       variables.put(THREADS, "1"); // by default, each rank would use all CPUs

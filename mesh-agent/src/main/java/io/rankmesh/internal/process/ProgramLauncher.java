@@ -21,12 +21,12 @@ import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Starts programs that do not know the mesh, and detects when they are ready. Thread-safe. */
+/** Starts programs that are unaware of the mesh, and detects when they are ready. Thread-safe. */
 public final class ProgramLauncher {
-  /** Interval at which the port of a program is tried that is ready when it listens. */
+  /** Interval for polling the port of a program that is ready once it listens. */
   private static final long PORT_INTERVAL_MS = 100;
 
-  /** Becomes the program that it starts, with the same process ID. */
+  /** Execs the program, which therefore keeps the process ID. */
   static final String NEW_SESSION = "/usr/bin/setsid";
 
   private final ProcLauncher processes;
@@ -81,8 +81,8 @@ public final class ProgramLauncher {
 
   /**
    * Returns whether a program can be started in a session of its own. Ctrl-C in the terminal of the
-   * host then does not reach it directly, and the host ends it in order. A program that does not
-   * exist is started without, because the system then reports the reason.
+   * host then does not reach it directly, and the host stops it gracefully. A program that does not
+   * exist is started directly, so that the operating system reports the reason.
    */
   private static boolean isExecutable(Exec program, Optional<String> directory) {
     Path file = Path.of(program.program());
@@ -109,7 +109,7 @@ public final class ProgramLauncher {
     return ready;
   }
 
-  /** Tries the port until it accepts connections or the process has ended. */
+  /** Polls the port until it accepts connections or the process has exited. */
   private void tryPort(int port, ChildProcess process, CompletableFuture<Void> ready) {
     if (!process.isAlive() || accepts(address, port) || accepts("localhost", port)) {
       ready.complete(null);

@@ -6,12 +6,12 @@
 #   @ DEADLINE   the lease expires at this time (see read_clock), or "never"; $3 is the first one
 #   exit         no child is left
 #
-# The end of the input means that the host has exited. The remaining children and their descendants
+# EOF on the input means that the host has exited. The remaining children and their descendants
 # then get $1 seconds to exit by themselves. Processes that are still running receive SIGTERM, and
-# SIGKILL after another $1 seconds. Processes with a deadline are killed at once instead, because the
+# SIGKILL after another $1 seconds. Processes with a deadline are killed immediately instead: the
 # control plane may restart their ranks as soon as it sees the exit of the host.
 #
-# Descendants whose parent has ended are identified by their environment, in which the value of
+# Descendants whose parent has exited are identified by their environment, in which the value of
 # RANKMESH_LAUNCH starts with $2. A process is identified by its PID and start time, so that a new
 # process with a reused PID is not affected. Uses plain sh, and /proc if available, otherwise ps.
 
@@ -38,7 +38,7 @@ look_up() {
 }
 
 # Prints every process as PARENT:PID:BEGAN.
-everybody() {
+all_processes() {
   if [ -r /proc/self/stat ]; then
     set +f
     cd /proc && for pid in [0-9]*; do
@@ -71,7 +71,7 @@ marked() {
 # Sets known to the registered and marked processes and their descendants.
 find_known() {
   known= others= strays=" $(marked) "
-  for one in $(everybody); do
+  for one in $(all_processes); do
     rest=${one#*:}
     pid=${rest%%:*} began=${rest#*:}
     case "$strays" in *[!0-9]$pid/environ*) eval "began_$pid=\$began" ;; esac
@@ -94,7 +94,7 @@ find_known() {
   done
 }
 
-# Waits until all known processes have ended, for at most $1 seconds. Fails if some are left.
+# Waits until all known processes have exited, for at most $1 seconds. Fails if some are left.
 wait_for() {
   sleep "$1" &
   timer=$!

@@ -56,7 +56,7 @@ class BlockedProcsTest {
   }
 
   @AfterEach
-  void endHost() {
+  void shutDownHost() {
     host.close();
   }
 

@@ -41,7 +41,7 @@ class HostEndTest {
 
     kit.system().terminate();
 
-    agent.expectMessage(new ResourceMessage.StopAll("its host ends"));
+    agent.expectMessage(new ResourceMessage.StopAll("its host is shutting down"));
     assertThat(process.isAlive()).isTrue();
     assertThat(kit.system().getWhenTerminated().toCompletableFuture()).isNotDone();
     assertThat(host.lease.releases).hasValue(0);

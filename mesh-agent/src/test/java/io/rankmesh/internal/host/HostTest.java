@@ -28,7 +28,7 @@ abstract class HostTest {
   }
 
   @AfterEach
-  void endHost() {
+  void shutDownHost() {
     host.close();
   }
 }

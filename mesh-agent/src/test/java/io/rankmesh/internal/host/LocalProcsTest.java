@@ -139,8 +139,8 @@ class LocalProcsTest extends HostTest {
                 hosts,
                 new Refusal(
                     "host on " + TestHost.NODE,
-                    "hosttrain is a world of hosts, which start procs of others",
-                    "name a world that is not one of hosts")));
+                    "hosttrain is a world of hosts, which start the procs of other worlds",
+                    "choose a world that is not a world of hosts")));
     assertThat(host.procs()).isEmpty();
   }
 

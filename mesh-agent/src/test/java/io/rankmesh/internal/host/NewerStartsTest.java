@@ -103,7 +103,7 @@ class NewerStartsTest extends HostTest {
     TestProbe<HostStopResult> stop = host.stopWorld(TRAIN, TestHost.LONG);
 
     host.exits.expectMessage(
-        notStarted("its world was stopped before an older start of it had ended"));
+        notStarted("its world was stopped before its previous start had exited"));
     release.countDown();
     Outcome outcome = endOfTheOlder();
     stop.expectMessage(
@@ -123,7 +123,7 @@ class NewerStartsTest extends HostTest {
     TestProbe<HostStopResult> stop = host.stop(TestHost.LONG);
 
     host.exits.expectMessage(
-        notStarted("its host was stopped before an older start of it had ended"));
+        notStarted("its host was stopped before its previous start had exited"));
     release.countDown();
     Outcome outcome = endOfTheOlder();
     stop.expectMessage(

@@ -58,7 +58,7 @@ class ProgramEndsTest {
   }
 
   @AfterEach
-  void endHost() {
+  void shutDownHost() {
     host.close();
   }
 

@@ -60,7 +60,7 @@ class StartTimeoutTest {
   }
 
   @AfterEach
-  void endHost() {
+  void shutDownHost() {
     host.close();
   }
 

@@ -39,7 +39,7 @@ class StopWorldTest {
   }
 
   @AfterEach
-  void endHost() {
+  void shutDownHost() {
     host.close();
   }
 

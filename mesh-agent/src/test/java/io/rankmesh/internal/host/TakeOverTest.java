@@ -68,7 +68,7 @@ class TakeOverTest {
   }
 
   @AfterEach
-  void endHost() {
+  void shutDownHost() {
     host.close();
   }
 

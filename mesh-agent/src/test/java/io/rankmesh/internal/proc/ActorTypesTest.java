@@ -83,9 +83,9 @@ class ActorTypesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ActorTypes.of(two))
         .withMessage(
-            "two actor types are called twin: one of java.lang.Long, registered by the program"
-                + " itself, and one of java.lang.Integer, registered by the program itself;"
-                + " rename one of them");
+            "two actor types are named twin: one for java.lang.Long, registered by the program"
+                + " itself, and one for java.lang.Integer, registered by the program itself;"
+                + " rename one for them");
   }
 
   @Test
@@ -98,7 +98,7 @@ class ActorTypesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> found.with(List.of(type("echo", Long.class))))
         .withMessageContainingAll(
-            "called echo",
+            "named echo",
             "java.lang.String, registered by " + TestTypes.class.getName(),
             "java.lang.Long, registered by the program itself");
   }
@@ -117,7 +117,7 @@ class ActorTypesTest {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> ActorTypes.load(loader))
           .withMessageContainingAll(
-              "called echo", TestTypes.class.getName(), TestTypes.Rival.class.getName());
+              "named echo", TestTypes.class.getName(), TestTypes.Rival.class.getName());
     }
   }
 
@@ -153,7 +153,7 @@ class ActorTypesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> types.resolve("com.example.Missing#greeter"))
         .withMessageContainingAll(
-            "no actor type is called greeter; registered are [counter, echo]",
+            "no actor type is named greeter; the registered types are [counter, echo]",
             "ClassNotFoundException: com.example.Missing",
             "start the host with `mesh host --classpath PATH`");
     assertThatIllegalArgumentException()

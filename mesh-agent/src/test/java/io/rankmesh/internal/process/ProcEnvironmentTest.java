@@ -73,16 +73,16 @@ class ProcEnvironmentTest {
         "MESH_PROC_ID | train | must be a proc such as train[3], with a rank in host=2,gpu=4",
         "MESH_PROC_ID | train[8] | must be a proc such as train[3], with a rank in host=2,gpu=4",
         "MESH_BOOTSTRAP_ADDR | 127.0.0.1:25520 | must be akka://mesh@127.0.0.1:25520",
-        "MESH_HOST_UID | one | must be a whole number",
+        "MESH_HOST_UID | one | must be an integer",
         "MESH_WORLD_SIZE | 7 | must be 8",
         "MESH_WORLD_SHAPE | host=two | must be a shape such as host=2,gpu=4",
         "MESH_WORLD_SHAPE | unknown | must be a shape such as host=2,gpu=4",
         "MESH_RANK | 4 | must be 5",
-        "MESH_LOCAL_RANK | one | must be a whole number in 0..7",
-        "MESH_LOCAL_RANK | -1 | must be a whole number in 0..7",
-        "MESH_LOCAL_RANK | 8 | must be a whole number in 0..7",
-        "MESH_START | -1 | must be a whole number >= 0",
-        "MESH_START | '' | must be a whole number >= 0"
+        "MESH_LOCAL_RANK | one | must be an integer in 0..7",
+        "MESH_LOCAL_RANK | -1 | must be an integer in 0..7",
+        "MESH_LOCAL_RANK | 8 | must be an integer in 0..7",
+        "MESH_START | -1 | must be an integer >= 0",
+        "MESH_START | '' | must be an integer >= 0"
       })
   void theErrorNamesAnInvalidVariable(String name, String value, String expected) {
     Map<String, String> variables = new HashMap<>(ENVIRONMENT.variables());

@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A node with role {@code mesh-system}. Stores the state that a control plane leaves to its
- * successor, runs the control plane when elected, and ends when the system ends.
+ * successor, runs the control plane when elected, and terminates when the system stops.
  */
 final class ControlPlaneNode {
   private static final String SINGLETON = "mesh-system";
@@ -93,13 +93,13 @@ final class ControlPlaneNode {
                 .withSettings(ClusterSingletonSettings.create(system).withRole(MeshRoles.SYSTEM)));
   }
 
-  /** Completes when the control plane, on this node or another, has ended the system. */
+  /** Completes when the control plane, on this node or another, has stopped the system. */
   CompletionStage<Done> whenTerminated() {
     return ended.minimalCompletionStage();
   }
 
   /**
-   * No control plane takes over after the end of the system, while its nodes leave one after the
+   * No control plane takes over after the system has stopped, while its nodes leave one after the
    * other.
    */
   Behavior<SystemMessage> whenElected() {
@@ -135,7 +135,7 @@ final class ControlPlaneNode {
 
   /**
    * Waits for the other nodes to leave. A node that left at the same time would wait for one of
-   * them to take over the control plane, and none does after the end of the system.
+   * them to take over the control plane, and none does after the system has stopped.
    */
   private void endLast(Instant latest) {
     if (Instant.now().isAfter(latest) || !members.hasOthers()) {

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Handles the end of a proc's JVM. If an actor or thread has called System.exit, prints to stderr
+ * Handles the exit of a proc's JVM. If an actor or thread has called System.exit, prints to stderr
  * which one: the host reports that text with the exit code, which alone does not identify the
- * actor. If a signal ends the JVM, lets the actors stop first.
+ * actor. If a signal terminates the JVM, stops the actors first.
  */
 final class ExitWatch {
   private ExitWatch() {}
 
   /**
    * @param stopActors stops the actors of the proc, and blocks until they have stopped. Not called
-   *     after a call of System.exit, because the JVM must then end at once.
+   *     after a call of System.exit, because the JVM must then exit immediately.
    */
   static void start(ActorSystem<?> system, ProcId proc, Runnable stopActors) {
     LocalProcs procs = LocalProcs.get(system);
@@ -51,7 +51,9 @@ final class ExitWatch {
     return callers;
   }
 
-  /** Returns the caller of System.exit in this stack, unless the mesh itself ended the proc. */
+  /**
+   * Returns the caller of System.exit in this stack, unless the mesh itself terminated the proc.
+   */
   private static Optional<StackTraceElement> callOf(StackTraceElement[] stack) {
     for (int caller = stack.length - 1; caller > 0; caller--) {
       String called = stack[caller - 1].getClassName() + "." + stack[caller - 1].getMethodName();

@@ -29,7 +29,7 @@ record LastMembers(Path file) {
   /**
    * Returns the members; none if the file does not exist.
    *
-   * @throws io.rankmesh.MeshException if the file can't be read or is damaged
+   * @throws io.rankmesh.MeshException if the file can't be read or is corrupt
    */
   FormerCluster read() {
     List<String> controlPlane = new ArrayList<>();
@@ -38,7 +38,7 @@ record LastMembers(Path file) {
       for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
         Matcher member = LINE.matcher(line);
         if (!member.matches()) {
-          throw new IOException("the file is damaged");
+          throw new IOException("the file is corrupt");
         }
         (member.group(2) == null ? others : controlPlane).add(member.group(1));
       }

@@ -101,7 +101,7 @@ public final class MeshNode implements Extension {
    * Returns the node of {@code system}. The first call makes it part of the mesh, according to its
    * cluster roles.
    *
-   * @throws IllegalArgumentException if a setting or role is invalid; names it
+   * @throws IllegalArgumentException if a setting or role is invalid; the message names it
    */
   public static MeshNode get(ActorSystem<?> system) {
     return ID.apply(system);
@@ -164,7 +164,7 @@ public final class MeshNode implements Extension {
     return controlPlane;
   }
 
-  /** Completes when the control plane has requested the end of the components on this node. */
+  /** Completes when the control plane has asked the components on this node to shut down. */
   public CompletableFuture<Done> whenTerminated() {
     return ended;
   }
@@ -207,7 +207,7 @@ public final class MeshNode implements Extension {
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "mesh-host-leave", this::leave);
   }
 
-  /** Akka Cluster does not remove a silent node before both times are over. */
+  /** Akka Cluster does not remove an unresponsive node before both durations have elapsed. */
   private static FailureDetection detection(Config config) {
     Config cluster = config.getConfig("akka.cluster");
     Duration unreachable = cluster.getDuration("failure-detector.acceptable-heartbeat-pause");

@@ -18,15 +18,15 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Tracks the end of a node, requested or not. A node that its cluster has removed ends even if some
- * of its actors do not stop, and reports why.
+ * Tracks the termination of a node, whether requested or not. A node that its cluster has removed
+ * terminates even if some of its actors do not stop, and reports why.
  */
 public final class NodeEnd {
   /** Setting for the time that actors have to stop. */
   private static final String ACTORS_END =
       "akka.coordinated-shutdown.phases.actor-system-terminate.timeout";
 
-  /** Maximum time until a node that has refused this one answers with its version. */
+  /** Maximum time until a node that has refused this one replies with its version. */
   private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(2);
 
   /** Maximum number of unreachable nodes that the text lists. */
@@ -68,9 +68,9 @@ public final class NodeEnd {
   }
 
   /**
-   * Starts to track a node. Call this when the node starts.
+   * Starts tracking a node. Call this when the node starts.
    *
-   * @param rest time that the end may take in addition to the time for the actors
+   * @param rest time that termination may take in addition to the time for the actors
    */
   public static NodeEnd of(ActorSystem<?> system, Duration rest) {
     NodeEnd end = new NodeEnd(system);
@@ -107,18 +107,19 @@ public final class NodeEnd {
   }
 
   /**
-   * Completes when the node has ended or its time to end has expired. Some actors may never stop.
+   * Completes when the node has terminated or its termination timeout has expired. Some actors may
+   * never stop.
    */
   public CompletionStage<Done> whenOver() {
     return over.minimalCompletionStage();
   }
 
-  /** Returns whether all actors of the node have ended. */
+  /** Returns whether all actors of the node have terminated. */
   public boolean isComplete() {
     return terminated.isDone();
   }
 
-  /** Returns whether the node has ended completely because its cluster has removed it. */
+  /** Returns whether the node has terminated completely because its cluster has removed it. */
   public boolean isRemoved() {
     return isComplete()
         && shutdown
@@ -126,7 +127,7 @@ public final class NodeEnd {
             .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
   }
 
-  /** Returns why a node ends without a request of the mesh. */
+  /** Returns why a node is terminating although the mesh did not request it. */
   public String why() {
     Optional<CoordinatedShutdown.Reason> reason = shutdown.getShutdownReason();
     if (reason.equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
@@ -145,7 +146,7 @@ public final class NodeEnd {
             .sorted()
             .toList();
     if (unreachable.isEmpty()) {
-      return "other nodes could not reach it, or considered it ended";
+      return "other nodes could not reach it, or considered it dead";
     }
     Iterable<Member> members = lastSeen.getMembers();
     long all = StreamSupport.stream(members.spliterator(), false).count();

@@ -12,7 +12,7 @@ public final class ProcHost extends Setup {
     this.node = node;
   }
 
-  /** Returns the address of the host's node; empty if this JVM is no proc. */
+  /** Returns the address of the host's node; empty if this JVM is not a proc. */
   public static Optional<String> of(ActorSystem<?> system) {
     return system.settings().setup().get(ProcHost.class).map(host -> host.node);
   }

@@ -31,20 +31,21 @@ import java.util.concurrent.atomic.AtomicReference;
  * the host that started it. Its node is a member of the cluster only if {@code
  * mesh.proc.cluster-member} is on.
  *
- * <p>Exits with the exit code of the agent. Exits at once when the host has exited. After SIGTERM
- * or SIGINT, the actors stop first. A member also exits with 1 when it is removed from the cluster,
- * even if some actors do not stop.
+ * <p>Exits with the exit code of the agent. Exits immediately when the host has exited. After
+ * SIGTERM or SIGINT, the actors stop first. A member also exits with 1 when it is removed from the
+ * cluster, even if some actors do not stop.
  */
 public final class ProcMain {
   private static final int FAILED = 1;
 
   /**
-   * Time in seconds for the end of a proc's node after all its actors have been requested to stop.
+   * Time in seconds that a proc's node gets to terminate after all its actors have been asked to
+   * stop.
    */
   private static final long END_S = 2;
 
   /**
-   * System.exit must end the JVM at once. With Akka's shutdown hook the JVM would wait for the
+   * System.exit must exit the JVM immediately. With Akka's shutdown hook the JVM would wait for the
    * actor that called System.exit, and that actor can't stop. The control plane removes the node
    * when the host reports the exit.
    */
@@ -155,7 +156,7 @@ public final class ProcMain {
         });
   }
 
-  /** Actors that do not stop keep an ActorSystem from terminating. Halting the JVM ends them. */
+  /** Actors that do not stop keep an ActorSystem from terminating. Halting the JVM kills them. */
   private static void haltLater(int code) {
     CompletableFuture.delayedExecutor(END_S, TimeUnit.SECONDS)
         .execute(() -> Runtime.getRuntime().halt(code));
@@ -164,7 +165,7 @@ public final class ProcMain {
   private static void exit(
       ProcEnvironment environment, CompletableFuture<Integer> exitCode, NodeEnd end) {
     if (!exitCode.isDone()) {
-      System.err.println("proc " + environment.proc() + ": ends, " + end.why());
+      System.err.println("proc " + environment.proc() + ": exiting, because " + end.why());
     }
     System.exit(exitCode.getNow(FAILED));
   }

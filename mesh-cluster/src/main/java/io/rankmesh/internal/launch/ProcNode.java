@@ -61,7 +61,7 @@ final class ProcNode {
 
   /**
    * The port is one that no member of the cluster uses. Akka would consider a proc at the port of a
-   * removed member as ended.
+   * removed member to be dead.
    */
   private static ActorSystem<Void> startOutsideCluster(
       ClusterNode host, Config application, int attempts) {
@@ -69,7 +69,7 @@ final class ProcNode {
     try {
       return create(host, NodeConfig.detached(), port, application);
     } catch (RuntimeException e) {
-      if (attempts > 1 && !FreePort.isFree(port)) { // another process has taken it meanwhile
+      if (attempts > 1 && !FreePort.isFree(port)) { // another process has taken it in the meantime
         return startOutsideCluster(host, application, attempts - 1);
       }
       throw e;

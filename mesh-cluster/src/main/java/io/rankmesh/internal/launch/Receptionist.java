@@ -11,13 +11,14 @@ import java.time.Duration;
 
 /**
  * Forwards the messages of procs and applications outside the cluster to the control plane, which
- * answers them directly.
+ * replies to them directly.
  *
- * <p>Only the answers to a join and to the result of a stop return through this node. A proc then
- * starts and ends with a single connection, and the control plane with none for each proc.
+ * <p>Only the replies to a join and to the result of a stop are routed back through this node. A
+ * proc therefore needs only one connection to start and stop, and the control plane needs none per
+ * proc.
  */
 final class Receptionist {
-  /** A proc repeats its join sooner. */
+  /** A proc retries its join before this expires. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
   private Receptionist() {}
@@ -43,7 +44,7 @@ final class Receptionist {
 
   private record Expired() {}
 
-  /** Forwards one answer to the proc. */
+  /** Forwards one reply to the proc. */
   private static Behavior<Object> answerTo(ActorRef<?> proc) {
     return Behaviors.setup(
         context -> {

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.StreamSupport;
 
 /**
- * The nodes of the control plane, as this node sees them. Logs the unreachable ones at intervals
+ * The nodes of the control plane, as this node sees them. Periodically logs the unreachable ones
  * while there is no majority.
  */
 public final class ControlPlaneMembers {
@@ -52,12 +52,12 @@ public final class ControlPlaneMembers {
     return Math.max(Math.max(nodes, (int) admitted) / 2 + 1, Leases.get(system).majority());
   }
 
-  /** Sets the former members for whose state a take-over has to wait. */
+  /** Sets the former members for whose state a takeover has to wait. */
   public void await(List<String> formerMembers) {
     awaited = formerMembers;
   }
 
-  /** Returns whether a take-over may begin if the replicator knows this number of nodes. */
+  /** Returns whether a takeover may begin if the replicator knows this number of nodes. */
   public boolean isComplete(int replicas) {
     return awaited.isEmpty() && replicas >= upNodes();
   }
@@ -81,8 +81,8 @@ public final class ControlPlaneMembers {
       system
           .log()
           .warn(
-              "system: waits until a majority of the control plane nodes is up and can write to its"
-                  + " disks; needed: {}; members: {}; unreachable: {}",
+              "system: waiting until a majority of the control plane nodes is up and can write to"
+                  + " disk; needed: {}; members: {}; unreachable: {}",
               awaited.isEmpty() ? quorum() : "more of " + awaited,
               all.stream().map(ControlPlaneMembers::text).toList(),
               all.stream().filter(unreachable::contains).map(ControlPlaneMembers::text).toList());

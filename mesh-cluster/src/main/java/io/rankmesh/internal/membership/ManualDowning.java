@@ -23,14 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
 
 /**
- * Downs unreachable members that the operator declares as stopped. Runs on every node, because the
+ * Downs unreachable members that the operator declares stopped. Runs on every node, because the
  * control plane may be among them.
  */
 public final class ManualDowning {
   private static final String NAME = "mesh-manual-downing";
 
   /**
-   * Sent by {@code mesh down} to one member, which replies once. It is not repeated after a loss.
+   * Sent by {@code mesh down} to one member, which replies once. It is not resent if it is lost.
    *
    * @param nodes addresses, with or without {@code akka://mesh@}
    */

@@ -30,9 +30,9 @@ import java.util.function.Predicate;
 import scala.jdk.javaapi.DurationConverters;
 
 /**
- * Translates cluster events for the control plane, until it stops. A removed host may still run its
- * ranks. It is reported as unreachable until its lease has expired or was released, or its exit is
- * certain (docs/adr/0008).
+ * Translates cluster events for the control plane, until it stops. A removed host may still be
+ * running its ranks. It is reported as unreachable until its lease has expired or was released, or
+ * its exit is confirmed (docs/adr/0008).
  */
 final class MembershipFeed {
   private static final Duration INTERVAL = Duration.ofMillis(50);
@@ -43,7 +43,7 @@ final class MembershipFeed {
   private final Leases leases;
   private final Duration expiry;
 
-  /** Hosts that are down or removed, and may still run ranks. */
+  /** Hosts that are down or removed, and may still be running ranks. */
   private final Map<ClusterNode, ProcessProbe> lost = new HashMap<>();
 
   private record Check() {}
@@ -126,7 +126,9 @@ final class MembershipFeed {
         : report(new MembershipEvent.NodeReachable(node));
   }
 
-  /** Only the removal shows that all members have seen the host down, and renew no lease. */
+  /**
+   * Only the removal shows that all members have seen the host down, and no longer renew its lease.
+   */
   private Behavior<Object> lose(ClusterNode host, boolean isRemoved) {
     lost.computeIfAbsent(
         host, first -> ProcessProbe.of(AddressFromURIString.parse(host.address())));
@@ -135,7 +137,7 @@ final class MembershipFeed {
     }
     onCheck();
     if (lost.containsKey(host)) {
-      context.getLog().info("system: waits for the lease of the host on {} to expire", host);
+      context.getLog().info("system: waiting for the lease of the host on {} to expire", host);
       report(new NodeUnreachable(host));
     }
     return Behaviors.same();

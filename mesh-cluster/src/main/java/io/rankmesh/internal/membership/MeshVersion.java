@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The version of the mesh on a node or in an application. Those with different protocols can't work
- * together.
+ * The version of the mesh on a node or in an application. Versions with different protocols can't
+ * work together.
  *
  * @param release the version of the library, {@code 0.2.0}
  * @param protocol the version of messages and stored state
@@ -39,7 +39,7 @@ public record MeshVersion(String release, int protocol) {
 
   /**
    * Completes with the reason why this program can't work with a node, and the remedy. Empty if
-   * both have the same protocol, or if the node does not answer in time or is still starting.
+   * both have the same protocol, or if the node does not reply in time or is still starting.
    *
    * @param node address of the node, {@code akka://mesh@127.0.0.1:25520}
    */
@@ -65,7 +65,7 @@ public record MeshVersion(String release, int protocol) {
     return new MeshVersion(parts[2], Integer.parseInt(parts[1]));
   }
 
-  /** Returns that this version can't work with that of this program, and the remedy. */
+  /** Explains that this version is incompatible with that of this program, and gives the remedy. */
   private String whyNot(MeshVersion own) {
     return "%s, which can't work with %s here; install mesh %s".formatted(this, own, release);
   }

@@ -18,7 +18,7 @@ public final class NodeActors {
 
   /**
    * Returns the receptionist of a node, whether or not it exists. It forwards messages of
-   * applications outside the cluster to the control plane, which answers them directly.
+   * applications outside the cluster to the control plane, which replies to them directly.
    *
    * @param node address of the node, {@code akka://mesh@127.0.0.1:25520}
    */

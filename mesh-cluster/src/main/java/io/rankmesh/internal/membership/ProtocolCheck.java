@@ -10,8 +10,8 @@ import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Refuses a node that wants to join a cluster with another protocol. Akka calls this check on the
- * node and in the cluster. Nodes of an application that do not have the mesh may join.
+ * Refuses a node that wants to join a cluster with a different protocol version. Akka calls this
+ * check on the node and in the cluster. Nodes of an application that do not use the mesh may join.
  */
 public final class ProtocolCheck extends JoinConfigCompatChecker {
   /**

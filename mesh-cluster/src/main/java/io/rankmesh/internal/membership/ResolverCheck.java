@@ -14,8 +14,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Keeps a program of the mesh out of an application's cluster if their split brain resolvers could
- * decide differently, so that both sides of a partition survive. Akka itself compares only the
- * provider and the strategy.
+ * decide differently, in which case both sides of a partition might survive. Akka itself compares
+ * only the provider and the strategy.
  *
  * <p>A seed replies with its values of the keys that a joining node has sent, so it does not need
  * this class. Nodes of the application do not send these keys, and are never refused.

@@ -40,13 +40,13 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Finds out why nodes do not answer. Akka itself ignores connections that fail and messages to
- * another address than its own, so it can't report these mistakes.
+ * Finds out why nodes do not respond. Akka itself ignores connections that fail and messages to any
+ * address but its own, so it can't report these mistakes.
  */
 public final class SeedDiagnosis {
   /**
-   * How long to wait for a connection, its rejection and an answer. A node that accepts a
-   * connection stays silent.
+   * How long to wait for a connection, its rejection and a reply. A node that accepts a connection
+   * stays silent.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -77,8 +77,8 @@ public final class SeedDiagnosis {
   }
 
   /**
-   * Returns why these nodes do not answer, with the remedy: {@code akka://mesh@10.0.0.1:25520,
-   * where nothing listens yet; ...}. Empty if one of them answers. Takes about 9 seconds at most.
+   * Returns why these nodes do not respond, with the remedy: {@code akka://mesh@10.0.0.1:25520,
+   * where nothing listens yet; ...}. Empty if one of them responds. Takes about 9 seconds at most.
    *
    * @param seeds addresses of nodes; at least one
    */
@@ -92,7 +92,7 @@ public final class SeedDiagnosis {
         .thenApply(all -> text(reasons));
   }
 
-  /** Lists the seeds with the same reason together. */
+  /** Groups the seeds by reason. */
   private static Optional<String> text(Map<String, CompletableFuture<Optional<String>>> reasons) {
     if (reasons.values().stream().anyMatch(reason -> reason.join().isEmpty())) {
       return Optional.empty();
@@ -108,8 +108,8 @@ public final class SeedDiagnosis {
   }
 
   /**
-   * Asks Akka only if the machine accepts connections. To each address that does not answer, Akka
-   * tries to connect for a while.
+   * Asks Akka only if the machine accepts connections. Akka keeps trying to connect to each address
+   * that does not respond.
    */
   private CompletableFuture<Optional<String>> reason(Address seed) {
     return CompletableFuture.supplyAsync(() -> connectionProblem(seed), blocking)
@@ -130,11 +130,11 @@ public final class SeedDiagnosis {
             found ->
                 found.equals(seed)
                     ? Optional.<String>empty()
-                    : Optional.of("whose node has another address; use " + found))
+                    : Optional.of("whose node has a different address; use " + found))
         .exceptionally(
             noAnswer ->
                 Optional.of(
-                    "which does not answer; a seed must be the address that its node prints when it"
+                    "which does not respond; a seed must be the address that its node prints when it"
                         + " is up, and the node must be able to connect to "
                         + system.address()));
   }
@@ -179,7 +179,7 @@ public final class SeedDiagnosis {
     return isAccepted(socket)
         ? Optional.empty()
         : Optional.of(
-            "which accepts only connections with TLS, or is no node; omit --insecure, or give the"
+            "which accepts only connections with TLS, or is not a mesh node; omit --insecure, or give the"
                 + " ActorSystem of an application the settings of TlsKeys");
   }
 
@@ -235,10 +235,10 @@ public final class SeedDiagnosis {
     }
     if (causes.stream().anyMatch(CertPathValidatorException.class::isInstance)
         || causes.stream().anyMatch(CertPathBuilderException.class::isInstance)) {
-      return "which has other keys than "
+      return "whose keys differ from "
           + artery.getString("ssl.config-ssl-engine.key-store")
           + "; if the mesh is yours, copy its directory of keys to this machine or select it with"
-          + " --tls, and start again";
+          + " --tls, and try again";
     }
     if (causes.stream().anyMatch(e -> e instanceof EOFException || e instanceof SocketException)) {
       return CLOSED;
@@ -246,12 +246,12 @@ public final class SeedDiagnosis {
     String message = String.valueOf(causes.get(causes.size() - 1).getMessage());
     return message.startsWith("Received fatal alert")
         ? REFUSED
-        : "but the connection with TLS fails: " + message;
+        : "but the TLS connection failed: " + message;
   }
 
   /**
-   * Returns other addresses that the node may have, as far as they accept connections. With each of
-   * the others, Akka would try to connect for 20 s.
+   * Returns other addresses that the node may have, if they accept connections. Akka would spend 20
+   * s trying to connect to each of the others.
    */
   private List<Address> addresses(Address seed) {
     String host = seed.getHost().orElseThrow();
@@ -294,7 +294,7 @@ public final class SeedDiagnosis {
     }
   }
 
-  /** Completes with the first address at which a node answers. Fails if none does. */
+  /** Completes with the first address at which a node responds. Fails if none does. */
   private CompletableFuture<Address> firstToAnswer(List<Address> addresses) {
     CompletableFuture<Address> first = new CompletableFuture<>();
     CompletableFuture<?>[] attempts =
@@ -309,7 +309,7 @@ public final class SeedDiagnosis {
     CompletableFuture.allOf(attempts)
         .whenComplete(
             (all, noAnswer) ->
-                first.completeExceptionally(new NoSuchElementException("no node answers")));
+                first.completeExceptionally(new NoSuchElementException("no node responds")));
     return first;
   }
 

@@ -44,7 +44,7 @@ public record Bucket(Epoch epoch, long revision, List<WorldRecord> worlds) imple
    * Returns this bucket with the given records in place of those of the same worlds. A control
    * plane takes over a bucket by writing no records in its new epoch.
    *
-   * @param forgotten worlds that ended before this time are left out
+   * @param forgotten worlds that stopped before this time are omitted
    * @throws WorldStore.Superseded if a newer epoch has started
    */
   Bucket with(Epoch mine, Collection<WorldRecord> changed, Instant forgotten) {

@@ -90,16 +90,14 @@ final class DiskStore extends AbstractActorWithTimers {
       String reason =
           String.valueOf(read.failed().get().getMessage()).lines().findFirst().orElse("");
       throw StoreDirectory.refusal(
-          file,
-          "this version can't read the file: " + reason,
-          "start the version that has written it");
+          file, "this version can't read the file: " + reason, "start the version that wrote it");
     }
     return read.get();
   }
 
   /**
-   * Replaces the values of a system that was stopped by those of a new system without worlds. The
-   * term is written last. So a crash before the end repeats the replacement.
+   * Replaces the values of a system that was stopped with those of a new system without worlds. The
+   * term is written last. The replacement is therefore repeated after a crash.
    */
   private static Map<String, StoredData> restart(
       LeadershipTerm ended, StoreDirectory directory, Serialization serialization) {
@@ -154,7 +152,7 @@ final class DiskStore extends AbstractActorWithTimers {
     changed.clear();
     try {
       directory.flush();
-      failure.ifPresent(before -> LOG.info("store {}: can be written again", directory.path()));
+      failure.ifPresent(before -> LOG.info("store {}: is writable again", directory.path()));
       failure = Optional.empty();
     } catch (IOException e) {
       onFailure(StoreDirectory.reason(e));

@@ -29,11 +29,11 @@ import java.util.stream.Collectors;
 
 /**
  * Stores the records on the control plane's nodes with Akka Distributed Data. Hosts keep copies,
- * from which a take-over restores what these nodes have lost.
+ * from which a takeover restores what these nodes have lost.
  *
- * <p>A take-over first writes its epoch to a majority and then reads. A save first writes to a
+ * <p>A takeover first writes its epoch to a majority and then reads. A save first writes to a
  * majority and then checks for a newer epoch. The two majorities overlap, so either the save fails
- * or the take-over has read its records.
+ * or the takeover has read its records.
  */
 public record DistributedWorldStore(
     Replicas replicas,
@@ -46,7 +46,7 @@ public record DistributedWorldStore(
 
   private static final int READS = 16;
 
-  /** If two nodes take over at the same time, both start again, and the later one wins. */
+  /** If two nodes take over at the same time, both retry, and the later one wins. */
   @Override
   public CompletionStage<StoredState> takeOver() {
     return readTerm()
@@ -169,7 +169,7 @@ public record DistributedWorldStore(
             isOld ? "only an older record" : "no record of it");
   }
 
-  /** Completes when the copies are on their way, so that they arrive before later commands. */
+  /** Completes when the copies have been sent, so that they arrive before later commands. */
   private CompletionStage<Done> copy(List<WorldRecord> stored) {
     CompletableFuture<Done> sent = new CompletableFuture<>();
     copier.tell(new RecordCopier.Copy(stored, sent));
@@ -206,8 +206,8 @@ public record DistributedWorldStore(
   }
 
   /**
-   * Notifies the other nodes of the control plane that the system has ended. Completes when they
-   * know or the timeout has expired.
+   * Notifies the other nodes of the control plane that the system has stopped. Completes when they
+   * have stored that or the timeout has expired.
    */
   public CompletionStage<Done> end() {
     LeadershipTerm unknown = new LeadershipTerm(new Epoch(0), "", "", false);

@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The newest epoch of the control plane, and its owner.
  *
- * @param owner ID of the take-over that started the epoch; empty if two take-overs started it at
- *     the same time, and then neither owns it
+ * @param owner ID of the takeover that started the epoch; empty if two takeovers started it at the
+ *     same time, and then neither owns it
  * @param executionId ID of this run of the system, which each control plane passes to its successor
  * @param ended whether the system has been stopped, so that no control plane follows
  */
@@ -35,14 +35,14 @@ public record LeadershipTerm(Epoch epoch, String owner, String executionId, bool
         before.map(LeadershipTerm::ended).orElse(false));
   }
 
-  /** Returns this term after the end of the system. */
+  /** Returns this term, marked as belonging to a stopped system. */
   LeadershipTerm atEnd() {
     return new LeadershipTerm(epoch, owner, executionId, true);
   }
 
   /**
-   * Returns the term from which a new system starts after the end of this one. It is newer, so that
-   * a node that has missed the end does not bring back the old system.
+   * Returns the term from which a new system starts after this one has stopped. It is newer, so
+   * that a node that has missed the stop does not bring back the old system.
    */
   LeadershipTerm ofNextSystem(String newExecution) {
     return new LeadershipTerm(new Epoch(epoch.value() + 1), NOBODY, newExecution, false);

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Reads the copies of records that the hosts keep, for one take-over (SA-19). Waits until all hosts
- * have answered or the timeout has expired.
+ * Reads the copies of records that the hosts keep, for one takeover. Waits until all hosts have
+ * replied or the timeout has expired.
  */
 final class RecordCollector {
   private final ActorContext<Object> context;
@@ -44,7 +44,7 @@ final class RecordCollector {
   /**
    * What the hosts know about the control plane.
    *
-   * @param records the copies, of which several may be of one world
+   * @param records the copies, possibly several per world
    * @param newest the newest epoch that any host has seen
    * @param systems the runs of the system whose procs are running
    */
@@ -64,7 +64,7 @@ final class RecordCollector {
 
   /**
    * Asks all hosts that are up, and waits for those that are reachable, or for all if none is.
-   * Completes at once if there are no hosts.
+   * Completes immediately if there are no hosts.
    */
   static CompletionStage<Found> collect(ActorSystem<?> system, Duration timeout) {
     CurrentClusterState state = Cluster.get(system).state();
@@ -126,7 +126,7 @@ final class RecordCollector {
   }
 
   private Behavior<Object> onTimeout() {
-    context.getLog().info("system: takes over without the records of {}", waiting);
+    context.getLog().info("system: taking over without the records of {}", waiting);
     return complete();
   }
 

@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gives copies of the stored records to a few hosts of each world, in case the control plane's
- * nodes lose them (SA-19).
+ * Sends copies of the stored records to a few hosts of each world, in case the control plane's
+ * nodes lose them.
  *
  * <p>A host keeps a copy for a limited time. Copies of running worlds are renewed after half of
- * that time. The last record of an ended world goes to the hosts that have the previous one.
+ * that time. The last record of a stopped world goes to the hosts that have the previous one.
  */
 public final class RecordCopier {
   private final ActorRefResolver resolver;
@@ -39,7 +39,7 @@ public final class RecordCopier {
 
   sealed interface Command {}
 
-  /** Copies records that are stored. {@code sent} completes when the messages are on their way. */
+  /** Copies records that are stored. {@code sent} completes when the messages have been sent. */
   record Copy(List<WorldRecord> records, CompletableFuture<Done> sent) implements Command {}
 
   private record Renew() implements Command {}

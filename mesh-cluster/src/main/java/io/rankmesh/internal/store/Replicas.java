@@ -25,7 +25,7 @@ import scala.jdk.javaapi.DurationConverters;
 
 /**
  * Reads and writes the replicated data of the control plane's nodes. Each operation needs a
- * majority and is repeated until it has one. Methods do not block.
+ * majority and is retried until it has one. Methods do not block.
  *
  * <p>The mesh uses its own replicator, on nodes with role {@code mesh-system} only. It does not
  * interfere with an application that uses Distributed Data.
@@ -36,10 +36,10 @@ public final class Replicas {
   /** Interval at which subscribers are notified of changes. */
   private static final Duration NOTIFICATIONS = Duration.ofMillis(200);
 
-  /** Part of the answer timeout that a first attempt has. */
+  /** Fraction of the timeout that the first attempt gets. */
   private static final int FIRST_ATTEMPT = 4;
 
-  /** Delay before a failed attempt is repeated. */
+  /** Delay before a failed attempt is retried. */
   private static final Duration SOON = Duration.ofMillis(50);
 
   private final ActorSystem<?> system;
@@ -103,7 +103,7 @@ public final class Replicas {
   }
 
   /**
-   * Applies the change to the local value at once and only once. Completes when a majority has
+   * Applies the change to the local value immediately and only once. Completes when a majority has
    * stored the result. If {@code change} throws, the stage fails with that exception and the value
    * stays unchanged.
    *
@@ -196,7 +196,7 @@ public final class Replicas {
         : CompletableFuture.failedStage(new NoMajority());
   }
 
-  /** A write that is repeated until a majority has it must not undo a later change. */
+  /** A write that is retried until a majority has it must not undo a later change. */
   private static <T> UnaryOperator<T> once(UnaryOperator<T> change) {
     AtomicBoolean changed = new AtomicBoolean();
     return value -> {
@@ -209,19 +209,19 @@ public final class Replicas {
     };
   }
 
-  /** Too few nodes have answered. */
+  /** Too few nodes have replied. */
   private static final class NoMajority extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     NoMajority() {
-      super("too few nodes have answered", null, false, false);
+      super("too few nodes have replied", null, false, false);
     }
   }
 
   /**
-   * Repeats the attempt until it succeeds. An attempt receives its timeout. Akka first asks only as
+   * Retries the attempt until it succeeds. An attempt receives its timeout. Akka first asks only as
    * many nodes as a majority needs, and the others after a fifth of the timeout. One of the first
-   * nodes may just have ended, so the first attempt is short.
+   * nodes may just have exited, so the first attempt is short.
    */
   private <T> CompletionStage<T> untilMajority(Function<Duration, CompletionStage<T>> attempt) {
     AtomicReference<Duration> timeout =
@@ -236,7 +236,7 @@ public final class Replicas {
         system);
   }
 
-  /** After a timeout the replicator was too busy, or has ended with its node. */
+  /** After a timeout the replicator was too busy, or has terminated with its node. */
   private boolean isTemporary(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof NoMajority) {

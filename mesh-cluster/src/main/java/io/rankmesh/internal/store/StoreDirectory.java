@@ -28,7 +28,7 @@ import java.util.zip.CRC32C;
  *
  * <p>A file is replaced as a whole: the new content is written to a temporary file and forced to
  * the disk, and then the file is renamed. So a crash leaves the old value or the new one. Each file
- * has a checksum. A file that is damaged or missing is refused, and never taken for an unknown
+ * has a checksum. A file that is corrupt or missing is refused, and never mistaken for an unknown
  * value.
  */
 public final class StoreDirectory implements AutoCloseable {
@@ -43,7 +43,7 @@ public final class StoreDirectory implements AutoCloseable {
   /** An empty file that exists as soon as every name has a file. */
   private static final String COMPLETE = "complete";
 
-  /** A file with the release that has written the values, for errors. */
+  /** A file with the release that wrote the values, for errors. */
   private static final String RELEASE = "release";
 
   private static final String START_EMPTY =
@@ -71,8 +71,8 @@ public final class StoreDirectory implements AutoCloseable {
    * @param names the names of all values
    * @param version the version of this program, which reads the values of its own protocol and of
    *     earlier ones
-   * @throws MeshException if the directory can't be used, or if a file is damaged, missing, of a
-   *     later protocol or of another program; the message states the reason and the remedy
+   * @throws MeshException if the directory can't be used, or if a file is corrupt, missing, from a
+   *     later protocol or from another program; the message states the reason and the remedy
    */
   static StoreDirectory open(Path directory, List<String> names, MeshVersion version) {
     Closeable lock = null;
@@ -84,7 +84,7 @@ public final class StoreDirectory implements AutoCloseable {
     } catch (IOException e) {
       close(lock);
       throw new MeshException(
-          "store %s: %s; use another directory, or `off` to store nothing on the disk"
+          "store %s: %s; use another directory, or `off` to store nothing on disk"
               .formatted(directory, reason(e)));
     } catch (MeshException e) {
       close(lock);
@@ -112,7 +112,7 @@ public final class StoreDirectory implements AutoCloseable {
   private static Closeable lock(Path directory) throws IOException {
     PrivateDirectory.create(directory);
     return PrivateDirectory.lock(directory)
-        .orElseThrow(() -> new IOException("another process uses the directory"));
+        .orElseThrow(() -> new IOException("another process is using the directory"));
   }
 
   private static void close(Closeable lock) {
@@ -121,7 +121,7 @@ public final class StoreDirectory implements AutoCloseable {
         lock.close();
       }
     } catch (IOException e) {
-      // The lock ends with this process at the latest.
+      // The lock is released when this process exits, at the latest.
     }
   }
 
@@ -143,7 +143,7 @@ public final class StoreDirectory implements AutoCloseable {
   private byte[] content(Path file, byte[] all) throws IOException {
     ByteBuffer header = ByteBuffer.wrap(all);
     if (all.length < HEADER || header.getLong() != MAGIC) {
-      throw refusal(file, "this is no file of a control plane, or it is damaged", START_EMPTY);
+      throw refusal(file, "the file is corrupt, or is not a control plane file", START_EMPTY);
     }
     int protocol = header.getInt();
     if (protocol > version.protocol()) {
@@ -153,13 +153,13 @@ public final class StoreDirectory implements AutoCloseable {
           file,
           "the file is from %s, and this is %s"
               .formatted(new MeshVersion(writer, protocol), version),
-          "start the version that has written it");
+          "start the version that wrote it");
     }
     int length = header.getInt();
     int checksum = header.getInt();
     byte[] content = Arrays.copyOfRange(all, HEADER, all.length);
     if (content.length != length || checksum(content) != checksum) {
-      throw refusal(file, "the file is damaged, its checksum is wrong", START_EMPTY);
+      throw refusal(file, "the file is corrupt (checksum mismatch)", START_EMPTY);
     }
     return content;
   }

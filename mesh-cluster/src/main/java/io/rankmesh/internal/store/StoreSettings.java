@@ -10,10 +10,10 @@ import java.util.Optional;
  * The section {@code mesh.store}: settings for the replicated data of the control plane's nodes.
  *
  * @param directory where this node stores its data on the disk; empty if only in memory
- * @param answerTimeout how long to wait for the other nodes before a request is repeated
+ * @param answerTimeout how long to wait for the other nodes before a request is retried
  * @param warningInterval interval between warnings while there is no majority
  * @param gossipInterval interval at which two nodes compare their data
- * @param endedKept how long the record of an ended world is kept
+ * @param endedKept how long the record of a stopped world is kept
  * @param hostCopies how many hosts of a world keep a copy of its record
  */
 public record StoreSettings(
@@ -28,7 +28,7 @@ public record StoreSettings(
   /**
    * Reads {@code mesh.store}.
    *
-   * @throws IllegalArgumentException if a value is invalid; names its path
+   * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
   public static StoreSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.store");

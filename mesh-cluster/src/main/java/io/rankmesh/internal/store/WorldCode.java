@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
  * Keeps the code of all worlds on a node of the control plane. A spare host can then start a lost
  * rank after the client is gone, and after other nodes of the control plane were replaced.
  *
- * <p>The replicated records of the worlds name their jars. A node that joins later loads them from
- * the other nodes.
+ * <p>The replicated records of the worlds name their jars. A node that joins later downloads them
+ * from the other nodes.
  */
 public final class WorldCode extends AbstractBehavior<Replicator.SubscribeResponse<Bucket>> {
   private final ActorRef<CodeAgent.Command> agent;

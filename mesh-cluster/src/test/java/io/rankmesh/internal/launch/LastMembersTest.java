@@ -47,7 +47,7 @@ class LastMembersTest {
   void refusesAnUnreadableFile() throws IOException {
     LastMembers members = LastMembers.in(directory);
     Files.writeString(members.file(), "akka://mesh@10.0");
-    assertThatThrownBy(members::read).hasMessageContainingAll("damaged", "--force-new-cluster");
+    assertThatThrownBy(members::read).hasMessageContainingAll("corrupt", "--force-new-cluster");
 
     Files.delete(members.file());
     Files.createDirectory(members.file());

@@ -65,7 +65,7 @@ class NodeEndTest {
     assertThat(end.why())
         .isEqualTo(
             "its node was removed from the cluster: "
-                + "other nodes could not reach it, or considered it ended");
+                + "other nodes could not reach it, or considered it dead");
   }
 
   @Test

@@ -62,13 +62,13 @@ class StoreDirectoryTest {
     byte[] good = Files.readAllBytes(path.resolve("one"));
 
     truncate(good.length - 1);
-    refuses("one: the file is damaged, its checksum is wrong; restore it from a backup");
+    refuses("one: the file is corrupt (checksum mismatch); restore it from a backup");
     truncate(7);
-    refuses("one: this is no file of a control plane, or it is damaged; restore it");
+    refuses("one: the file is corrupt, or is not a control plane file; restore it");
     truncate(0);
-    refuses("one: this is no file of a control plane");
+    refuses("one: the file is corrupt, or is not a control plane file");
     Files.writeString(path.resolve("one"), "#!/bin/sh\necho this is a long enough script");
-    refuses("one: this is no file of a control plane");
+    refuses("one: the file is corrupt, or is not a control plane file");
     for (int i = 0; i < good.length; i++) {
       byte[] bad = good.clone();
       bad[i] ^= 4;
@@ -94,7 +94,7 @@ class StoreDirectoryTest {
 
     refuses(
         "one: the file is from mesh 0.3.0 (protocol 2), and this is mesh 0.2.0 (protocol 1); start the"
-            + " version that has written it");
+            + " version that wrote it");
   }
 
   @Test
@@ -102,7 +102,7 @@ class StoreDirectoryTest {
   void aSecondUserIsRefused() throws IOException {
     try (StoreDirectory first = open()) {
       assertThat(first.path()).isEqualTo(path);
-      refuses(": another process uses the directory; use another directory, or `off`");
+      refuses(": another process is using the directory; use another directory, or `off`");
     }
     open().close();
   }
@@ -112,7 +112,7 @@ class StoreDirectoryTest {
     path = Files.writeString(parent.resolve("file"), "").resolve("node");
     refuses(": " + parent.resolve("file"));
     path = Path.of("/proc/rankmesh"); // nobody can create it, not even root
-    refuses("use another directory, or `off` to store nothing on the disk");
+    refuses("use another directory, or `off` to store nothing on disk");
   }
 
   @Test

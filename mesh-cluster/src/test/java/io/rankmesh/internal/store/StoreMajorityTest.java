@@ -77,7 +77,7 @@ class StoreMajorityTest {
   private static <T> CompletionStage<T> waits(
       StoreNodes nodes, Supplier<CompletionStage<T>> operation) {
     CompletionStage<T> result =
-        LoggingTestKit.warn("waits until a majority")
+        LoggingTestKit.warn("waiting until a majority")
             .withCheckExcess(false)
             .expect(nodes.replicas(0).system(), operation);
     assertThat(result.toCompletableFuture()).isNotDone();

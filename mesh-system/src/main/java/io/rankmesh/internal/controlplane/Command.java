@@ -32,32 +32,31 @@ sealed interface Command {
   /** The stored state can't be used. */
   record Unusable(Throwable reason) implements Command {}
 
-  /** Requests a new host to announce itself. */
+  /** Asks a new host to announce itself. */
   record Greet(MembershipEvent.HostUp host) implements Command {}
 
-  record RestoreTimeOver() implements Command {}
+  record RestoreTimeout() implements Command {}
 
   /** The result of storing records. */
   record Stored(Optional<Throwable> error) implements Command {}
 
-  /** The reply is empty if the host did not answer in time. */
-  record SpawnAnswered(Effect.SpawnProcs spawn, Optional<SpawnProcReply> reply)
+  /** The reply is empty if the host did not reply in time. */
+  record SpawnReplied(Effect.SpawnProcs spawn, Optional<SpawnProcReply> reply) implements Command {}
+
+  /** The port is empty if the host did not reply in time. */
+  record PortReplied(Effect.FindPort find, Optional<HostMessage.FreePort> found)
       implements Command {}
 
-  /** The port is empty if the host did not answer in time. */
-  record PortAnswered(Effect.FindPort find, Optional<HostMessage.FreePort> found)
-      implements Command {}
-
-  /** The world is empty if the host itself was requested to stop. */
+  /** The world is empty if the host itself was asked to stop. */
   record HostStopped(Optional<WorldId> world, HostStopResult result) implements Command {}
 
-  record HostSilent(Effect stop) implements Command {}
+  record StopTimedOut(Effect stop) implements Command {}
 
-  /** The host did not answer a request to end procs. */
-  record EndSilent(Effect.TerminateProcs end) implements Command {}
+  /** The host did not reply to a request to terminate procs. */
+  record TerminateTimedOut(Effect.TerminateProcs end) implements Command {}
 
-  /** The host ends procs, and reports the end of each. */
-  record EndAnswered() implements Command {}
+  /** The host is terminating the procs, and will report each exit. */
+  record TerminateAcknowledged() implements Command {}
 
   /** The subscriber has not renewed its subscription in time. */
   record SubscriptionExpired(ActorRef<WorldEvent> subscriber) implements Command {}

@@ -8,14 +8,14 @@ import akka.util.Timeout;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
-import io.rankmesh.internal.controlplane.Command.EndAnswered;
-import io.rankmesh.internal.controlplane.Command.EndSilent;
-import io.rankmesh.internal.controlplane.Command.HostSilent;
 import io.rankmesh.internal.controlplane.Command.HostStopped;
-import io.rankmesh.internal.controlplane.Command.PortAnswered;
+import io.rankmesh.internal.controlplane.Command.PortReplied;
 import io.rankmesh.internal.controlplane.Command.ProcStopped;
-import io.rankmesh.internal.controlplane.Command.SpawnAnswered;
+import io.rankmesh.internal.controlplane.Command.SpawnReplied;
+import io.rankmesh.internal.controlplane.Command.StopTimedOut;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.Command.TerminateAcknowledged;
+import io.rankmesh.internal.controlplane.Command.TerminateTimedOut;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
@@ -129,7 +129,7 @@ final class EffectRunner {
     } else if (effect instanceof Effect.RefuseHost refuse) {
       host(refuse.host().agent()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
     } else if (effect instanceof Effect.TerminateProcs end) {
-      endProcs(end);
+      terminateProcs(end);
     } else if (effect instanceof Effect.StopProc stop) {
       stopProc(stop);
     } else if (effect instanceof Effect.StopLocalProcs stop) {
@@ -146,8 +146,8 @@ final class EffectRunner {
       timers.cancel(cancel.deadline());
     } else if (effect instanceof Effect.AwaitOwner owner) {
       awaitSubscription(resolver.resolveActorRef(owner.subscriber().reference()));
-    } else if (effect instanceof Effect.Answer answer) {
-      answer.caller().accept(answer.report());
+    } else if (effect instanceof Effect.Reply reply) {
+      reply.caller().accept(reply.report());
     } else if (effect instanceof Effect.Publish publish) {
       log(publish.event());
       publish(publish);
@@ -159,7 +159,7 @@ final class EffectRunner {
       notify.recipients().forEach(recipient -> parts.forEach(proc(recipient)::tell));
     } else if (effect instanceof Effect.DownNode down) {
       setup.membership().down(down.node());
-    } else if (effect instanceof Effect.EndSystem) {
+    } else if (effect instanceof Effect.TerminateSystem) {
       context.getLog().info("system: everything has stopped; the control plane is shutting down");
       hasEnded = true;
     }
@@ -185,8 +185,8 @@ final class EffectRunner {
     ask(
         SpawnProcReply.class,
         host(spawn.host().agent()),
-        setup.settings().spawnAnswer(),
-        (ActorRef<SpawnProcReply> answer) ->
+        setup.settings().spawnReplyTimeout(),
+        (ActorRef<SpawnProcReply> reply) ->
             new HostMessage.SpawnProc(
                 epoch,
                 spawn.environment(),
@@ -194,8 +194,8 @@ final class EffectRunner {
                 spawn.shape(),
                 spawn.rendezvous(),
                 spawn.isLeased(),
-                answer),
-        reply -> new SpawnAnswered(spawn, reply));
+                reply),
+        reply -> new SpawnReplied(spawn, reply));
   }
 
   /** A proc outside the cluster is reached through its host, which has a connection to it. */
@@ -215,22 +215,22 @@ final class EffectRunner {
     }
   }
 
-  private void endProcs(Effect.TerminateProcs end) {
+  private void terminateProcs(Effect.TerminateProcs end) {
     ask(
         Ack.class,
         host(end.host().agent()),
-        setup.settings().spawnAnswer(),
-        (ActorRef<Ack> answer) -> new HostMessage.TerminateProcs(epoch, end.procs(), answer),
-        reply -> reply.isPresent() ? new EndAnswered() : new EndSilent(end));
+        setup.settings().spawnReplyTimeout(),
+        (ActorRef<Ack> reply) -> new HostMessage.TerminateProcs(epoch, end.procs(), reply),
+        reply -> reply.isPresent() ? new TerminateAcknowledged() : new TerminateTimedOut(end));
   }
 
   private void findPort(Effect.FindPort find) {
     ask(
         HostMessage.FreePort.class,
         host(find.host().agent()),
-        setup.settings().spawnAnswer(),
-        (ActorRef<HostMessage.FreePort> answer) -> new HostMessage.FindPort(epoch, answer),
-        found -> new PortAnswered(find, found));
+        setup.settings().spawnReplyTimeout(),
+        (ActorRef<HostMessage.FreePort> reply) -> new HostMessage.FindPort(epoch, reply),
+        found -> new PortReplied(find, found));
   }
 
   /**
@@ -242,11 +242,12 @@ final class EffectRunner {
         HostStopResult.class,
         host(host.agent()),
         setup.settings().limits().grace(timeout),
-        (ActorRef<HostStopResult> answer) ->
+        (ActorRef<HostStopResult> reply) ->
             world.isPresent()
-                ? new HostMessage.StopWorld(epoch, world.get(), timeout, REASON, answer)
-                : new HostMessage.Stop(epoch, timeout, REASON, answer),
-        result -> result.isPresent() ? new HostStopped(world, result.get()) : new HostSilent(stop));
+                ? new HostMessage.StopWorld(epoch, world.get(), timeout, REASON, reply)
+                : new HostMessage.Stop(epoch, timeout, REASON, reply),
+        result ->
+            result.isPresent() ? new HostStopped(world, result.get()) : new StopTimedOut(stop));
   }
 
   /**

@@ -136,9 +136,9 @@ final class MessageParts {
   /**
    * Splits a list into one or more chunks. A chunk has at most the given length, or a single entry.
    */
-  private static <T> List<List<T>> runs(List<T> entries, int most) {
+  private static <T> List<List<T>> runs(List<T> entries, int max) {
     return entries.isEmpty()
         ? List.of(entries)
-        : MessageSplitter.split(entries, most, entry -> entry.toString().length());
+        : MessageSplitter.split(entries, max, entry -> entry.toString().length());
   }
 }

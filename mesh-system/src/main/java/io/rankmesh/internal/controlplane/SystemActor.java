@@ -13,21 +13,21 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
-import io.rankmesh.internal.controlplane.Command.EndAnswered;
-import io.rankmesh.internal.controlplane.Command.EndSilent;
 import io.rankmesh.internal.controlplane.Command.Greet;
 import io.rankmesh.internal.controlplane.Command.HostAnnounced;
-import io.rankmesh.internal.controlplane.Command.HostSilent;
 import io.rankmesh.internal.controlplane.Command.HostStopped;
 import io.rankmesh.internal.controlplane.Command.Loaded;
 import io.rankmesh.internal.controlplane.Command.MembershipChanged;
-import io.rankmesh.internal.controlplane.Command.PortAnswered;
+import io.rankmesh.internal.controlplane.Command.PortReplied;
 import io.rankmesh.internal.controlplane.Command.ProcStopped;
 import io.rankmesh.internal.controlplane.Command.Received;
-import io.rankmesh.internal.controlplane.Command.RestoreTimeOver;
-import io.rankmesh.internal.controlplane.Command.SpawnAnswered;
+import io.rankmesh.internal.controlplane.Command.RestoreTimeout;
+import io.rankmesh.internal.controlplane.Command.SpawnReplied;
+import io.rankmesh.internal.controlplane.Command.StopTimedOut;
 import io.rankmesh.internal.controlplane.Command.Stored;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
+import io.rankmesh.internal.controlplane.Command.TerminateAcknowledged;
+import io.rankmesh.internal.controlplane.Command.TerminateTimedOut;
 import io.rankmesh.internal.controlplane.Command.Unusable;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
@@ -163,7 +163,7 @@ public final class SystemActor {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
     worlds.restore(previous.worlds(), now());
     isRestoring = !worlds.isRestored();
-    timers.startSingleTimer(new RestoreTimeOver(), setup.settings().restoreTime());
+    timers.startSingleTimer(new RestoreTimeout(), setup.settings().restoreTime());
     setup
         .membership()
         .subscribe(
@@ -180,18 +180,19 @@ public final class SystemActor {
         .onMessage(MembershipChanged.class, changed -> onMember(changed.event()))
         .onMessage(Greet.class, this::onGreet)
         .onMessage(HostAnnounced.class, announced -> onHost(announced.host()))
-        .onMessage(SpawnAnswered.class, this::onSpawnAnswered)
-        .onMessage(PortAnswered.class, this::onPortAnswered)
+        .onMessage(SpawnReplied.class, this::onSpawnReplied)
+        .onMessage(PortReplied.class, this::onPortReplied)
         .onMessage(ProcStopped.class, stopped -> handle(() -> worlds.procStopped(stopped.result())))
         .onMessage(
             HostStopped.class, s -> handle(() -> worlds.hostStopped(s.world(), s.result(), now())))
-        .onMessage(HostSilent.class, this::onHostSilent)
-        .onMessage(EndAnswered.class, answered -> Behaviors.same())
-        .onMessage(EndSilent.class, silent -> handle(() -> worlds.endSilent(silent.end())))
+        .onMessage(StopTimedOut.class, this::onHostSilent)
+        .onMessage(TerminateAcknowledged.class, replied -> Behaviors.same())
+        .onMessage(
+            TerminateTimedOut.class, silent -> handle(() -> worlds.terminateTimedOut(silent.end())))
         .onMessage(
             DeadlineExpired.class,
-            expired -> handle(() -> worlds.deadlineOver(expired.deadline(), now())))
-        .onMessage(RestoreTimeOver.class, over -> onRestoreTimeOver())
+            expired -> handle(() -> worlds.deadlineExpired(expired.deadline(), now())))
+        .onMessage(RestoreTimeout.class, over -> onRestoreTimeout())
         .onMessage(SubscriptionExpired.class, this::onSubscriptionExpired)
         .onMessage(Stored.class, this::onStored)
         .build();
@@ -304,10 +305,10 @@ public final class SystemActor {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onRestoreTimeOver() {
+  private Behavior<Command> onRestoreTimeout() {
     if (isRestoring) {
       context.getLog().warn("system: not all hosts and procs have reported after the takeover");
-      worlds.restoreTimeOver(now());
+      worlds.restoreTimedOut(now());
     }
     return commit(() -> {});
   }
@@ -357,21 +358,21 @@ public final class SystemActor {
     return commit(() -> {});
   }
 
-  private Behavior<Command> onSpawnAnswered(SpawnAnswered answered) {
-    if (answered.reply().isEmpty()) {
-      worlds.spawnSilent(answered.spawn());
-    } else if (answered.reply().get() instanceof SpawnProcReply.Refused refused) {
-      worlds.spawnRefused(answered.spawn(), refused.refusal(), now());
+  private Behavior<Command> onSpawnReplied(SpawnReplied replied) {
+    if (replied.reply().isEmpty()) {
+      worlds.spawnTimedOut(replied.spawn());
+    } else if (replied.reply().get() instanceof SpawnProcReply.Refused refused) {
+      worlds.spawnRefused(replied.spawn(), refused.refusal(), now());
     }
     return commit(() -> {});
   }
 
-  private Behavior<Command> onPortAnswered(PortAnswered answered) {
-    answered
+  private Behavior<Command> onPortReplied(PortReplied replied) {
+    replied
         .found()
         .ifPresentOrElse(
-            found -> worlds.portFound(answered.find(), found.port()),
-            () -> worlds.portSilent(answered.find()));
+            found -> worlds.portFound(replied.find(), found.port()),
+            () -> worlds.portTimedOut(replied.find()));
     return commit(() -> {});
   }
 
@@ -384,7 +385,7 @@ public final class SystemActor {
       many.procs().stream()
           .forEach(p -> worlds.procStarted(p.proc(), p.start(), many.hostNode(), many.pid()));
     } else if (report instanceof HostReport.ProcResponsiveness one) {
-      worlds.procAnswers(one.proc(), one.start(), one.isResponsive(), now());
+      worlds.procResponsiveness(one.proc(), one.start(), one.isResponsive(), now());
     } else if (report instanceof HostReport.ProcExited one) {
       worlds.procExited(one.proc(), one.start(), one.exit(), now());
     } else if (report instanceof HostReport.ProcsExited many) {
@@ -548,12 +549,12 @@ public final class SystemActor {
         });
   }
 
-  private Behavior<Command> onHostSilent(HostSilent silent) {
+  private Behavior<Command> onHostSilent(StopTimedOut silent) {
     context.getLog().warn("system: no answer to {}", silent.stop());
     if (silent.stop() instanceof Effect.StopWorldOnHost stop) {
-      worlds.stopSilent(stop);
+      worlds.stopTimedOut(stop);
     } else if (silent.stop() instanceof Effect.StopHost stop) {
-      worlds.stopSilent(stop);
+      worlds.stopTimedOut(stop);
     }
     return commit(() -> {});
   }

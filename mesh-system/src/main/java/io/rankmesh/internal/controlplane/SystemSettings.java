@@ -10,7 +10,7 @@ import java.time.Duration;
  *
  * @param limits timeouts and limits for worlds and procs
  * @param greetingInterval interval between requests to a new host to announce itself
- * @param spawnAnswer how long a host may take to reply to a start request before it is resent
+ * @param spawnReplyTimeout how long a host may take to reply to a start request before it is resent
  * @param restoreTime how long the control plane waits for procs to rejoin after a failover
  * @param subscriptionLease how long a subscription lasts without renewal
  * @param waitingRequests how many messages are stashed while the control plane loads the stored
@@ -19,7 +19,7 @@ import java.time.Duration;
 public record SystemSettings(
     Limits limits,
     Duration greetingInterval,
-    Duration spawnAnswer,
+    Duration spawnReplyTimeout,
     Duration subscriptionLease,
     Duration restoreTime,
     int waitingRequests) {

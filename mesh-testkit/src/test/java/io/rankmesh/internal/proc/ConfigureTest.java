@@ -111,7 +111,7 @@ class ConfigureTest {
             NotConfigured.class,
             no ->
                 assertThat(no.refusal().reason())
-                    .isEqualTo("it is configured already, with rank 9"));
+                    .isEqualTo("it is already configured, with rank 9"));
 
     assertThat(status()).isEqualTo(new Configured(new Rank(9)));
   }
@@ -168,7 +168,7 @@ class ConfigureTest {
     assertThat(overflow.reason())
         .isEqualTo(
             new UndeliverableReason.Overflow(
-                "2 messages wait for addresses (mesh.proc.outgoing-queue)"));
+                "2 messages are waiting for addresses (mesh.proc.outgoing-queue)"));
     assertThat(text(((ReturnedMessage) overflow).envelope().payload())).isEqualTo("3");
     returned.expectNoMessage(Duration.ZERO);
   }

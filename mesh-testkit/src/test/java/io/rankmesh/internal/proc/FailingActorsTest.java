@@ -117,7 +117,7 @@ class FailingActorsTest {
     TestProbe<IntrospectReply> caller = proc.probe(IntrospectReply.class);
     proc.agent.tell(new IntrospectMessage.Query(TestProc.actor("failing"), caller.getRef()));
 
-    String why = error + ", by java.lang.IllegalStateException: no disk";
+    String why = error + ", caused by java.lang.IllegalStateException: no disk";
     assertThat(((IntrospectReply.ActorNode) caller.receiveMessage()).info().status())
         .isEqualTo(new Status.Failed(why));
   }

@@ -222,7 +222,7 @@ class ProcClientTest {
     assertThat(local.newClient(returned.getRef()))
         .failsWithin(Waiting.LIMIT)
         .withThrowableOfType(ExecutionException.class)
-        .withMessageContaining("train[3]: the proc has ended");
+        .withMessageContaining("train[3]: the proc has terminated");
   }
 
   @Test

@@ -116,7 +116,7 @@ class ProcSpawnTest {
         .isEqualTo(
             new GspawnResult.Error(
                 new Rank(3),
-                "train[3].vincent: no actor type is called painter; registered are"
+                "train[3].vincent: no actor type is named painter; the registered types are"
                     + " [broken, broken-setup, headers, nothing, same, short, slow, worker]"));
     assertGoesOn("vincent");
   }
@@ -130,7 +130,7 @@ class ProcSpawnTest {
     Payload bad = new Payload(any.serializerId(), Worker.Params.class.getName(), any.bytes());
 
     assertThat(TestProc.error(proc.spawn("worker", "trainer", bad)))
-        .startsWith("train[3].trainer: bad parameters: ")
+        .startsWith("train[3].trainer: invalid parameters: ")
         .contains("a worker needs a text");
     assertGoesOn("trainer");
   }
@@ -145,7 +145,7 @@ class ProcSpawnTest {
 
     assertThat(TestProc.error(proc.spawn("worker", "trainer", half)))
         .startsWith(
-            "train[3].trainer: bad parameters: cannot read a " + Worker.Params.class.getName());
+            "train[3].trainer: invalid parameters: cannot read a " + Worker.Params.class.getName());
     assertThat(TestProc.error(proc.spawn("worker", "trainer", others)))
         .endsWith("got a " + Worker.AnyParams.class.getName());
     assertGoesOn("trainer");
@@ -230,7 +230,9 @@ class ProcSpawnTest {
   void anInvalidNameIsAnError(String name) {
     assertThat(TestProc.error(proc.spawn("worker", name)))
         .isEqualTo(
-            "train[3]." + name + ": actor names match [A-Za-z_][A-Za-z0-9_-]*; choose another");
+            "train[3]."
+                + name
+                + ": actor names must match [A-Za-z_][A-Za-z0-9_-]*; choose another");
     assertGoesOn("trainer");
   }
 

@@ -105,7 +105,7 @@ class ProcStopTest {
   void theEndOfTheActorsIsLogged() {
     proc.worker("a");
     proc.wedgedWorker("wedged");
-    LoggingTestKit.info("train[3]: ends; stopped [" + A + "], aborted [" + WEDGED + "]")
+    LoggingTestKit.info("train[3]: terminating; stopped [" + A + "], aborted [" + WEDGED + "]")
         .expect(
             kit.system(),
             () -> {

@@ -104,7 +104,7 @@ class ResourcesOfAProcTest {
   void aSpawnFailureIsThePermanentStatus() {
     Status.Failed failed =
         new Status.Failed(
-            "train[3].trainer: no actor type is called painter; registered are [slow, worker]");
+            "train[3].trainer: no actor type is named painter; the registered types are [slow, worker]");
     assertThat(resources.create(NAME, "painter").status()).isEqualTo(failed);
     assertThat(resources.create(NAME, "worker").status()).isEqualTo(failed);
     resources.stop(NAME);

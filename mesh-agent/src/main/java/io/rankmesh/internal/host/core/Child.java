@@ -24,14 +24,15 @@ import java.util.Optional;
  *
  * <p>The exit alone determines the final state, whether or not a stop was requested. Exit code 0
  * leads to STOPPED, any other code to FAILED. A signal leads to KILLED if the host sent it,
- * otherwise to FAILED. A child that did not join in time ends as FAILED, however its process ends.
+ * otherwise to FAILED. A child that did not join in time is FAILED, regardless of how its process
+ * exits.
  */
 public final class Child {
   /**
    * Limits the size of the reply to ListProcs, because error texts of the operating system can be
    * long.
    */
-  private static final int MAX_END_CHARS = 200;
+  private static final int MAX_EXIT_CHARS = 200;
 
   private final ProcStart proc;
   private final boolean insideHost;
@@ -52,12 +53,12 @@ public final class Child {
   /** Records that the process, or the agent of a LOCAL proc, is running. */
   void launched(long newPid) {
     pid = newPid;
-    if (state == STARTING) { // the proc may have joined or may have been requested to stop before
+    if (state == STARTING) { // the proc may have joined or may have been asked to stop before
       state = RUNNING;
     }
   }
 
-  /** Records that the proc has joined. Returns false if it was given up. */
+  /** Records that the proc has joined. Returns false if it was declared lost. */
   boolean joined() {
     if (state != STOPPING) {
       state = READY;
@@ -65,7 +66,7 @@ public final class Child {
     return exit.isEmpty();
   }
 
-  /** Gives up a running child that has not joined in time. Returns false in any other state. */
+  /** Gives up on a running child that has not joined in time. Returns false in any other state. */
   boolean giveUp(ProcExit how) {
     boolean isLate = state == RUNNING;
     if (isLate) {
@@ -75,13 +76,16 @@ public final class Child {
     return isLate;
   }
 
-  /** Records how the host is about to end the child. A weaker step than before is ignored. */
-  void endingBy(Step next) {
+  /** Records how the host is about to stop the child. A weaker step than before is ignored. */
+  void stoppingBy(Step next) {
     step = next.compareTo(step) > 0 ? next : step;
     state = STOPPING;
   }
 
-  /** Records the end of the child. Returns false if its exit was reported when it was given up. */
+  /**
+   * Records the exit of the child. Returns false if its exit was reported when it was declared
+   * lost.
+   */
   boolean ended(ProcExit how) {
     boolean isNews = exit.isEmpty();
     state = isNews ? stateAfter(how) : FAILED;
@@ -131,8 +135,8 @@ public final class Child {
   }
 
   /**
-   * Returns the exit that was reported. A child that was given up has an exit although it may still
-   * run. Only stops wait for its real end.
+   * Returns the exit that was reported. A child that was declared lost has an exit although it may
+   * still be running. Only stops wait for its actual exit.
    */
   public Optional<ProcExit> exit() {
     return exit;
@@ -146,6 +150,6 @@ public final class Child {
         state,
         pid,
         age.isNegative() ? Duration.ZERO : age,
-        end.length() <= MAX_END_CHARS ? end : end.substring(0, MAX_END_CHARS) + "...");
+        end.length() <= MAX_EXIT_CHARS ? end : end.substring(0, MAX_EXIT_CHARS) + "...");
   }
 }

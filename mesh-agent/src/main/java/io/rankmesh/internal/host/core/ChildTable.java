@@ -24,13 +24,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The procs of one host, from the decision to start them until their end, and the stops that wait
- * for that end. Procs that ended recently are kept so that their exits can be reported.
+ * The procs of one host, from the decision to start them until they exit, and the stops that wait
+ * for them. Procs that exited recently are kept so that their exits can be reported.
  *
- * <p>Events that concern another start of a proc than the current one have no effect.
+ * <p>Events that concern any start of a proc but the current one have no effect.
  */
 public final class ChildTable {
-  private final int endedMax;
+  private final int maxExited;
   private final Map<ProcId, Child> children = new TreeMap<>();
   private final Deque<Child> ended = new ArrayDeque<>();
   private final Map<Long, Stop> stops = new LinkedHashMap<>();
@@ -39,29 +39,29 @@ public final class ChildTable {
   /** The starts of each world until it is stopped. */
   private final Map<WorldId, StartHistory> histories = new HashMap<>();
 
-  /** A stop of one world, or of all worlds, and the procs whose end it waits for. */
+  /** A stop of one world, or of all worlds, and the procs whose exit it waits for. */
   private record Stop(Optional<WorldId> world, Set<ProcId> awaited, List<ProcTermination> ended) {}
 
-  /** A completed stop, with the end of each proc that it waited for. */
+  /** A completed stop, with the exit of each proc that it waited for. */
   public record StopDone(long stop, List<ProcTermination> ended) {}
 
   /**
-   * The effect of a proc's end.
+   * The effect of a proc's exit.
    *
    * @param report whether to notify the control plane; false if it was notified when the proc was
-   *     given up
-   * @param stops the stops that this end completes
-   * @param forgotten the oldest ended proc, if it was removed because the limit was exceeded
+   *     declared lost
+   * @param stops the stops that this exit completes
+   * @param forgotten the oldest exited proc, if it was removed because the limit was exceeded
    */
   public record Ended(boolean report, List<StopDone> stops, Optional<ProcStart> forgotten) {}
 
   /**
    * Creates an empty table.
    *
-   * @param endedMax maximum number of ended procs that are kept; the oldest are removed first
+   * @param maxExited maximum number of exited procs that are kept; the oldest are removed first
    */
-  public ChildTable(int endedMax) {
-    this.endedMax = endedMax;
+  public ChildTable(int maxExited) {
+    this.maxExited = maxExited;
   }
 
   /**
@@ -80,14 +80,14 @@ public final class ChildTable {
   }
 
   /**
-   * Returns whether this or a newer start of the proc has begun. That start may have ended since.
+   * Returns whether this or a newer start of the proc has begun. That start may have exited since.
    */
   boolean hasBegun(ProcStart proc) {
     return history(proc.proc().world()).contains(proc)
         || find(proc.proc()).filter(child -> child.proc().start() >= proc.start()).isPresent();
   }
 
-  /** Returns the start of the proc that has not ended. */
+  /** Returns the start of the proc that has not exited. */
   Optional<Child> running(ProcId proc) {
     return Optional.ofNullable(children.get(proc));
   }
@@ -107,7 +107,7 @@ public final class ChildTable {
   /**
    * Records that a proc's process has started, and returns the new state. STOPPING: a stop was
    * requested before the launch. The process will not be notified of that stop, so the caller must
-   * end it.
+   * terminate it.
    */
   public Optional<ChildState> launched(ProcStart proc, long pid) {
     Optional<Child> child = running(proc);
@@ -117,31 +117,31 @@ public final class ChildTable {
 
   /**
    * Records that the proc has joined the mesh. Returns false if the proc is not running or has been
-   * given up.
+   * declared lost.
    */
   public boolean joined(ProcStart proc) {
     return running(proc).filter(Child::joined).isPresent();
   }
 
   /**
-   * Gives up a proc that did not join in time. {@code how} is its reported exit; only stops wait
-   * for its real end. Returns false if the proc has joined, is stopping or has ended.
+   * Gives up on a proc that did not join in time. {@code how} is its reported exit; only stops wait
+   * for its actual exit. Returns false if the proc has joined, is stopping or has exited.
    */
   public boolean giveUp(ProcStart proc, ProcExit how) {
     return running(proc).filter(child -> child.giveUp(how)).isPresent();
   }
 
   /**
-   * Records how the host is about to end the proc. A weaker step than before is ignored. Returns
-   * false if the proc has ended.
+   * Records how the host is about to stop the proc. A weaker step than before is ignored. Returns
+   * false if the proc has exited.
    */
-  public boolean endingBy(ProcStart proc, Step step) {
+  public boolean stoppingBy(ProcStart proc, Step step) {
     Optional<Child> child = running(proc);
-    child.ifPresent(ending -> ending.endingBy(step));
+    child.ifPresent(ending -> ending.stoppingBy(step));
     return child.isPresent();
   }
 
-  /** Records the end of a proc. Returns its effect, or empty if this start was not running. */
+  /** Records the exit of a proc. Returns its effect, or empty if this start was not running. */
   public Optional<Ended> ended(ProcStart proc, ProcExit exit) {
     return running(proc).map(child -> ended(child, exit));
   }
@@ -161,11 +161,11 @@ public final class ChildTable {
   }
 
   private Optional<ProcStart> forgetOldest() {
-    return ended.size() > endedMax ? Optional.of(ended.removeLast().proc()) : Optional.empty();
+    return ended.size() > maxExited ? Optional.of(ended.removeLast().proc()) : Optional.empty();
   }
 
   /**
-   * Adds a stop that waits for the end of all procs of the world, or of all procs if {@code world}
+   * Adds a stop that waits for the exit of all procs of the world, or of all procs if {@code world}
    * is empty. The stop is complete immediately if no such proc is running.
    */
   public long stop(Optional<WorldId> world) {
@@ -173,7 +173,7 @@ public final class ChildTable {
     for (Child child : children.values()) {
       ProcId proc = child.proc().proc();
       if (world.isEmpty() || world.get().equals(proc.world())) {
-        child.endingBy(Step.STOPPED);
+        child.stoppingBy(Step.STOPPED);
         stop.awaited().add(proc);
       }
     }
@@ -181,7 +181,7 @@ public final class ChildTable {
     return nextStop++;
   }
 
-  /** Returns the stops whose procs have all ended. Each stop is returned once. */
+  /** Returns the stops whose procs have all exited. Each stop is returned once. */
   public List<StopDone> complete() {
     List<StopDone> done = new ArrayList<>();
     stops.forEach(
@@ -204,29 +204,32 @@ public final class ChildTable {
     return histories.computeIfAbsent(world, w -> new StartHistory());
   }
 
-  /** Returns how many of the procs that the stop waits for have ended. */
+  /** Returns how many of the procs that the stop waits for have exited. */
   public int ended(long stop) {
     return stops.containsKey(stop) ? stops.get(stop).ended().size() : 0;
   }
 
   /**
-   * Returns the procs that the stop still waits for, and records how the host is about to end them.
+   * Returns the procs that the stop still waits for, and records how the host is about to stop
+   * them.
    */
   public List<ProcStart> escalate(long stop, Step step) {
     if (!stops.containsKey(stop)) {
       return List.of();
     }
     List<Child> late = stops.get(stop).awaited().stream().map(children::get).toList();
-    late.forEach(child -> child.endingBy(step));
+    late.forEach(child -> child.stoppingBy(step));
     return late.stream().map(Child::proc).toList();
   }
 
-  /** Returns the procs that have not ended, in order. */
+  /** Returns the procs that have not exited, in order. */
   public List<ProcStart> procs() {
     return children.values().stream().map(Child::proc).toList();
   }
 
-  /** Returns the procs that have not ended, in order, followed by the ended procs, latest first. */
+  /**
+   * Returns the procs that have not exited, in order, followed by the exited procs, latest first.
+   */
   public List<HostProc> show(Instant now) {
     List<HostProc> procs = new ArrayList<>();
     children.values().forEach(child -> procs.add(child.show(now)));
@@ -239,7 +242,7 @@ public final class ChildTable {
   }
 
   /**
-   * The newest start of each proc of one world, including procs whose end is no longer kept.
+   * The newest start of each proc of one world, including procs whose exit is no longer kept.
    * Prevents a start from beginning twice, and gives each running proc a local rank of its own.
    * Holds two numbers per rank.
    */
@@ -270,7 +273,7 @@ public final class ChildTable {
       return localRank;
     }
 
-    /** Frees the local rank of a proc that has ended. */
+    /** Frees the local rank of a proc that has exited. */
     void ended(ProcId proc) {
       usedLocalRanks.clear(newest.get(proc).localRank());
     }

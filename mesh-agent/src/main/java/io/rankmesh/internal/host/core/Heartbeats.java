@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts the heartbeats that procs have not answered. Counts are independent of clocks: while the
- * host itself pauses, it sends no heartbeats, and so no proc is late.
+ * Counts the heartbeats that each proc has missed. Counts do not depend on clocks: while the host
+ * itself is paused, it requests no heartbeats, so no proc misses any.
  */
 public final class Heartbeats {
   private final int unreachableAfter;
@@ -16,30 +16,32 @@ public final class Heartbeats {
   private final Map<ProcStart, Integer> unanswered = new HashMap<>();
 
   /**
-   * The procs that are silent.
+   * The unresponsive procs.
    *
-   * @param unreachable procs that have not answered for some time
-   * @param lost procs that have not answered for so long that they are given up
+   * @param unreachable procs that have missed several heartbeats
+   * @param lost procs that have missed so many heartbeats that they are declared lost
    */
   public record Silent(List<ProcStart> unreachable, List<ProcStart> lost) {}
 
   /**
    * Creates an instance without procs.
    *
-   * @param unreachableAfter number of unanswered heartbeats after which a proc is unreachable
-   * @param lostAfter number of unanswered heartbeats after which a proc is lost
+   * @param unreachableAfter number of missed heartbeats after which a proc is unreachable
+   * @param lostAfter number of missed heartbeats after which a proc is lost
    */
   public Heartbeats(int unreachableAfter, int lostAfter) {
     this.unreachableAfter = unreachableAfter;
     this.lostAfter = lostAfter;
   }
 
-  /** Starts to count for a proc that has joined; has no effect if it was known. */
+  /** Starts counting for a proc that has joined; has no effect if it is already known. */
   public void add(ProcStart proc) {
     unanswered.putIfAbsent(proc, 0);
   }
 
-  /** Records that a heartbeat is sent to each proc, and returns those that are silent. */
+  /**
+   * Records that a heartbeat was requested from each proc, and returns those that are unresponsive.
+   */
   public Silent next() {
     List<ProcStart> unreachable = new ArrayList<>();
     List<ProcStart> lost = new ArrayList<>();
@@ -55,14 +57,14 @@ public final class Heartbeats {
     return new Silent(unreachable, lost);
   }
 
-  /** Records an answer. Returns whether the proc was unreachable and is reachable again. */
-  public boolean answered(ProcStart proc) {
+  /** Records a heartbeat. Returns whether the proc was unreachable and is reachable again. */
+  public boolean received(ProcStart proc) {
     Integer before = unanswered.replace(proc, 0);
     return before != null && before > unreachableAfter;
   }
 
-  /** Returns whether the proc is known and answers. */
-  public boolean isAnswering(ProcStart proc) {
+  /** Returns whether the proc is known and responsive. */
+  public boolean isResponsive(ProcStart proc) {
     return unanswered.getOrDefault(proc, Integer.MAX_VALUE) <= unreachableAfter;
   }
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The newest copies of world records that a host keeps for the control plane. The control plane
- * renews the copies of running worlds, so those of worlds that have ended expire.
+ * renews the copies of running worlds, so those of stopped worlds expire.
  */
 public final class RecordCopies {
   private final Map<WorldId, Kept> copies = new TreeMap<>();

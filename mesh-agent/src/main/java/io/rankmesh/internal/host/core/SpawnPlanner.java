@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * Decides how to handle each proc of a SpawnProc. A proc starts immediately, or after an older
- * start of it has ended. If the requested start has begun before, its state is reported again.
+ * start of it has exited. If the requested start has begun before, its state is reported again.
  */
 public final class SpawnPlanner {
   private final ChildTable table;
@@ -54,16 +54,16 @@ public final class SpawnPlanner {
   /** A proc that was started before and is still running. */
   public record Running(ProcStart proc, long pid) {}
 
-  /** A start that has ended or will never begin. */
+  /** A start that has exited or will never begin. */
   public record Ended(ProcStart proc, ProcExit exit) {}
 
   /**
    * The actions that a SpawnProc requires.
    *
    * @param start procs to start now
-   * @param replace older starts to end, because newer ones wait for them
+   * @param replace older starts to terminate, because newer ones wait for them
    * @param running running procs to report again
-   * @param ended ended starts to report, possibly again
+   * @param ended exited starts to report, possibly again
    */
   public record Plan(
       List<Launch> start, List<ProcStart> replace, List<Running> running, List<Ended> ended) {
@@ -113,7 +113,7 @@ public final class SpawnPlanner {
     }
   }
 
-  /** Begins the start, if any, that waited for the end of this proc, and returns it. */
+  /** Begins the start, if any, that waited for the exit of this proc, and returns it. */
   public Optional<Launch> ended(ProcId proc, Instant now) {
     Optional<Launch> next =
         Optional.ofNullable(waiting.get(proc))
@@ -122,12 +122,12 @@ public final class SpawnPlanner {
     return next;
   }
 
-  /** Cancels this start if it waits for the end of an older one. */
+  /** Cancels this start if it is waiting for an older one to exit. */
   public Optional<Ended> cancel(ProcStart proc) {
     Optional<Launch> cancelled =
         Optional.ofNullable(waiting.get(proc.proc())).filter(next -> next.proc().equals(proc));
     cancelled.ifPresent(next -> waiting.remove(proc.proc()));
-    String why = "it was stopped before an older start of it had ended";
+    String why = "it was stopped before its previous start had exited";
     return cancelled.map(next -> notRunning(next, new Outcome.NotStarted(why)));
   }
 
@@ -139,7 +139,7 @@ public final class SpawnPlanner {
             .toList();
     cancelled.forEach(next -> waiting.remove(next.proc().proc()));
     String stopped = world.isEmpty() ? "its host" : "its world";
-    String why = stopped + " was stopped before an older start of it had ended";
+    String why = stopped + " was stopped before its previous start had exited";
     return cancelled.stream().map(next -> notRunning(next, new Outcome.NotStarted(why))).toList();
   }
 

@@ -30,8 +30,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Handles the requests to start, keep alive and describe actors. The requests name an actor by its
- * ID or as a resource. Both have the same effect, except that the name of a resource is never used
- * again.
+ * ID or as a resource. Both have the same effect, except that the name of a resource is never
+ * reused.
  */
 record ActorRequests(
     ProcSetup setup,
@@ -42,7 +42,7 @@ record ActorRequests(
     ResourceWatchers watchers,
     PayloadCodec codec) {
 
-  /** Starts an actor, and replies when the actor has begun or has failed to start. */
+  /** Starts an actor, and replies when the actor has started or has failed to start. */
   void onGspawn(Gspawn spawn) {
     Instant startedAt = setup.now();
     String type = ActorTypes.simpleName(spawn.actorType());
@@ -171,7 +171,7 @@ record ActorRequests(
     try {
       return start(name, origin, type, codec.decode(params, type.params()), shape);
     } catch (IllegalArgumentException e) {
-      return actors.refused(name, "bad parameters: " + e.getMessage());
+      return actors.refused(name, "invalid parameters: " + e.getMessage());
     }
   }
 

@@ -28,8 +28,8 @@ final class Configuration {
           refusal("it was started with its proc and can't be configured", "spawn actors on it"));
     }
     if (configure.isPresent()) {
-      String why = "it is configured already, with rank " + configure.get().rank();
-      return Optional.of(refusal(why, "use it as it is"));
+      String why = "it is already configured, with rank " + configure.get().rank();
+      return Optional.of(refusal(why, "use it as is"));
     }
     configure = Optional.of(message);
     return Optional.empty();

@@ -55,7 +55,7 @@ import java.util.function.Consumer;
 
 /**
  * The agent of one proc, {@code proc_agent}. The agent joins the control plane, starts and stops
- * actors, and ends the proc.
+ * actors, and terminates the proc.
  *
  * <p>The agent never blocks. Each actor is created on its own thread, and the agent handles other
  * messages while actors start or stop. An actor that fails does not take down the agent or other
@@ -79,7 +79,7 @@ public final class ProcAgent {
   private final ProcStop stop;
   private final LocalProc handle;
   private Optional<ActorRef<?>> joining = Optional.empty();
-  private Epoch newestJoin = new Epoch(0); // of a request to join, or of its reply
+  private Epoch newestJoin = new Epoch(0); // of a join request or its reply
 
   private ProcAgent(
       ActorContext<Command> context,
@@ -257,7 +257,7 @@ public final class ProcAgent {
   }
 
   /**
-   * Starts to send messages and to report failures after the proc has joined. After a takeover, the
+   * Starts sending messages and reporting failures after the proc has joined. After a takeover, the
    * new control plane receives all failures again. Routes are kept.
    */
   private Behavior<Command> onJoined(JoinReply reply) {
@@ -299,7 +299,7 @@ public final class ProcAgent {
   /** Creates a client, which has a name and exchanges messages, but is not an actor. */
   private void onNewClient(NewClient request) {
     if (ledger.isStopping()) {
-      String why = setup.proc() + ": no new client, the proc is stopping";
+      String why = setup.proc() + ": can't create a client, because the proc is stopping";
       request.created().completeExceptionally(new IllegalStateException(why));
       return;
     }
@@ -335,10 +335,10 @@ public final class ProcAgent {
 
   private Behavior<Command> onEnded(Terminated signal) {
     watchers.forget(signal.getRef());
-    return actors.onEnded(signal, this::supervise) ? stop.endIfStopped() : stop.end(1);
+    return actors.onEnded(signal, this::supervise) ? stop.terminateIfStopped() : stop.end(1);
   }
 
-  /** Handles an event that was not caused by the end of an actor of this proc. */
+  /** Handles an event that was not caused by the termination of an actor of this proc. */
   private Behavior<Command> onEvent(ActorSupervisionEvent event) {
     boolean continues = supervise(event);
     if (event.isError()) {

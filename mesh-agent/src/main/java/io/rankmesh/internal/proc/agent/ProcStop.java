@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Stops a proc. Actors that do not stop in time are interrupted. After a grace period the proc
- * ends, even if actors are still running.
+ * terminates, even if actors are still running.
  */
 record ProcStop(
     ActorContext<Command> context,
@@ -35,10 +35,10 @@ record ProcStop(
     ActorLifecycle actors,
     EpochGuard epochs,
     List<ActorRef<ProcStopResult>> callers) {
-  /** Ranks from this number on log a clean end at DEBUG instead of INFO. */
+  /** This rank and higher ones log a clean stop at DEBUG instead of INFO. */
   private static final int LOGGED = 100;
 
-  /** Maximum time to wait for an acknowledgement of the control plane. */
+  /** Maximum time to wait for an acknowledgement from the control plane. */
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(2);
 
   Behavior<Command> onStop(ProcMessage.Stop stop) {
@@ -73,7 +73,7 @@ record ProcStop(
       actors.stopAll(reason);
       timers.startSingleTimer(new Command.Resume(() -> onTimeout(stopTimeout)), stopTimeout);
     }
-    return endIfStopped();
+    return terminateIfStopped();
   }
 
   /** Interrupts the actors that are still running, and starts their grace period. */
@@ -88,13 +88,13 @@ record ProcStop(
     return Behaviors.stopped();
   }
 
-  Behavior<Command> endIfStopped() {
+  Behavior<Command> terminateIfStopped() {
     return ledger.isStopped() ? end(0) : Behaviors.same();
   }
 
   /**
-   * Ends the proc. Actors that are still running end with the process, or when they next yield. The
-   * exit code is then 1.
+   * Terminates the proc. Actors that are still running die with the process, or stop when they next
+   * yield. The exit code is then 1.
    */
   Behavior<Command> end(int exitCode) {
     if (ledger.aborted().isEmpty()) {
@@ -109,7 +109,7 @@ record ProcStop(
             ledger.running());
     boolean isClean = result.aborted().isEmpty() && result.running().isEmpty();
     String report =
-        "%s: ends; stopped %s, aborted %s, still running %s"
+        "%s: terminating; stopped %s, aborted %s, still running %s"
             .formatted(setup.proc(), result.stopped(), result.aborted(), result.running());
     if (isClean && setup.proc().rank().value() >= LOGGED) {
       context.getLog().debug(report);
@@ -128,9 +128,9 @@ record ProcStop(
   }
 
   /**
-   * Completes when the control plane has the result. The process must not end before, because its
-   * last messages would be lost. The node of a member need not wait, because it leaves the cluster
-   * first.
+   * Completes when the control plane has the result. The process must not exit earlier, or its last
+   * messages would be lost. A node that is a cluster member need not wait, because it leaves the
+   * cluster first.
    */
   private CompletionStage<Ack> confirm(ProcStopResult result) {
     ProcStarts none =

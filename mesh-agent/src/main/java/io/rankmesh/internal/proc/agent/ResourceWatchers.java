@@ -29,7 +29,7 @@ final class ResourceWatchers {
     ledger.onChange(this::changed);
   }
 
-  /** Replies when the resource has reached the status, or at once if it already has. */
+  /** Replies when the resource has reached the status, or immediately if it already has. */
   void await(WaitRankStatus wait) {
     if (!answered(wait)) {
       waiting.add(wait);

@@ -25,11 +25,11 @@ import java.util.Optional;
 /**
  * Records and reports what happens to a proc's actors. Events are recorded by the proc and sent to
  * the configured supervisor. A proc that has joined also reports failures to the control plane.
- * This report is delayed briefly, so that a burst of failures needs only one message, and is
- * repeated until it is acknowledged.
+ * This report is delayed briefly, so that a burst of failures needs only one message, and is resent
+ * until it is acknowledged.
  */
 final class Supervisor {
-  /** Maximum number of failures in one report, so that the report fits one message. */
+  /** Maximum number of failures in one report, so that the report fits into one message. */
   private static final int MAX_REPORTED = 50;
 
   /** Maximum number of failures that are kept, so that another control plane can receive them. */
@@ -90,7 +90,7 @@ final class Supervisor {
   }
 
   /**
-   * Starts to report to a control plane. After a takeover, the new control plane receives all kept
+   * Starts reporting to a control plane. After a takeover, the new control plane receives all kept
    * failures again.
    */
   void joined() {

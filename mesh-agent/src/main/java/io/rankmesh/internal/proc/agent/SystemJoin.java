@@ -19,11 +19,11 @@ import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 
 /**
- * Joins a proc to the control plane. The request is repeated at growing intervals until the control
- * plane replies, so that system, hosts and procs can start in any order. After that, the host that
- * started the proc is notified in the same way, and this actor stops.
+ * Joins a proc to the control plane. The request is retried with exponential backoff until the
+ * control plane replies, so that system, hosts and procs can start in any order. After that, the
+ * host that started the proc is notified in the same way, and this actor stops.
  *
- * <p>Replies of a control plane that has been replaced are ignored, including refusals.
+ * <p>Replies from a control plane that has been replaced are ignored, including refusals.
  */
 final class SystemJoin {
   private final ActorContext<Object> context;
@@ -32,7 +32,7 @@ final class SystemJoin {
   private final EpochGuard epochs;
   private final ActorRef<ProcMessage> agent;
   private final ActorRef<Command> parent;
-  private Runnable request; // repeated until it is answered
+  private Runnable request; // resent until the reply arrives
   private boolean hasJoined;
 
   private record Ask(Duration thenWait) {}

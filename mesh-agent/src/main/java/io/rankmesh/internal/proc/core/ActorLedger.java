@@ -26,13 +26,13 @@ import java.util.function.Consumer;
 
 /**
  * The actors of one proc: the state and the lease of each running actor, and the last state of each
- * actor that has ended.
+ * terminated actor.
  *
- * <p>A name is in use until its actor has ended. The name of a resource remains in use afterwards,
- * because a resource is created only once and its state remains available. Of the other actors,
- * only the last ones that have ended are kept.
+ * <p>A name is in use until its actor has terminated. The name of a resource remains in use
+ * afterwards, because a resource is created only once and its state remains available. Of the other
+ * terminated actors, only the most recent ones are kept.
  *
- * <p>An input that arrives too late, such as a stop of an actor that has ended, has no effect.
+ * <p>An input that arrives too late, such as a stop of a terminated actor, has no effect.
  */
 public final class ActorLedger {
   /** Name of a proc's agent. The name is reserved, so no other actor can use it. */
@@ -57,7 +57,7 @@ public final class ActorLedger {
    *
    * @param owner token of the actor's owner; empty if the actor has none
    * @param rank rank that the creator assigned to the proc
-   * @param isResource whether the name remains in use after the end of the actor
+   * @param isResource whether the name remains in use after the actor has terminated
    */
   public record Origin(String actorType, Optional<String> owner, Rank rank, boolean isResource) {}
 
@@ -92,7 +92,7 @@ public final class ActorLedger {
   /**
    * Creates an empty ledger.
    *
-   * @param retention number of ended actors that are kept
+   * @param retention number of terminated actors that are kept
    * @param events events of the actors, which are part of their state
    */
   public ActorLedger(ProcId proc, int retention, SupervisionEvents events) {
@@ -109,7 +109,7 @@ public final class ActorLedger {
   /** Adds a starting actor, or returns the reason why no actor can be started. */
   public Optional<String> start(String name, Origin origin, Instant now) {
     if (!ActorId.isActorName(name)) {
-      return Optional.of("actor names match [A-Za-z_][A-Za-z0-9_-]*; choose another");
+      return Optional.of("actor names must match [A-Za-z_][A-Za-z0-9_-]*; choose another");
     }
     if (stopping) {
       return Optional.of("the proc is stopping");
@@ -220,17 +220,17 @@ public final class ActorLedger {
     return running.get(actor).status instanceof Status.Timeout;
   }
 
-  /** Returns why an actor ends. An exception after an interrupt is not a failure. */
-  public Cause causeOfEnd(ActorId actor, Optional<Cause> thrown) {
+  /** Returns why an actor has terminated. An exception after an interrupt is not a failure. */
+  public Cause terminationCause(ActorId actor, Optional<Cause> thrown) {
     return isInterrupted(actor)
         ? new Cause.Stopped("interrupted because it did not stop in time")
         : thrown.orElseGet(() -> new Cause.Stopped(running.get(actor).stopReason));
   }
 
   /**
-   * Records the end of an actor, whose supervision event must already be recorded.
+   * Records the termination of an actor, whose supervision event must already be recorded.
    *
-   * @param why the error or, if the actor has not failed, the reason of the stop
+   * @param why the error or, if the actor has not failed, the reason for the stop
    */
   public void ended(ActorId actor, boolean hasFailed, String why, Instant now) {
     Entry entry = running.remove(actor);
@@ -266,7 +266,7 @@ public final class ActorLedger {
     return List.copyOf(running.keySet());
   }
 
-  /** Refuses new actors. Actors that end from now on count as stopped. */
+  /** Refuses new actors. Actors that terminate from now on count as stopped. */
   public void stopAll(String reason, Instant now) {
     stopping = true;
     running().forEach(actor -> stop(actor, reason, now));
@@ -374,8 +374,8 @@ public final class ActorLedger {
     return types;
   }
 
-  /** Returns the last actors and clients that have ended, oldest first. */
-  List<ActorInfo> lastEnded() {
+  /** Returns the most recently terminated actors and clients, oldest first. */
+  List<ActorInfo> lastTerminated() {
     return ended.values().stream()
         .skip(Math.max(0, ended.size() - retention))
         .map(

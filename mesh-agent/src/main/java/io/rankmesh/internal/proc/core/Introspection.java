@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * Describes a proc and its actors from the current state of their ledger.
  *
- * @param retention maximum number of ended actors that can be described
+ * @param retention maximum number of terminated actors that can be described
  * @param activity describes what currently blocks a live actor, if anything
  * @param children returns the children that a live actor has spawned, if any
  */
@@ -39,7 +39,7 @@ public record Introspection(
     if (name.equals(proc)) {
       return procNode(now);
     }
-    return Stream.of(Stream.of(agent(now)), live(now), ledger.lastEnded().stream())
+    return Stream.of(Stream.of(agent(now)), live(now), ledger.lastTerminated().stream())
         .flatMap(actors -> actors)
         .filter(info -> info.actor().equals(name))
         .findFirst()
@@ -51,7 +51,7 @@ public record Introspection(
   private ProcNode procNode(Instant now) {
     ActorId agent = agent(now).actor();
     List<ActorId> live = List.copyOf(ledger.liveTypes().keySet());
-    List<ActorId> ended = ledger.lastEnded().stream().map(ActorInfo::actor).toList();
+    List<ActorId> ended = ledger.lastTerminated().stream().map(ActorInfo::actor).toList();
     return new ProcNode(
         proc,
         live.size() + 1,
@@ -78,10 +78,10 @@ public record Introspection(
 
   /**
    * Returns the actors for a {@link ProcSnapshot}, up to its maximum: first failed actors, then
-   * live ones, then others that have ended.
+   * live ones, then other terminated ones.
    */
   public List<ActorInfo> actors(Instant now) {
-    List<ActorInfo> ended = new ArrayList<>(ledger.lastEnded());
+    List<ActorInfo> ended = new ArrayList<>(ledger.lastTerminated());
     ended.sort(Comparator.comparing(ActorInfo::actor));
     return Stream.of(
             ended.stream().filter(Introspection::hasFailed),

@@ -50,7 +50,7 @@ public final class Outbox {
   public Optional<Overflow> hold(MessageEnvelope envelope, long now) {
     if (size == limit) {
       return Optional.of(
-          new Overflow(limit + " messages wait for addresses (mesh.proc.outgoing-queue)"));
+          new Overflow(limit + " messages are waiting for addresses (mesh.proc.outgoing-queue)"));
     }
     size++;
     ProcId to = envelope.destination().owner().owner();
@@ -121,7 +121,7 @@ public final class Outbox {
         : List.of();
   }
 
-  /** Lets {@link #toAsk} return the procs again whose address has not arrived. */
+  /** Makes {@link #toAsk} return the procs whose address has not arrived once more. */
   public void askAgain() {
     asked.clear();
   }

@@ -12,12 +12,14 @@ import java.util.Map;
  * The supervision events of a proc's actors, per actor and in order. If an actor has failed, the
  * proc is poisoned.
  *
- * <p>The number of events is limited, because a proc may start and end many actors. The oldest
- * events of an actor, and the actors without events for the longest time, are removed first. Their
- * failures still count.
+ * <p>The number of events is limited, because a proc may start and stop many actors. The oldest
+ * events of an actor, and the actors whose last event is oldest, are removed first. Their failures
+ * still count.
  */
 public final class SupervisionEvents {
-  /** Maximum number of events per actor. With their stack traces, these events fit one message. */
+  /**
+   * Maximum number of events per actor. With their stack traces, these events fit into one message.
+   */
   static final int PER_ACTOR = 20;
 
   /** Maximum number of actors with recorded events. */

@@ -41,11 +41,11 @@ import java.util.stream.Stream;
 
 /**
  * Reads what the procs in this JVM are doing: the stacks of busy actors, the last messages of idle
- * ones, and who owes an answer. Needs no cooperation of the actors, so that they may block. Takes
- * some milliseconds.
+ * ones, and which actors owe a reply. Needs no cooperation from the actors, so it works while they
+ * are blocked. Takes a few milliseconds.
  */
 public final class StackReader {
-  /** Actors that handle a message for a shorter time count as working normally. */
+  /** Actors that have been handling a message for less than this count as working normally. */
   private static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Main class of the mesh's own programs. */
@@ -135,7 +135,7 @@ public final class StackReader {
     return seen.observed().isBusy() && now - seen.observed().since() >= LONG_NANOS;
   }
 
-  /** Returns the thread of an actor that still handles the same message as before the dump. */
+  /** Returns the thread of an actor that is still handling the same message as before the dump. */
   private Optional<ThreadInfo> thread(Seen seen) {
     Observation observed = seen.observed();
     return observed.thread().isPresent() && seen.actor().guard().observe().equals(observed)
@@ -183,8 +183,8 @@ public final class StackReader {
   }
 
   /**
-   * Returns the newest question that the actor has not answered. One that has timed out counts
-   * until all actors here have answered a later one.
+   * Returns the newest ask to which the actor has not replied. One that has timed out counts until
+   * all actors here have replied to a later one.
    */
   private Optional<AskProgress> owed(String actor, int rank) {
     List<AskProgress> newestFirst =
@@ -224,7 +224,7 @@ public final class StackReader {
     GuardedActor actor = actorOn.get(holder.getThreadId());
     String name = actor == null ? "thread " + holder.getThreadName() : actor.id().toString();
     Optional<String> place = UserCode.firstOf(holder.getStackTrace());
-    boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED; // ends with its method
+    boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED; // released on return
     boolean mayBeOlder = place.isEmpty() || actor != null && isYoungerThanWaiters(holder, actor);
     String earlier = isMonitor || !mayBeOlder ? "" : ranOn(holder);
     String why;
@@ -234,7 +234,7 @@ public final class StackReader {
     } else {
       why =
           earlier.isEmpty()
-              ? ", which has not released it and runs no code of yours now"
+              ? ", which has not released it and is not running application code"
               : ", not released by " + earlier;
     }
     String type = lock.getClassName().replaceFirst("^(java\\.util\\.concurrent\\..*)\\$.*", "$1");
@@ -254,7 +254,9 @@ public final class StackReader {
         .map(GuardedActor::id);
   }
 
-  /** Then a lock can be left from an earlier message on the thread, perhaps of another actor. */
+  /**
+   * If so, a lock may be left over from an earlier message on the thread, perhaps of another actor.
+   */
   private boolean isYoungerThanWaiters(ThreadInfo holder, GuardedActor actor) {
     long waiting = holders.getOrDefault(holder.getThreadId(), now);
     return actor.guard().observe().since() - waiting >= LONG_NANOS;
@@ -276,9 +278,12 @@ public final class StackReader {
         .collect(Collectors.joining(" or "));
   }
 
-  /** Describes a proc without actors. The end of its last actor may be the reason for a hang. */
+  /**
+   * Describes a proc without actors. The termination of its last actor may be the reason for a
+   * hang.
+   */
   private static Activity withoutActors(LocalProc proc) {
-    return proc.lastEnded()
+    return proc.lastTerminated()
         .map(last -> new Activity.Other("has no actors; " + last.text(), !last.isExpected()))
         .orElseGet(() -> new Activity.Other("has no actors", false));
   }
@@ -322,7 +327,7 @@ public final class StackReader {
         .anyMatch(frame -> frame.getClassName().equals(className));
   }
 
-  /** Returns the children of actors that handle a message now, by name, and their ranks. */
+  /** Returns the children of actors that are handling a message, by name, and their ranks. */
   private static Map<String, RankSet> busyChildren(List<Seen> parents) {
     Map<String, RankSet> busy = new TreeMap<>();
     for (Seen seen : parents) {

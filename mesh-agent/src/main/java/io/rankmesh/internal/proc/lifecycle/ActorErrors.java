@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fails or stops only the actor that threw an {@link Error}. Akka treats errors such as
- * StackOverflowError or NoClassDefFoundError as fatal and ends the JVM, with all its actors.
+ * StackOverflowError or NoClassDefFoundError as fatal and exits the JVM, with all its actors.
  *
  * <p>Applies only to actors under {@code /user} and below the mesh's agents. If one of Akka's own
  * actors fails with an error, the rest of the system is not reliable.
@@ -21,7 +21,7 @@ final class ActorErrors {
   private static final int RESERVE_BYTES = 2 * 1024 * 1024;
 
   /**
-   * Released when memory has run out. The memory of the actor can be collected only after its
+   * Released when memory has run out. The actor's memory can be garbage-collected only after its
    * failure has been handled, and handling the failure needs memory, too.
    */
   private static byte[] reserve = new byte[RESERVE_BYTES];

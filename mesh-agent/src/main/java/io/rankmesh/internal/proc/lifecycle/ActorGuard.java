@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 /**
  * Intercepts all messages and signals of a user actor. The guard records which thread runs the
  * actor's code, and since when, so that a blocked actor can be reported and interrupted. An {@link
- * Error} that the actor throws becomes a failure of this actor only; Akka would end the JVM. A
+ * Error} that the actor throws becomes a failure of this actor only; Akka would exit the JVM. A
  * message from a link is skipped if it may no longer be handled. After the lease of its host has
  * expired, an actor receives only PostStop, to release its resources.
  *
@@ -36,7 +36,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   private static final Thread INTERRUPTING = new Thread();
   private static final Thread INTERRUPTED = new Thread();
 
-  /** The guard that a thread has entered last, for {@link #current}. */
+  /** The guard that a thread entered most recently, for {@link #current}. */
   private static final ThreadLocal<Entered> ENTERED = ThreadLocal.withInitial(Entered::new);
 
   private final ActorId actor;
@@ -120,7 +120,10 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     return run(signal.getClass(), () -> target.apply(context, signal));
   }
 
-  /** Runs the actor's code. {@code what} is the class of the message; null when it starts. */
+  /**
+   * Runs the actor's code. {@code what} is the class of the message; null while the actor is
+   * starting.
+   */
   private Behavior<M> run(Class<?> what, Supplier<Behavior<M>> code) {
     enter(what);
     try {
@@ -161,7 +164,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   }
 
   /**
-   * Returns the children of the actor, if any. May be called on any thread, also while the actor is
+   * Returns the children of the actor, if any. May be called on any thread, even while the actor is
    * blocked: the classic context reads an immutable collection from a volatile field, whereas the
    * typed one rejects other threads.
    */
@@ -173,7 +176,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   }
 
   /**
-   * What the actor is handling, or has handled last.
+   * What the actor is handling, or last handled.
    *
    * @param thread runs the actor's code; empty if the actor is idle or was interrupted
    * @param message class of the message; empty if the actor is starting

@@ -53,14 +53,14 @@ public final class ActorLifecycle {
   private final ProcMessaging messaging;
   private final BooleanSupplier mayRun;
   private final Map<ActorId, Child> children = new ConcurrentHashMap<>(); // read by other threads
-  private volatile Optional<EndedActor> lastEnded = Optional.empty();
+  private volatile Optional<TerminatedActor> lastTerminated = Optional.empty();
   private long stopRequests;
 
   /**
    * A child actor.
    *
-   * @param begun completes when the actor has begun or has failed to start
-   * @param stops the requests that wait for the end of the actor
+   * @param begun completes when the actor has started or has failed to start
+   * @param stops the requests that wait for the actor to terminate
    */
   private record Child(
       ActorRef<Object> ref,
@@ -78,12 +78,12 @@ public final class ActorLifecycle {
       ActorId id, ActorRef<Object> ref, ActorGuard<?> guard, Class<?> messages) {}
 
   /**
-   * An actor that has ended, for observers.
+   * A terminated actor, for observers.
    *
-   * @param text its name and how it has ended
-   * @param isExpected whether it has stopped by itself or on request
+   * @param text its name and how it terminated
+   * @param isExpected whether it stopped by itself or on request
    */
-  public record EndedActor(String text, boolean isExpected) {}
+  public record TerminatedActor(String text, boolean isExpected) {}
 
   /** A request to stop an actor; the number distinguishes equal requests. */
   private record StopRequest(long number, StopActor stop) {}
@@ -116,7 +116,7 @@ public final class ActorLifecycle {
    * Starts an actor.
    *
    * @param behavior creates the behaviour from the ports of the new actor
-   * @return the actor when it has begun; fails with IllegalStateException if it did not start
+   * @return the actor when it has started; fails with IllegalStateException if it did not start
    */
   public <M> CompletableFuture<ActorRef<Object>> start(
       String name, Origin origin, Class<M> messages, Function<Ports, Behavior<M>> behavior) {
@@ -166,7 +166,7 @@ public final class ActorLifecycle {
         });
   }
 
-  /** Has no effect if the actor has ended or its start has timed out. */
+  /** Has no effect if the actor has terminated or its start has timed out. */
   private void onBegan(ActorId actor, CompletableFuture<ActorRef<Object>> begun) {
     if (!begun.isDone()) {
       timers.cancel(actor);
@@ -266,7 +266,7 @@ public final class ActorLifecycle {
   }
 
   /**
-   * Handles the end of a child: records the end, and replies to all callers that wait for it.
+   * Handles the termination of a child: records it, and replies to all waiting callers.
    *
    * @param supervise handles the supervision event, and returns false if the proc can't continue
    * @return false if the proc can't continue
@@ -280,17 +280,17 @@ public final class ActorLifecycle {
     timers.cancel(actor);
     boolean hasBegun = ledger.hasBegun(actor);
     boolean wasInterrupted = ledger.isInterrupted(actor);
-    Cause cause = ledger.causeOfEnd(actor, failure(signal));
+    Cause cause = ledger.terminationCause(actor, failure(signal));
     messaging.closeAll(
         actor,
         cause instanceof Cause.Failed failed ? Optional.of(failed.error()) : Optional.empty());
     String why = hasBegun ? why(cause) : text(actor.name(), "did not start: " + why(cause));
     boolean isExpected = cause instanceof Cause.Stopped && !why(cause).equals(ORPHANED);
-    lastEnded = Optional.of(new EndedActor(actor.name() + " " + cause, isExpected));
+    lastTerminated = Optional.of(new TerminatedActor(actor.name() + " " + cause, isExpected));
     boolean continues =
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
     ledger.ended(actor, cause instanceof Cause.Failed, why, setup.now());
-    child.begun().completeExceptionally(new IllegalStateException(why)); // unless it had begun
+    child.begun().completeExceptionally(new IllegalStateException(why)); // unless it had started
     for (StopRequest request : child.stops()) {
       timers.cancel(request);
       ActorRef<StopActorResult> caller = request.stop().replyTo();
@@ -310,11 +310,11 @@ public final class ActorLifecycle {
     return cause instanceof Cause.Failed failed ? failed.error() : ((Cause.Stopped) cause).reason();
   }
 
-  /** Replies to all waiting callers when the proc ends before their actors. */
+  /** Replies to all waiting callers when the proc terminates before their actors. */
   public void abandon() {
     children.forEach(
         (actor, child) -> {
-          String why = text(actor.name(), "did not start: the proc has ended");
+          String why = text(actor.name(), "did not start: the proc has terminated");
           child.stops().forEach(request -> replyTimeout(request.stop()));
           child.begun().completeExceptionally(new IllegalStateException(why));
         });
@@ -330,7 +330,7 @@ public final class ActorLifecycle {
     return Optional.ofNullable(children.get(actor)).flatMap(child -> child.guard().children());
   }
 
-  /** Returns the actors that have not ended. May be called on any thread. */
+  /** Returns the actors that have not terminated. May be called on any thread. */
   public List<GuardedActor> running() {
     return children.entrySet().stream()
         .map(
@@ -343,9 +343,9 @@ public final class ActorLifecycle {
         .toList();
   }
 
-  /** Returns the actor that has ended last. May be called on any thread. */
-  public Optional<EndedActor> lastEnded() {
-    return lastEnded;
+  /** Returns the actor that terminated most recently. May be called on any thread. */
+  public Optional<TerminatedActor> lastTerminated() {
+    return lastTerminated;
   }
 
   private String text(String name, String why) {

@@ -13,15 +13,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A thread pool that compensates for blocked threads. The pool adds a thread for each thread that a
- * task blocks, up to a maximum, and removes the extra thread when the task ends. Actors that block
- * forever therefore leave the same number of threads to other actors. An {@link Error} that an
- * actor throws stops only that actor ({@link ActorErrors}).
+ * task blocks, up to a maximum, and removes the extra thread when the task completes. Actors that
+ * block forever therefore do not starve other actors. An {@link Error} that an actor throws stops
+ * only that actor ({@link ActorErrors}).
  *
  * <p>Each task costs two writes to memory of its own thread. A monitor thread reads the counters of
  * all threads a few times a second.
  */
 final class ElasticPool extends ThreadPoolExecutor {
-  /** Time after which an extra thread ends. Constant, because a new thread costs little. */
+  /** Idle time after which an extra thread exits. Constant, because a new thread costs little. */
   private static final long IDLE_S = 10;
 
   /** Factor by which the interval between checks grows while the pool is idle. */
@@ -90,7 +90,7 @@ final class ElasticPool extends ThreadPoolExecutor {
   protected void afterExecute(Runnable task, Throwable failure) {
     worker.get().step();
     if (failure instanceof Error error && ActorErrors.ended(task, error)) {
-      // The error ends this thread, and the pool replaces it. The error is already logged.
+      // The error kills this thread, and the pool replaces it. The error is already logged.
       Thread.currentThread().setUncaughtExceptionHandler((thread, ignored) -> {});
     }
   }

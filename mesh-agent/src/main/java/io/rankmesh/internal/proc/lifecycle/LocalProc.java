@@ -8,8 +8,8 @@ import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.NewClient;
 import io.rankmesh.internal.proc.Command.SpawnLocally;
 import io.rankmesh.internal.proc.ProcClient;
-import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.EndedActor;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.TerminatedActor;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.ActorId;
@@ -58,7 +58,7 @@ public final class LocalProc {
    *
    * @param messages class of the messages that the actor receives
    * @return the new actor; fails with IllegalStateException if the name is invalid or in use, the
-   *     proc is stopping or has ended, or the behaviour throws on start
+   *     proc is stopping or has terminated, or the behaviour throws on start
    */
   public <M> CompletionStage<ActorRef<M>> spawn(
       String name, Class<M> messages, Behavior<M> behavior) {
@@ -83,7 +83,8 @@ public final class LocalProc {
    * receive replies.
    *
    * @param returned receives the client's messages that could not be delivered
-   * @return the new client; fails with IllegalStateException if the proc is stopping or has ended
+   * @return the new client; fails with IllegalStateException if the proc is stopping or has
+   *     terminated
    */
   public CompletionStage<ProcClient> newClient(ActorRef<Undeliverable> returned) {
     return request(created -> new NewClient(returned, created));
@@ -100,10 +101,10 @@ public final class LocalProc {
     return reply;
   }
 
-  /** Fails all pending and later requests, because the agent has ended and does not reply. */
+  /** Fails all pending and later requests, because the agent has terminated and does not reply. */
   public void end() {
     hasEnded = true;
-    IllegalStateException failure = new IllegalStateException(id + ": the proc has ended");
+    IllegalStateException failure = new IllegalStateException(id + ": the proc has terminated");
     pending.forEach(reply -> reply.completeExceptionally(failure));
   }
 
@@ -115,13 +116,13 @@ public final class LocalProc {
         .findFirst();
   }
 
-  /** Returns the actors of this proc that have not ended. */
+  /** Returns the actors of this proc that have not terminated. */
   public List<GuardedActor> actors() {
     return actors.running();
   }
 
-  /** Returns the actor of this proc that has ended last. */
-  public Optional<EndedActor> lastEnded() {
-    return actors.lastEnded();
+  /** Returns the actor of this proc that terminated most recently. */
+  public Optional<TerminatedActor> lastTerminated() {
+    return actors.lastTerminated();
   }
 }

@@ -15,8 +15,8 @@ import org.slf4j.Marker;
  * Sets {@code mesh.world}, {@code mesh.rank} and {@code mesh.actor} in the MDC when the code of a
  * user actor logs on the actor's thread.
  *
- * <p>Logback calls this filter before it creates an event. So only a message whose actor logs pays
- * for the MDC, which costs more than many messages do. This class is loaded only if the application
+ * <p>Logback calls this filter before it creates an event. Setting the MDC costs more than handling
+ * many messages, so only actors that log pay for it. This class is loaded only if the application
  * logs with Logback.
  */
 public final class LogContext extends TurboFilter implements LoggerContextListener {
@@ -28,7 +28,7 @@ public final class LogContext extends TurboFilter implements LoggerContextListen
 
   private LogContext() {}
 
-  /** Adds the filter to Logback, unless it has one. */
+  /** Adds the filter to Logback, unless it is already installed. */
   public static void install() {
     install((LoggerContext) LoggerFactory.getILoggerFactory());
   }

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** Formats failures and stack traces for reports, and finds the user's own code in them. */
 public final class UserCode {
-  /** Maximum length of a text in characters, so that several texts fit one message. */
+  /** Maximum length of a text in characters, so that several texts fit into one message. */
   private static final int MAX_TEXT = 1000;
 
   private static final int MAX_TRACE = 2000;
@@ -27,7 +27,7 @@ public final class UserCode {
 
   /**
    * Returns the frames of the user's code, innermost first. The method that this code has called
-   * comes before them, because it often tells what the code waits for.
+   * comes before them, because it often shows what the code waits for.
    */
   public static List<String> frames(StackTraceElement[] stack) {
     List<String> frames = new ArrayList<>();
@@ -52,7 +52,7 @@ public final class UserCode {
     return text.substring(text.lastIndexOf('/') + 1);
   }
 
-  /** Describes an exception that ended an actor, without the wrappers of Akka and the mesh. */
+  /** Describes an exception that terminated an actor, without the wrappers of Akka and the mesh. */
   static Cause.Failed failed(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof ActorInitializationException
@@ -68,7 +68,7 @@ public final class UserCode {
   private static String linkageCauses(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof LinkageError && cause != null
-        ? ", by " + cause + linkageCauses(cause)
+        ? ", caused by " + cause + linkageCauses(cause)
         : "";
   }
 

@@ -19,9 +19,9 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 
 /**
- * A message in the mailbox of an actor that was sent by name on this node. If the actor ends before
- * it handles the message, Akka publishes the delivery as a dead letter, and the message is returned
- * to its sender.
+ * A message in the mailbox of an actor that was sent by name on this node. If the actor terminates
+ * before it handles the message, Akka publishes the delivery as a dead letter, and the message is
+ * returned to its sender.
  */
 public final class LocalDelivery extends Delivery implements DeadLetterSuppression {
   private final ActorId sender;
@@ -36,7 +36,7 @@ public final class LocalDelivery extends Delivery implements DeadLetterSuppressi
     this.hopsLeft = hopsLeft;
   }
 
-  /** Starts to return unhandled messages to their senders. Called once for each ActorSystem. */
+  /** Starts returning unhandled messages to their senders. Called once for each ActorSystem. */
   public static void returnUnhandled(ActorSystem<?> system) {
     PayloadCodec codec = new PayloadCodec(system);
     Behavior<SuppressedDeadLetter> behavior =

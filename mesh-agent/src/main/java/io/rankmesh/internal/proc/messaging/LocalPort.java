@@ -48,7 +48,7 @@ final class LocalPort<M> implements LocalReceiver {
     return take(payload, message -> Delivery.of(message, inbox));
   }
 
-  /** Deserializes and hands over a message. */
+  /** Deserializes and delivers a message. */
   Optional<UndeliverableReason> take(Payload payload, Function<Object, Delivery> deliveryOf) {
     M message;
     try {

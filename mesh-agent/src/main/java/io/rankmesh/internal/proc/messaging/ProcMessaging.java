@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages by name, as a proc sees them: the ports of its actors and clients, their listeners for
+ * Messaging by name within a proc: the ports of its actors and clients, their listeners for
  * returned messages, and the {@link Router} for what they send. Thread-safe. The messages
  * themselves never pass through the agent.
  */
@@ -111,7 +111,7 @@ public final class ProcMessaging implements LinkedProc {
 
   private void open(LocalPort<?> port) {
     ports.put(port.id(), port);
-    if (!owners.contains(port.id().owner())) { // the owner has ended meanwhile
+    if (!owners.contains(port.id().owner())) { // the owner has terminated in the meantime
       close(port.id());
     }
   }
@@ -132,7 +132,7 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   /**
-   * Closes all ports of an actor or client that has ended.
+   * Closes all ports of a terminated actor or client.
    *
    * @param failure the error of the actor, if it has failed
    */
@@ -144,7 +144,7 @@ public final class ProcMessaging implements LinkedProc {
         .forEach(port -> close(port, failure));
   }
 
-  /** Returns buffered messages and closes all ports when the proc ends. */
+  /** Returns buffered messages and closes all ports when the proc terminates. */
   public void close() {
     router.close();
     links.remove(this);

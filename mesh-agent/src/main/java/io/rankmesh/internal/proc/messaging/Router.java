@@ -207,7 +207,7 @@ public final class Router {
     }
   }
 
-  /** Starts to send messages, and uses the given control plane to resolve addresses. */
+  /** Starts sending messages, and uses the given control plane to resolve addresses. */
   public synchronized void configure(
       ActorRef<SystemMessage> newSystem, Map<ProcId, ProcAddress> addressBook) {
     system = newSystem;
@@ -282,7 +282,7 @@ public final class Router {
     }
   }
 
-  /** Returns all buffered messages to their senders when the proc ends. */
+  /** Returns all buffered messages to their senders when the proc terminates. */
   synchronized void close() {
     closed = true;
     outbox
@@ -291,9 +291,9 @@ public final class Router {
   }
 
   /**
-   * Handles the return of a message that this proc has sent. If the destination has moved or ended,
-   * its route is removed. If the destination is unreachable, the control plane is notified once per
-   * route.
+   * Handles the return of a message that this proc has sent. If the destination has moved or
+   * terminated, its route is removed. If the destination is unreachable, the control plane is
+   * notified once per route.
    */
   void onReturned(ReturnedMessage message) {
     ProcId to = message.destination().owner().owner();

@@ -75,7 +75,7 @@ class ChildEndsTest {
     table.launched(TRAIN0, 4711);
     table.joined(TRAIN0);
     if (step != null) {
-      table.endingBy(TRAIN0, step);
+      table.stoppingBy(TRAIN0, step);
     }
 
     assertThat(table.ended(TRAIN0, new ProcExit(outcome, List.of())).orElseThrow().report())
@@ -98,7 +98,7 @@ class ChildEndsTest {
     assertThat(table.giveUp(TRAIN0, GIVEN_UP)).isFalse();
     assertThat(table.joined(TRAIN0)).isFalse();
     long stop = table.stop(Optional.of(TRAIN));
-    table.endingBy(TRAIN0, Step.TERMINATED);
+    table.stoppingBy(TRAIN0, Step.TERMINATED);
     Ended ended = table.ended(TRAIN0, exit).orElseThrow();
 
     assertThat(ended.report()).isFalse();

@@ -236,7 +236,7 @@ class ChildTableTest {
     assertThat(table.launched(older, 1)).isEmpty();
     assertThat(table.joined(older)).isFalse();
     assertThat(table.giveUp(older, GIVEN_UP)).isFalse();
-    assertThat(table.endingBy(older, Step.KILLED)).isFalse();
+    assertThat(table.stoppingBy(older, Step.KILLED)).isFalse();
     assertThat(table.ended(older, CLEAN)).isEmpty();
     assertThat(table.show(NOW)).containsExactly(new HostProc(TRAIN0, STARTING, 0, ZERO, ""));
   }

@@ -40,8 +40,8 @@ class ChildTest {
       switch (event) {
         case "launched" -> child.launched(4711);
         case "joined" -> child.joined();
-        case "stopped" -> child.endingBy(Step.STOPPED);
-        case "killed" -> child.endingBy(Step.KILLED);
+        case "stopped" -> child.stoppingBy(Step.STOPPED);
+        case "killed" -> child.stoppingBy(Step.KILLED);
         case "late" -> child.giveUp(new ProcExit(new Outcome.NotStarted("late"), List.of()));
         default -> assertThat(event).isEmpty();
       }

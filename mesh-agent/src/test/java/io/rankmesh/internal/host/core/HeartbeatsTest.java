@@ -24,8 +24,8 @@ class HeartbeatsTest {
       assertThat(silent.unreachable())
           .isEqualTo(beat == 3 || beat == 4 ? List.of(PROC) : List.of());
       assertThat(silent.lost()).isEqualTo(beat == 5 ? List.of(PROC) : List.of());
-      assertThat(heartbeats.isAnswering(PROC)).isEqualTo(beat < 3);
-      assertThat(heartbeats.answered(OTHER)).isFalse();
+      assertThat(heartbeats.isResponsive(PROC)).isEqualTo(beat < 3);
+      assertThat(heartbeats.received(OTHER)).isFalse();
     }
   }
 
@@ -34,11 +34,11 @@ class HeartbeatsTest {
   void anAnswerEndsTheSilence() {
     heartbeats.add(PROC);
     heartbeats.next();
-    assertThat(heartbeats.answered(PROC)).isFalse();
+    assertThat(heartbeats.received(PROC)).isFalse();
     heartbeats.next();
     heartbeats.next();
     heartbeats.next();
-    assertThat(heartbeats.answered(PROC)).isTrue();
+    assertThat(heartbeats.received(PROC)).isTrue();
     assertThat(heartbeats.next().unreachable()).isEmpty();
   }
 
@@ -48,8 +48,8 @@ class HeartbeatsTest {
     heartbeats.add(PROC);
     heartbeats.remove(PROC);
 
-    assertThat(heartbeats.answered(PROC)).isFalse();
-    assertThat(heartbeats.isAnswering(PROC)).isFalse();
+    assertThat(heartbeats.received(PROC)).isFalse();
+    assertThat(heartbeats.isResponsive(PROC)).isFalse();
     assertThat(heartbeats.next()).isEqualTo(new Heartbeats.Silent(List.of(), List.of()));
   }
 }

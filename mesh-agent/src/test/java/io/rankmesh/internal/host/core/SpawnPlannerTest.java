@@ -113,7 +113,7 @@ class SpawnPlannerTest {
     assertThat(spawn(train(6))).isEqualTo(new Plan());
     assertThat(planner.ended(train(5).proc().proc(), NOW)).isEmpty();
 
-    table.endingBy(train(5).proc(), Step.KILLED);
+    table.stoppingBy(train(5).proc(), Step.KILLED);
     table.ended(train(5).proc(), BAD);
 
     assertThat(planner.ended(train(5).proc().proc(), NOW)).contains(train(6));
@@ -146,7 +146,7 @@ class SpawnPlannerTest {
     running(launch(SERVE, 0, 5));
     spawn(train(6));
     spawn(serve);
-    String why = " was stopped before an older start of it had ended";
+    String why = " was stopped before its previous start had exited";
 
     assertThat(planner.stop(Optional.of(TRAIN)))
         .containsExactly(over(train(6), new Outcome.NotStarted("its world" + why)));

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which copies of hosts replace the stored records at a take-over (SA-19). The store may
- * have lost records, or its disk may be an old one.
+ * Decides which copies from hosts replace the stored records at a takeover. The store may have lost
+ * records, or its disk may be an old one.
  */
 public final class NewerRecords {
   private NewerRecords() {}
 
   /**
-   * Returns the newest copy of each world of which the store has an older record or none, ordered
+   * Returns the newest copy of each world for which the store has an older record or none, ordered
    * by name.
    */
   public static List<WorldRecord> of(

@@ -63,10 +63,10 @@ record Supervision(
   }
 
   /** A proc counts as unreachable while its process is unresponsive or its host is unreachable. */
-  void procAnswers(ProcId proc, long start, boolean isAnswering, Instant now) {
+  void procResponsiveness(ProcId proc, long start, boolean isResponsive, Instant now) {
     Optional<JoinRequest> joined = slot(proc, start).flatMap(ProcSlot::joined);
     boolean isReachable =
-        isAnswering && joined.filter(j -> state.ledger().isUnreachable(j.member())).isEmpty();
+        isResponsive && joined.filter(j -> state.ledger().isUnreachable(j.member())).isEmpty();
     joined
         .flatMap(
             j ->
@@ -88,7 +88,7 @@ record Supervision(
             : new ProcHealth.Exited(exit);
     slot(proc, start)
         .ifPresentOrElse(
-            slot -> lost(slot, health, now), () -> endedBeforeRestart(proc, start, exit, now));
+            slot -> lost(slot, health, now), () -> exitedBeforeRestart(proc, start, exit, now));
   }
 
   /**
@@ -96,7 +96,7 @@ record Supervision(
    * may come from a rank that failed because of another. The exit of a process that its host has
    * replaced is not a failure, and has no timestamp.
    */
-  private void endedBeforeRestart(ProcId proc, long start, ProcExit exit, Instant now) {
+  private void exitedBeforeRestart(ProcId proc, long start, ProcExit exit, Instant now) {
     Optional<WorldState> world =
         state
             .world(proc.world())

@@ -74,7 +74,7 @@ public final class Worlds {
   private final HostDrains drains;
   private final Supervision supervision;
   private final Joining joining;
-  private final TakeOver takeOver;
+  private final Takeover takeOver;
 
   public Worlds(Epoch epoch, Limits limits) {
     this.state = new MeshState(epoch, limits);
@@ -89,7 +89,7 @@ public final class Worlds {
     this.drains = new HostDrains(state, placement, restarts, requests, shutdowns);
     this.supervision = new Supervision(state, shutdowns, routing, placement, restarts, evictions);
     this.joining = new Joining(state, routing, shutdowns, evictions);
-    this.takeOver = new TakeOver(state, placement, restarts, requests, shutdowns, evictions);
+    this.takeOver = new Takeover(state, placement, restarts, requests, shutdowns, evictions);
   }
 
   // Results
@@ -133,8 +133,8 @@ public final class Worlds {
   }
 
   /** Completes the restoration. Procs that have not reported by now count as unreachable. */
-  public void restoreTimeOver(Instant now) {
-    takeOver.timeOver(now);
+  public void restoreTimedOut(Instant now) {
+    takeOver.timedOut(now);
   }
 
   // Nodes and hosts
@@ -177,8 +177,8 @@ public final class Worlds {
       return Optional.empty();
     }
     known.ifPresent(before -> nodeRemoved(before.clusterNode(), now));
-    if (state.isEnding()) {
-      shutdowns.hostArrivedAtTheEnd(host);
+    if (state.isShuttingDown()) {
+      shutdowns.hostArrivedDuringShutdown(host);
       return Optional.empty();
     }
     return placement.hostArrived(host, now);
@@ -213,7 +213,7 @@ public final class Worlds {
     state.removed(node);
     state.hosts().on(node).ifPresent(host -> hostGone(host, now));
     supervision.nodeReported(node, gone, now);
-    routing.detachedEnded(node);
+    routing.detachedLost(node);
     shutdowns.nodeGone(node);
   }
 
@@ -223,7 +223,7 @@ public final class Worlds {
           .startedBy(host)
           .forEach(slot -> supervision.lost(slot, new ProcHealth.Expired(true), now));
       if (world.hosts().isOn(host.node())) {
-        restarts.awaitProgramsEnd(world);
+        restarts.awaitProgramsKilled(world);
         evictions.hostGone(world, now);
         world.hosts().remove(host.node());
         state.changed(world);
@@ -251,8 +251,8 @@ public final class Worlds {
   }
 
   /** Handles a request to start procs that has timed out. */
-  public void spawnSilent(Effect.SpawnProcs spawn) {
-    placement.spawnSilent(spawn);
+  public void spawnTimedOut(Effect.SpawnProcs spawn) {
+    placement.spawnTimedOut(spawn);
   }
 
   /** Starts the programs of a world, which have waited for a port on the first host. */
@@ -261,8 +261,8 @@ public final class Worlds {
   }
 
   /** Handles a request for a port that has timed out. */
-  public void portSilent(Effect.FindPort request) {
-    placement.portSilent(request);
+  public void portTimedOut(Effect.FindPort request) {
+    placement.portTimedOut(request);
   }
 
   /** Handles a report that a host is loading the code of a proc. */
@@ -276,8 +276,8 @@ public final class Worlds {
   }
 
   /** Handles a report on whether the process of a proc responds to its host's heartbeats. */
-  public void procAnswers(ProcId proc, long start, boolean isAnswering, Instant now) {
-    supervision.procAnswers(proc, start, isAnswering, now);
+  public void procResponsiveness(ProcId proc, long start, boolean isResponsive, Instant now) {
+    supervision.procResponsiveness(proc, start, isResponsive, now);
   }
 
   /** Handles the exit of a proc's process. */
@@ -310,7 +310,7 @@ public final class Worlds {
   }
 
   /** Handles a request to terminate procs that has timed out. */
-  public void endSilent(Effect.TerminateProcs end) {
+  public void terminateTimedOut(Effect.TerminateProcs end) {
     requests.silent(end);
   }
 
@@ -345,7 +345,7 @@ public final class Worlds {
   /**
    * Stops some worlds or everything.
    *
-   * @param caller receives the outcome with {@link Effect.Answer}, if present
+   * @param caller receives the outcome with {@link Effect.Reply}, if present
    * @return the worlds that are being stopped
    */
   public List<WorldId> stop(
@@ -358,7 +358,7 @@ public final class Worlds {
 
   /** Handles a proc's reply to a stop request. */
   public void procStopped(ProcStopResult result) {
-    shutdowns.procAnswered(result);
+    shutdowns.procReplied(result);
   }
 
   /**
@@ -368,7 +368,7 @@ public final class Worlds {
    *     asked to stop
    */
   public void hostStopped(Optional<WorldId> world, HostStopResult result, Instant now) {
-    shutdowns.hostAnswered(world, result);
+    shutdowns.hostReplied(world, result);
     if (world.isEmpty() && result.ignored().isEmpty()) {
       state
           .hosts()
@@ -379,26 +379,26 @@ public final class Worlds {
   }
 
   /** Handles a request to stop a world's procs that has timed out. */
-  public void stopSilent(Effect.StopWorldOnHost stop) {
-    shutdowns.hostSilent(stop);
+  public void stopTimedOut(Effect.StopWorldOnHost stop) {
+    shutdowns.stopTimedOut(stop);
   }
 
   /** Handles a request to stop a host that has timed out. */
-  public void stopSilent(Effect.StopHost stop) {
-    shutdowns.hostSilent(stop);
+  public void stopTimedOut(Effect.StopHost stop) {
+    shutdowns.stopTimedOut(stop);
   }
 
   /**
    * Handles a deadline of {@link Effect.StartDeadline} that has expired. After a takeover, it is
    * postponed until hosts and procs have reported and received their requests again.
    */
-  public void deadlineOver(Deadline deadline, Instant now) {
+  public void deadlineExpired(Deadline deadline, Instant now) {
     if (!takeOver.isOver()) {
       state.emit(new Effect.StartDeadline(deadline, state.limits().retry()));
     } else if (deadline instanceof Deadline.StopGrace) {
-      shutdowns.graceOver(deadline.world(), now);
-    } else if (deadline instanceof Deadline.ProgramsEnd) {
-      restarts.programsEnded(deadline.world());
+      shutdowns.graceExpired(deadline.world(), now);
+    } else if (deadline instanceof Deadline.ProgramsKilled) {
+      restarts.programsKilled(deadline.world());
     } else {
       evictions.deadlineExpired(deadline.world(), now);
     }

@@ -174,8 +174,8 @@ class EvictionTest {
 
     scene.answers(SECOND);
     scene.hostAnswers("p", Optional.of(TRAIN));
-    assertThat(scene.all(Effect.Answer.class))
-        .extracting(answer -> answer.report().stopped())
+    assertThat(scene.all(Effect.Reply.class))
+        .extracting(reply -> reply.report().stopped())
         .containsExactly(List.of(SECOND));
   }
 

@@ -56,7 +56,7 @@ class ManagingProcTest {
     scene.answers(TRAIN.proc(0));
     scene.answers(TRAIN.proc(1));
     scene.hostAnswers("p", Optional.empty());
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
   @Test

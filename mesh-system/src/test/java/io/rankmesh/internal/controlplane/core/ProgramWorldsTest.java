@@ -73,9 +73,9 @@ class ProgramWorldsTest {
     scene.create(Given.worldSpec(TRAIN, Shape.of(4), 2, program, Labels.none()));
     Effect.FindPort first = scene.all(Effect.FindPort.class).get(0);
 
-    assertThat(scene.effectsOf(worlds -> worlds.portSilent(first))).containsExactly(first);
+    assertThat(scene.effectsOf(worlds -> worlds.portTimedOut(first))).containsExactly(first);
     scene.portIsFound(29_500);
-    assertThat(scene.effectsOf(worlds -> worlds.portSilent(first))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.portTimedOut(first))).isEmpty();
   }
 
   @Test

@@ -271,8 +271,8 @@ class RequestedRestartTest {
     scene.restart(TRAIN, Optional.empty(), 3);
     Effect.TerminateProcs end = scene.all(Effect.TerminateProcs.class).get(0);
 
-    assertThat(scene.effectsOf(worlds -> worlds.endSilent(end))).containsExactly(end);
+    assertThat(scene.effectsOf(worlds -> worlds.terminateTimedOut(end))).containsExactly(end);
     scene.exits(LAST, 0);
-    assertThat(scene.effectsOf(worlds -> worlds.endSilent(end))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.terminateTimedOut(end))).isEmpty();
   }
 }

@@ -143,7 +143,7 @@ class RestoreTest {
     scene.movesControlPlane();
     Deadline eviction = new Deadline.Eviction(TRAIN);
 
-    assertThat(scene.effectsOf(worlds -> worlds.deadlineOver(eviction, scene.now)))
+    assertThat(scene.effectsOf(worlds -> worlds.deadlineExpired(eviction, scene.now)))
         .as("checked again soon")
         .isEqualTo(List.of(new Effect.StartDeadline(eviction, LIMITS.retry())));
     scene.poolHosts("p", "q");
@@ -260,7 +260,7 @@ class RestoreTest {
     assertThat(scene.all(Effect.StopHost.class)).hasSize(2);
     scene.hostAnswers("p", Optional.empty());
     scene.hostAnswers("q", Optional.empty());
-    assertThat(scene.all(Effect.EndSystem.class)).hasSize(1);
+    assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
   }
 
   @Test

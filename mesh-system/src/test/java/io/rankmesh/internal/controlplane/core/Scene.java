@@ -104,7 +104,7 @@ final class Scene {
   }
 
   void restoreTimeIsOver() {
-    worlds.restoreTimeOver(now);
+    worlds.restoreTimedOut(now);
     keep();
   }
 
@@ -234,18 +234,18 @@ final class Scene {
   }
 
   void graceTimerExpires(WorldId world) {
-    worlds.deadlineOver(new Deadline.StopGrace(world), now);
+    worlds.deadlineExpired(new Deadline.StopGrace(world), now);
     keep();
   }
 
   /** Expires the eviction deadline, independent of the clock. */
   void evictionIsDue(WorldId world) {
-    worlds.deadlineOver(new Deadline.Eviction(world), now);
+    worlds.deadlineExpired(new Deadline.Eviction(world), now);
     keep();
   }
 
   void programsHaveEnded(WorldId world) {
-    worlds.deadlineOver(new Deadline.ProgramsEnd(world), now);
+    worlds.deadlineExpired(new Deadline.ProgramsKilled(world), now);
     keep();
   }
 

@@ -60,8 +60,8 @@ class SpawnAnswerTest {
   @Test
   @DisplayName("SA-22: a start request is repeated unchanged until its host answers")
   void aStartRequestIsRepeated() {
-    assertThat(scene.effectsOf(worlds -> worlds.spawnSilent(spawn))).isEqualTo(List.of(spawn));
-    assertThat(scene.effectsOf(worlds -> worlds.spawnSilent(spawn))).isEqualTo(List.of(spawn));
+    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEqualTo(List.of(spawn));
+    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEqualTo(List.of(spawn));
   }
 
   @Test
@@ -70,24 +70,24 @@ class SpawnAnswerTest {
     scene.worlds.procStarted(TRAIN.proc(0), spawn.procs().start(), "p", 4711);
     scene.exits(TRAIN.proc(1), 1);
 
-    assertThat(scene.effectsOf(worlds -> worlds.spawnSilent(spawn))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEmpty();
   }
 
   @Test
   @DisplayName("SA-22: a start request is not repeated for a stopped world or a lost host")
   void anObsoleteRequestIsNotRepeated() {
     scene.stop(TRAIN);
-    assertThat(scene.effectsOf(worlds -> worlds.spawnSilent(spawn))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEmpty();
     scene.graceIsOver(TRAIN);
-    assertThat(scene.effectsOf(worlds -> worlds.spawnSilent(spawn))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEmpty();
 
     scene.create(TRAIN, 2, 2);
     Effect.SpawnProcs second = scene.all(Effect.SpawnProcs.class).get(0);
-    assertThat(scene.effectsOf(worlds -> worlds.spawnSilent(spawn)))
+    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn)))
         .as("starts of an older life")
         .isEmpty();
     scene.removed("p");
-    assertThat(scene.effectsOf(worlds -> worlds.spawnSilent(second))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(second))).isEmpty();
     assertThat(scene.join(TRAIN.proc(0), scene.startOf(TRAIN.proc(0))))
         .as("it was given up with its host")
         .isInstanceOf(JoinReply.Refused.class);

@@ -33,8 +33,8 @@ class StopEverythingTest {
   void endsAtOnceWithNothing() {
     assertThat(scene.stopEverything()).isEmpty();
 
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
-    assertThat(scene.all(Effect.EndSystem.class)).hasSize(1);
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
+    assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
     assertThat(scene.all(Effect.CancelDeadline.class))
         .containsExactly(new Effect.CancelDeadline(new Deadline.StopGrace(WorldId.SYSTEM)));
   }
@@ -44,8 +44,8 @@ class StopEverythingTest {
   void theWaitingCallerIsAnsweredFirst() {
     scene.stopAndWait(1, new StopScope.Everything());
 
-    assertThat(scene.all(Effect.Answer.class)).hasSize(1);
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
+    assertThat(scene.all(Effect.Reply.class)).hasSize(1);
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
   @Test
@@ -81,11 +81,11 @@ class StopEverythingTest {
     scene.answers(TRAIN.proc(0));
     scene.hostAnswers("idle", Optional.empty());
     assertThat(scene.snapshots()).isEmpty();
-    assertThat(scene.all(Effect.EndSystem.class)).isEmpty();
+    assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
 
     scene.hostAnswers("p", Optional.empty());
-    assertThat(scene.all(Effect.EndSystem.class)).hasSize(1);
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
+    assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
   @Test
@@ -96,10 +96,10 @@ class StopEverythingTest {
     scene.join(TRAIN, 1);
     scene.stopEverything();
     scene.hostAnswers("p", Optional.empty());
-    assertThat(scene.all(Effect.EndSystem.class)).isEmpty();
+    assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
 
     scene.answers(TRAIN.proc(0));
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
   @Test
@@ -117,14 +117,14 @@ class StopEverythingTest {
 
     scene.answers(TRAIN.proc(0));
     scene.hostAnswers("p", Optional.of(TRAIN));
-    assertThat(scene.all(Effect.Answer.class))
-        .extracting(Effect.Answer::caller)
+    assertThat(scene.all(Effect.Reply.class))
+        .extracting(Effect.Reply::caller)
         .containsExactly(new Caller(1));
-    assertThat(scene.all(Effect.EndSystem.class)).isEmpty();
+    assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
 
     scene.hostAnswers("p", Optional.empty());
-    assertThat(scene.all(Effect.Answer.class)).hasSize(2);
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
+    assertThat(scene.all(Effect.Reply.class)).hasSize(2);
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
   @Test
@@ -140,12 +140,12 @@ class StopEverythingTest {
     scene.graceIsOver(WorldId.SYSTEM);
 
     assertThat(scene.snapshots()).isEmpty();
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
-    assertThat(scene.all(Effect.EndSystem.class)).hasSize(1);
-    assertThat(scene.all(Effect.Answer.class))
-        .extracting(Effect.Answer::caller)
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
+    assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
+    assertThat(scene.all(Effect.Reply.class))
+        .extracting(Effect.Reply::caller)
         .containsExactly(new Caller(1), new Caller(2));
-    ShutdownReport outcome = scene.all(Effect.Answer.class).get(1).report();
+    ShutdownReport outcome = scene.all(Effect.Reply.class).get(1).report();
     assertThat(outcome.unanswered())
         .containsExactlyInAnyOrder("proc train[0] on node-train[0]", "host on idle", "host on p");
   }
@@ -162,7 +162,7 @@ class StopEverythingTest {
     scene.hostAnswers("p", Optional.empty());
     scene.graceIsOver(TRAIN);
 
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
   @Test
@@ -172,7 +172,7 @@ class StopEverythingTest {
     scene.stopEverything();
     scene.removed("p");
 
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
   @Test
@@ -194,7 +194,7 @@ class StopEverythingTest {
     assertThat(scene.all(Effect.StopProc.class)).isEmpty();
     assertThat(scene.worlds.lookup(client)).isPresent();
     scene.hostAnswers("p", Optional.empty());
-    assertThat(scene.effects()).endsWith(new Effect.EndSystem());
+    assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
   }
 
   @Test
@@ -224,8 +224,8 @@ class StopEverythingTest {
         .extracting(Effect.StopHost::host)
         .containsExactly(poolHost("q"));
     scene.hostAnswers("p", Optional.empty());
-    assertThat(scene.all(Effect.EndSystem.class)).isEmpty();
+    assertThat(scene.all(Effect.TerminateSystem.class)).isEmpty();
     scene.hostAnswers("q", Optional.empty());
-    assertThat(scene.all(Effect.EndSystem.class)).hasSize(1);
+    assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
   }
 }

@@ -47,12 +47,12 @@ class StopOutcomeTest {
     scene.answers(
         ProcStopResult.done(FIRST, life(FIRST), List.of(gone), List.of(stuck), List.of()));
     scene.exits(SECOND, 143);
-    assertThat(scene.all(Effect.Answer.class)).isEmpty();
+    assertThat(scene.all(Effect.Reply.class)).isEmpty();
     scene.hostAnswers("p", Optional.of(TRAIN), end(FIRST), end(SECOND));
 
-    assertThat(scene.all(Effect.Answer.class))
+    assertThat(scene.all(Effect.Reply.class))
         .containsExactly(
-            new Effect.Answer(
+            new Effect.Reply(
                 new Caller(1),
                 new ShutdownReport(
                     List.of(TRAIN),
@@ -129,10 +129,10 @@ class StopOutcomeTest {
     Effect.StopHost stop = scene.all(Effect.StopHost.class).get(0);
     scene.forgetEffects();
 
-    assertThat(scene.effectsOf(worlds -> worlds.stopSilent(stop))).containsExactly(stop);
+    assertThat(scene.effectsOf(worlds -> worlds.stopTimedOut(stop))).containsExactly(stop);
 
     scene.removed("p");
-    assertThat(scene.effectsOf(worlds -> worlds.stopSilent(stop))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.stopTimedOut(stop))).isEmpty();
   }
 
   @Test
@@ -157,8 +157,8 @@ class StopOutcomeTest {
     scene.hostAnswers("p", Optional.of(TRAIN));
     scene.graceIsOver(TRAIN);
 
-    assertThat(scene.all(Effect.Answer.class))
-        .extracting(Effect.Answer::caller)
+    assertThat(scene.all(Effect.Reply.class))
+        .extracting(Effect.Reply::caller)
         .containsExactly(new Caller(1), new Caller(2));
     assertThat(outcome(1)).isEqualTo(outcome(2));
   }
@@ -170,8 +170,8 @@ class StopOutcomeTest {
     scene.stopAndWait(1, TRAIN, EVAL, new WorldId("unknown"));
     scene.stopAndWait(2, EVAL);
     scene.hostAnswers("p", Optional.of(EVAL));
-    assertThat(scene.all(Effect.Answer.class))
-        .extracting(Effect.Answer::caller)
+    assertThat(scene.all(Effect.Reply.class))
+        .extracting(Effect.Reply::caller)
         .containsExactly(new Caller(2));
 
     scene.graceIsOver(TRAIN);
@@ -209,9 +209,9 @@ class StopOutcomeTest {
 
   private ShutdownReport outcome(long ticket) {
     List<ShutdownReport> replies =
-        scene.all(Effect.Answer.class).stream()
-            .filter(answer -> answer.caller().equals(new Caller(ticket)))
-            .map(Effect.Answer::report)
+        scene.all(Effect.Reply.class).stream()
+            .filter(reply -> reply.caller().equals(new Caller(ticket)))
+            .map(Effect.Reply::report)
             .toList();
     assertThat(replies).hasSize(1);
     return replies.get(0);

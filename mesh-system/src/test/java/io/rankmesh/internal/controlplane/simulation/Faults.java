@@ -69,7 +69,7 @@ final class Faults {
   }
 
   private void restartWhatHasEnded() {
-    if (mesh.isEnding()) {
+    if (mesh.isShuttingDown()) {
       return;
     }
     for (Node node : List.copyOf(mesh.nodes())) {
@@ -77,7 +77,7 @@ final class Faults {
         clock.in(
             clock.chance(0.3) ? clock.between(100, 2_000) : clock.between(2_000, RESTART_MOST),
             () -> {
-              if (!mesh.isEnding()) {
+              if (!mesh.isShuttingDown()) {
                 mesh.startNode(node.id.address(), node.role);
               }
             });

@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 final class HostStop {
   final Optional<WorldId> world;
   private final Set<SimulatedProc> awaited;
-  private final Consumer<HostStopResult> answer;
+  private final Consumer<HostStopResult> reply;
   private final List<ProcTermination> ends = new ArrayList<>();
 
-  HostStop(Optional<WorldId> world, List<SimulatedProc> awaited, Consumer<HostStopResult> answer) {
+  HostStop(Optional<WorldId> world, List<SimulatedProc> awaited, Consumer<HostStopResult> reply) {
     this.world = world;
     this.awaited = new HashSet<>(awaited);
-    this.answer = answer;
+    this.reply = reply;
   }
 
   void ended(SimulatedProc proc, ProcExit exit) {
@@ -34,7 +34,7 @@ final class HostStop {
     return awaited.isEmpty();
   }
 
-  void answer(String node) {
-    answer.accept(HostStopResult.of(node, ends));
+  void reply(String node) {
+    reply.accept(HostStopResult.of(node, ends));
   }
 }

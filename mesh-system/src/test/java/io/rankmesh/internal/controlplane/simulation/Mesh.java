@@ -36,7 +36,7 @@ final class Mesh {
   /** The kinds of events that have occurred. */
   final Set<String> seen = new TreeSet<>();
 
-  private boolean isEnding;
+  private boolean isShuttingDown;
 
   Mesh(long seed, int controlPlaneNodes) {
     this.clock = new VirtualClock(seed);
@@ -85,8 +85,8 @@ final class Mesh {
   }
 
   /** Returns whether a shutdown has started, after which no node is restarted. */
-  boolean isEnding() {
-    return isEnding;
+  boolean isShuttingDown() {
+    return isShuttingDown;
   }
 
   /** The process of the node has ended on request. */
@@ -108,7 +108,7 @@ final class Mesh {
   /** The control plane has ended. Its node leaves, and the next one starts and ends likewise. */
   void systemEnds(Plane plane) {
     clock.say("%s: everything is stopped", plane);
-    isEnding = true;
+    isShuttingDown = true;
     checker.worlds.systemHasEnded();
     singleton.leaves(plane.node);
     leavesForGood(plane.node);

@@ -60,7 +60,7 @@ final class Plane {
     epoch = begun;
     worlds = new Worlds(epoch, Times.LIMITS);
     commits = new DurableCommits(worlds, this::save, effects::run);
-    node.later(Times.RESTORE, this::restoreTimeOver);
+    node.later(Times.RESTORE, this::restoreTimedOut);
     mesh.clock.say("%s restores %s", this, records.stream().map(RecordText::of).toList());
     worlds.restore(records, now());
     isRestoring = !worlds.isRestored();
@@ -73,11 +73,11 @@ final class Plane {
     stash.clear();
   }
 
-  private void restoreTimeOver() {
+  private void restoreTimedOut() {
     if (isRestoring) {
       mesh.clock.say("%s: the restore time is over", this);
       mesh.seen.add("restore time over");
-      worlds.restoreTimeOver(now());
+      worlds.restoreTimedOut(now());
       commit();
     }
   }
@@ -184,9 +184,9 @@ final class Plane {
     }
   }
 
-  void onJoin(JoinRequest request, Consumer<JoinReply> answer) {
+  void onJoin(JoinRequest request, Consumer<JoinReply> replyTo) {
     JoinReply reply = worlds.join(request, now());
-    commit(() -> answer.accept(reply));
+    commit(() -> replyTo.accept(reply));
   }
 
   /** Handles an input that has no reply. */
@@ -199,9 +199,9 @@ final class Plane {
     commit(reply);
   }
 
-  void onCreate(WorldRequest spec, Consumer<UpsertWorldReply> answer) {
+  void onCreate(WorldRequest spec, Consumer<UpsertWorldReply> replyTo) {
     UpsertWorldReply reply = worlds.upsert(spec, now());
-    commit(() -> answer.accept(reply));
+    commit(() -> replyTo.accept(reply));
   }
 
   void onRestart(
@@ -209,28 +209,28 @@ final class Plane {
       RankSet ranks,
       long newestStart,
       Optional<Move> move,
-      Consumer<RestartReply> answer) {
+      Consumer<RestartReply> replyTo) {
     RestartReply reply = worlds.restart(world, ranks, newestStart, move, now());
-    commit(() -> answer.accept(reply));
+    commit(() -> replyTo.accept(reply));
   }
 
-  void onResize(WorldId world, Shape before, int size, Consumer<ResizeReply> answer) {
+  void onResize(WorldId world, Shape before, int size, Consumer<ResizeReply> replyTo) {
     ResizeReply reply = worlds.resize(world, before, size, now());
-    commit(() -> answer.accept(reply));
+    commit(() -> replyTo.accept(reply));
   }
 
-  void onDrain(String host, Step step, Consumer<DrainReply> answer) {
+  void onDrain(String host, Step step, Consumer<DrainReply> replyTo) {
     DrainReply reply = worlds.drain(host, step, now());
-    commit(() -> answer.accept(reply));
+    commit(() -> replyTo.accept(reply));
   }
 
-  void onStop(StopScope scope, Duration timeout, boolean awaitOutcome, Runnable answer) {
+  void onStop(StopScope scope, Duration timeout, boolean awaitOutcome, Runnable replyTo) {
     worlds.stop(
         scope,
         timeout,
-        awaitOutcome ? Optional.of(report -> answer.run()) : Optional.empty(),
+        awaitOutcome ? Optional.of(report -> replyTo.run()) : Optional.empty(),
         now());
-    commit(awaitOutcome ? () -> {} : answer);
+    commit(awaitOutcome ? () -> {} : replyTo);
   }
 
   void onSubscribe(EventChecker watcher) {

@@ -44,7 +44,7 @@ final class PlaneEffects {
     if (effect instanceof Effect.SpawnProcs spawn) {
       spawn(spawn);
     } else if (effect instanceof Effect.TerminateProcs end) {
-      endProcs(end);
+      terminateProcs(end);
     } else if (effect instanceof Effect.StopProc stop) {
       SimulatedProc proc = mesh.procs.get(stop.address().reference());
       mesh.network.send(
@@ -58,20 +58,20 @@ final class PlaneEffects {
       askToStop(stop.host(), Optional.empty(), stop.timeout());
       plane.node.later(
           Times.LIMITS.grace(stop.timeout()).toMillis(),
-          () -> plane.on((worlds, now) -> worlds.stopSilent(stop)));
+          () -> plane.on((worlds, now) -> worlds.stopTimedOut(stop)));
     } else if (effect instanceof Effect.StartDeadline start) {
       Object timer = new Object();
       timers.put(start.deadline(), timer);
       plane.node.later(start.after().toMillis(), () -> over(start.deadline(), timer));
     } else if (effect instanceof Effect.CancelDeadline cancel) {
       timers.remove(cancel.deadline());
-    } else if (effect instanceof Effect.Answer answer) {
-      answer.caller().accept(answer.report());
+    } else if (effect instanceof Effect.Reply reply) {
+      reply.caller().accept(reply.report());
     } else if (effect instanceof Effect.Publish publish) {
       publish(publish.event());
     } else if (effect instanceof Effect.DownNode down) {
       mesh.clock.in(mesh.clock.between(100, 1_000), () -> mesh.down(plane.node, down.node()));
-    } else if (effect instanceof Effect.EndSystem) {
+    } else if (effect instanceof Effect.TerminateSystem) {
       mesh.systemEnds(plane);
     }
   }
@@ -85,7 +85,7 @@ final class PlaneEffects {
 
   private void over(Deadline deadline, Object timer) {
     if (timers.remove(deadline, timer)) {
-      plane.on((worlds, now) -> worlds.deadlineOver(deadline, now));
+      plane.on((worlds, now) -> worlds.deadlineExpired(deadline, now));
     }
   }
 
@@ -111,21 +111,21 @@ final class PlaneEffects {
         () -> {
           if (!isAnswered[0]) {
             isAnswered[0] = true;
-            plane.on((worlds, now) -> worlds.spawnSilent(spawn));
+            plane.on((worlds, now) -> worlds.spawnTimedOut(spawn));
           }
         });
   }
 
-  private void endProcs(Effect.TerminateProcs end) {
+  private void terminateProcs(Effect.TerminateProcs end) {
     SimulatedHost host = hostOf(end.host());
     boolean[] isAnswered = {false};
     mesh.network.send(
-        plane.node, host.node, () -> host.endProcs(plane, end, () -> isAnswered[0] = true));
+        plane.node, host.node, () -> host.terminateProcs(plane, end, () -> isAnswered[0] = true));
     plane.node.later(
         Times.SPAWN_ANSWER,
         () -> {
           if (!isAnswered[0]) {
-            plane.on((worlds, now) -> worlds.endSilent(end));
+            plane.on((worlds, now) -> worlds.terminateTimedOut(end));
           }
         });
   }
@@ -153,7 +153,7 @@ final class PlaneEffects {
         () -> {
           if (!isOver[0]) {
             isOver[0] = true;
-            ofWorld.ifPresent(stop -> plane.on((worlds, now) -> worlds.stopSilent(stop)));
+            ofWorld.ifPresent(stop -> plane.on((worlds, now) -> worlds.stopTimedOut(stop)));
           }
         });
   }

@@ -39,7 +39,7 @@ final class SimulatedHost {
   private final List<HostStop> stops = new ArrayList<>();
   private final Map<WorldId, WorldRecord> records = new TreeMap<>();
   private long newestEpoch;
-  private boolean isEnding;
+  private boolean isShuttingDown;
 
   SimulatedHost(Mesh mesh, Node node) {
     this.mesh = mesh;
@@ -52,8 +52,8 @@ final class SimulatedHost {
             new ProcAddress(node.id.address() + "/system/mesh-host#" + node.id.uid()));
   }
 
-  boolean isEnding() {
-    return isEnding;
+  boolean isShuttingDown() {
+    return isShuttingDown;
   }
 
   void announce(Plane plane) {
@@ -74,15 +74,15 @@ final class SimulatedHost {
     return List.copyOf(records.values());
   }
 
-  void spawn(Plane plane, Effect.SpawnProcs spawn, Consumer<Optional<Refusal>> answer) {
+  void spawn(Plane plane, Effect.SpawnProcs spawn, Consumer<Optional<Refusal>> replyTo) {
     Optional<String> refusal =
-        isEnding
+        isShuttingDown
             ? Optional.of("it is stopping")
             : isOld(plane) ? Optional.of("a newer control plane is there") : Optional.empty();
     mesh.network.send(
         node,
         plane.node,
-        () -> answer.accept(refusal.map(why -> new Refusal("host on " + node, why, "none"))));
+        () -> replyTo.accept(refusal.map(why -> new Refusal("host on " + node, why, "none"))));
     if (refusal.isPresent()) {
       return;
     }
@@ -191,11 +191,11 @@ final class SimulatedHost {
   }
 
   /** Ends procs that start again, and reports those that have ended. */
-  void endProcs(Plane plane, Effect.TerminateProcs end, Runnable answer) {
+  void terminateProcs(Plane plane, Effect.TerminateProcs end, Runnable replyTo) {
     if (isOld(plane)) {
       return;
     }
-    mesh.network.send(node, plane.node, answer);
+    mesh.network.send(node, plane.node, replyTo);
     for (ProcStart start : end.procs().stream().toList()) {
       SimulatedProc child = children.get(start.proc());
       if (child != null && child.start.equals(start)) {
@@ -221,14 +221,14 @@ final class SimulatedHost {
         .forEach(child -> child.stop(plane, child.incarnation(), stop.timeout()));
   }
 
-  void stop(Plane plane, Optional<WorldId> world, long timeout, Consumer<HostStopResult> answer) {
+  void stop(Plane plane, Optional<WorldId> world, long timeout, Consumer<HostStopResult> replyTo) {
     Consumer<HostStopResult> reply =
-        result -> mesh.network.send(node, plane.node, () -> answer.accept(result));
+        result -> mesh.network.send(node, plane.node, () -> replyTo.accept(result));
     if (isOld(plane)) {
       reply.accept(HostStopResult.ignored(node.id.address(), "a newer control plane is there"));
       return;
     }
-    isEnding |= world.isEmpty();
+    isShuttingDown |= world.isEmpty();
     next.keySet().removeIf(proc -> world.isEmpty() || proc.world().equals(world.get()));
     List<SimulatedProc> awaited =
         children.values().stream()
@@ -247,10 +247,10 @@ final class SimulatedHost {
     for (HostStop stop : List.copyOf(stops)) {
       if (stop.isComplete()) {
         stops.remove(stop);
-        stop.answer(node.id.address());
+        stop.reply(node.id.address());
       }
     }
-    if (isEnding && stops.isEmpty()) {
+    if (isShuttingDown && stops.isEmpty()) {
       node.later(100, () -> mesh.leavesForGood(node));
     }
   }

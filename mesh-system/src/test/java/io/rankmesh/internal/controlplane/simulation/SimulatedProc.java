@@ -157,10 +157,10 @@ final class SimulatedProc {
                             mesh.network.send(
                                 plane.node,
                                 node,
-                                () -> answered(plane.epoch().value(), reply, round)))));
+                                () -> replied(plane.epoch().value(), reply, round)))));
   }
 
-  private void answered(long epoch, JoinReply reply, int round) {
+  private void replied(long epoch, JoinReply reply, int round) {
     if (!alive || round != asking || epoch < knownEpoch) {
       return;
     }
@@ -182,7 +182,7 @@ final class SimulatedProc {
       return;
     }
     if (plane.epoch().value() < knownEpoch || !meant.equals(incarnation())) {
-      answer(plane, ProcStopResult.ignored(id(), meant, "not for this one"));
+      reply(plane, ProcStopResult.ignored(id(), meant, "not for this one"));
       return;
     }
     knownEpoch = plane.epoch().value();
@@ -195,7 +195,7 @@ final class SimulatedProc {
           needs,
           () -> {
             if (alive) {
-              answer(
+              reply(
                   plane, ProcStopResult.done(id(), incarnation(), List.of(), List.of(), List.of()));
               node.later(20, () -> exit(0));
             }
@@ -203,7 +203,7 @@ final class SimulatedProc {
     }
   }
 
-  private void answer(Plane plane, ProcStopResult result) {
+  private void reply(Plane plane, ProcStopResult result) {
     mesh.network.send(
         node,
         plane.node,

@@ -40,7 +40,7 @@ final class User {
     plane.onCreate(
         spec,
         reply ->
-            answered(
+            replied(
                 plane,
                 question,
                 () -> {
@@ -67,13 +67,13 @@ final class User {
         name,
         (plane, question) ->
             plane.onStop(
-                scope, STOP_TIMEOUT, awaitOutcome, () -> answered(plane, question, () -> {})));
+                scope, STOP_TIMEOUT, awaitOutcome, () -> replied(plane, question, () -> {})));
   }
 
   /** Restarts a rank, moves one, resizes a world, or drains a host; or cancels a drain. */
   void operate() {
     Optional<Plane> plane = mesh.singleton.current().filter(Plane::isRestored);
-    if (plane.isEmpty() || mesh.isEnding()) {
+    if (plane.isEmpty() || mesh.isShuttingDown()) {
       return;
     }
     List<Node> hosts = mesh.nodes().stream().filter(node -> node.role == Node.Role.HOST).toList();
@@ -103,7 +103,7 @@ final class User {
                 world.world(),
                 world.shape(),
                 size,
-                reply -> answered(plane, question, () -> heard(what, reply))));
+                reply -> replied(plane, question, () -> heard(what, reply))));
   }
 
   private void restart(WorldSnapshot world) {
@@ -124,7 +124,7 @@ final class User {
                 newest,
                 move,
                 reply ->
-                    answered(
+                    replied(
                         plane, question, () -> heard(move.isEmpty() ? "restart" : "move", reply))));
   }
 
@@ -137,7 +137,7 @@ final class User {
             plane.onDrain(
                 host,
                 step,
-                reply -> answered(plane, question, () -> heard("drain " + step, reply))));
+                reply -> replied(plane, question, () -> heard("drain " + step, reply))));
   }
 
   private void heard(String what, Object reply) {
@@ -171,7 +171,7 @@ final class User {
     mesh.clock.in(REPEAT, () -> repeat(question, how));
   }
 
-  private void answered(Plane plane, String question, Runnable then) {
+  private void replied(Plane plane, String question, Runnable then) {
     mesh.network.send(
         plane.node,
         mesh.client,

@@ -212,7 +212,7 @@ final class WorldChecker {
         || isEverythingStopWanted
         || history.isStopWanted
         || history.isEnded
-        || history.isEnding()
+        || history.isShuttingDown()
         || newerStart == 0 && history.restartsWanted > 0
         || newerStart == 0 && newestStart(history, proc) > start;
   }
@@ -250,7 +250,7 @@ final class WorldChecker {
     long now = mesh.clock.now();
     boolean isCalm = mesh.network.isWhole() && mesh.singleton.isPresent();
     for (WorldHistory history : histories.values()) {
-      if (history.isThere() && !history.isEnding() && !hasSystemEnded) {
+      if (history.isThere() && !history.isShuttingDown() && !hasSystemEnded) {
         history.lookIfWhole(now, isCalm, CALM);
         long presentFor = mesh.singleton.presentMillis();
         long broken = history.brokenFor(now, presentFor);

@@ -96,7 +96,7 @@ final class WorldHistory {
     return kept.isPresent() && !isEnded;
   }
 
-  boolean isEnding() {
+  boolean isShuttingDown() {
     return kept.filter(record -> record.ending().isPresent()).isPresent();
   }
 

@@ -26,10 +26,10 @@ public final class Causes {
    * Maximum number of lines, so that an event about a lost host with thousands of procs stays
    * small.
    */
-  private static final int MOST_LINES = 20;
+  private static final int MAX_LINES = 20;
 
   /** Maximum length of a reason, in characters. Snapshots contain one reason per proc. */
-  private static final int MOST_CHARACTERS = 300;
+  private static final int MAX_CHARACTERS = 300;
 
   private Causes() {}
 
@@ -49,16 +49,16 @@ public final class Causes {
     List<String> causes = new ArrayList<>(problems(world).lines());
     causes.addAll(world.restarts().givenUp(world));
     causes.addAll(world.restarts().awaited(world, ranks(unhealthy)));
-    return first(MOST_LINES + 1, causes);
+    return first(MAX_LINES + 1, causes);
   }
 
   /** Returns the first lines of a long list, followed by the number of omitted lines. */
-  public static List<String> first(int most, List<String> lines) {
-    if (lines.size() <= most) {
+  public static List<String> first(int max, List<String> lines) {
+    if (lines.size() <= max) {
       return lines;
     }
-    List<String> first = new ArrayList<>(lines.subList(0, most - 1));
-    first.add("and " + (lines.size() - most + 1) + " more");
+    List<String> first = new ArrayList<>(lines.subList(0, max - 1));
+    first.add("and " + (lines.size() - max + 1) + " more");
     return first;
   }
 
@@ -78,7 +78,7 @@ public final class Causes {
 
   /** Truncates the text to the length that snapshots allow. */
   public static String cut(String text) {
-    return text.length() <= MOST_CHARACTERS ? text : text.substring(0, MOST_CHARACTERS) + " ...";
+    return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + " ...";
   }
 
   /** Returns the failures in a report that are not in {@code before}. */

@@ -53,7 +53,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     }
     boolean hasLost =
         unhealthy(world).anyMatch(proc -> !(proc.health() instanceof ProcHealth.Alive));
-    if (!hasLost && !world.hasLost() && !world.restarts().isUnderWay()) {
+    if (!hasLost && !world.hasLost() && !world.restarts().isInProgress()) {
       state.cancelEviction(world);
     } else if (world.isSupervised()
         && !world.hasIndependentRanks()

@@ -54,7 +54,7 @@ public final class HostDrains {
     if (host.isEmpty()) {
       return refused(node, "there is no such host", state.hosts().description());
     }
-    if (state.isEnding()) {
+    if (state.isShuttingDown()) {
       return refused(host.get().node(), "the whole mesh is being stopped", "nothing to do");
     }
     if (step == Step.CANCEL) {
@@ -81,7 +81,7 @@ public final class HostDrains {
   }
 
   private DrainReply cancel(HostNode host, Instant now) {
-    if (shutdowns.isEnding(host)) {
+    if (shutdowns.isShuttingDown(host)) {
       return refused(host.node(), "it is drained and already shutting down", "restart it");
     }
     state.cancelDrain(host);
@@ -95,7 +95,7 @@ public final class HostDrains {
    */
   public void advance(Instant now) {
     for (Map.Entry<HostNode, Boolean> drain : List.copyOf(state.drains().entrySet())) {
-      if (state.isEnding() || advance(drain.getKey(), drain.getValue(), now)) {
+      if (state.isShuttingDown() || advance(drain.getKey(), drain.getValue(), now)) {
         return;
       }
     }
@@ -107,7 +107,7 @@ public final class HostDrains {
    * @return whether the next host must wait, because ranks are moving or this host is shutting down
    */
   private boolean advance(HostNode host, boolean isForced, Instant now) {
-    if (shutdowns.isEnding(host) || isMoving()) {
+    if (shutdowns.isShuttingDown(host) || isMoving()) {
       return true;
     }
     Map<WorldState, List<ProcSlot>> running = running(host);
@@ -130,7 +130,7 @@ public final class HostDrains {
     }
     if (!moves && (running.isEmpty() || isForced && !waits)) {
       running.forEach((world, slots) -> forceStop(world, slots, now));
-      shutdowns.endHost(host, state.limits().procStop());
+      shutdowns.shutDownHost(host, state.limits().procStop());
       return true;
     }
     return moves;
@@ -151,7 +151,7 @@ public final class HostDrains {
    */
   private boolean isMoving() {
     return state.worlds().stream()
-        .anyMatch(world -> world.restarts().isRequestUnderWay() && !state.isStopping(world.id()));
+        .anyMatch(world -> world.restarts().isRequestInProgress() && !state.isStopping(world.id()));
   }
 
   /** Returns the ranks that are running or starting on the host. */

@@ -30,7 +30,7 @@ import java.util.OptionalInt;
  */
 public record RankPlacement(MeshState state, Evictions evictions) {
   /** Limit for procs inside a host's JVM. Any {@link RankSet} of them fits into one message. */
-  private static final int MOST_LOCAL_PROCS_PER_HOST = 100_000;
+  private static final int MAX_LOCAL_PROCS_PER_HOST = 100_000;
 
   // Worlds
 
@@ -102,15 +102,15 @@ public record RankPlacement(MeshState state, Evictions evictions) {
 
   /** Returns a refusal if a host would get more ranks than it may run. */
   Optional<Refusal> tooManyOnOneHost(WorldRequest request) {
-    int mostOnOneHost = Math.min(request.procsPerHost(), request.shape().size());
+    int maxOnOneHost = Math.min(request.procsPerHost(), request.shape().size());
     boolean local = request.environment() instanceof Environment.Local;
-    int most = local ? MOST_LOCAL_PROCS_PER_HOST : state.limits().processesPerHost();
-    return mostOnOneHost <= most
+    int max = local ? MAX_LOCAL_PROCS_PER_HOST : state.limits().processesPerHost();
+    return maxOnOneHost <= max
         ? Optional.empty()
         : refuse(
             request.world(),
-            "a host would get " + mostOnOneHost + (local ? " LOCAL procs" : " procs"),
-            "give each host at most " + most);
+            "a host would get " + maxOnOneHost + (local ? " LOCAL procs" : " procs"),
+            "give each host at most " + max);
   }
 
   private static Optional<Refusal> refuse(WorldId world, String reason, String next) {
@@ -272,7 +272,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
     }
   }
 
-  public void portSilent(Effect.FindPort request) {
+  public void portTimedOut(Effect.FindPort request) {
     waiting(request).ifPresent(world -> state.emit(request));
   }
 
@@ -285,7 +285,7 @@ public record RankPlacement(MeshState state, Evictions evictions) {
   }
 
   /** Resends a start request that has timed out, if any of its procs is still awaited. */
-  public void spawnSilent(Effect.SpawnProcs spawn) {
+  public void spawnTimedOut(Effect.SpawnProcs spawn) {
     state
         .world(spawn.procs().world())
         .filter(world -> !state.isStopping(world.id()) && state.hosts().contains(spawn.host()))

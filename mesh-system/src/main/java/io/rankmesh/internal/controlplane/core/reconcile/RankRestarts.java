@@ -31,7 +31,7 @@ import java.util.Optional;
  */
 public record RankRestarts(MeshState state, RankPlacement placement) {
   /** The guard of a lost host kills its programs within 4 s. JVM procs exit immediately. */
-  private static final Duration PROGRAMS_END = Duration.ofSeconds(5);
+  private static final Duration PROGRAMS_KILLED_WITHIN = Duration.ofSeconds(5);
 
   // Ranks that have exited
 
@@ -147,15 +147,17 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
   // Starts
 
   /** Delays restarts in a world that had programs on a lost host. */
-  public void awaitProgramsEnd(WorldState world) {
+  public void awaitProgramsKilled(WorldState world) {
     if (world.runsPrograms()) {
       world.restarts().hold(true);
-      state.emit(new Effect.StartDeadline(new Deadline.ProgramsEnd(world.id()), PROGRAMS_END));
+      state.emit(
+          new Effect.StartDeadline(
+              new Deadline.ProgramsKilled(world.id()), PROGRAMS_KILLED_WITHIN));
     }
   }
 
   /** Permits restarts again. */
-  public void programsEnded(WorldId id) {
+  public void programsKilled(WorldId id) {
     state.world(id).ifPresent(world -> world.restarts().hold(false));
   }
 

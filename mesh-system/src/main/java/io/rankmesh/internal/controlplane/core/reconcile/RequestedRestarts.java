@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 public record RequestedRestarts(
     MeshState state, RankPlacement placement, RankRestarts restarts, Evictions evictions) {
   /** Maximum number of ranks that a refusal lists. */
-  private static final int MOST_LISTED = 20;
+  private static final int MAX_LISTED = 20;
 
   /**
    * Begins the restart of ranks. Those that run with a start number larger than {@code newestStart}
@@ -71,11 +71,11 @@ public record RequestedRestarts(
       List<String> homeless =
           chosen.stream().filter(s -> !targets.containsKey(s)).map(s -> s.proc() + "").toList();
       String host = wanted.map(its -> "the host on " + its.node()).orElse("no other host");
-      int most = world.request().orElseThrow().procsPerHost();
+      int max = world.request().orElseThrow().procsPerHost();
       return refused(
           world,
           host + (wanted.isPresent() ? " has no room for " : " has room for ") + listed(homeless),
-          "start another host, which has room for " + most);
+          "start another host, which has room for " + max);
     }
     begin(world, withJointRanks(world, chosen), targets, now);
     RankSet all = world.restartsJointly() ? RankSet.range(0, world.shape().size()) : ranks;
@@ -106,8 +106,8 @@ public record RequestedRestarts(
   }
 
   private static String listed(List<String> all) {
-    String more = all.size() > MOST_LISTED ? " and " + (all.size() - MOST_LISTED) + " more" : "";
-    return all.stream().limit(MOST_LISTED).collect(Collectors.joining(", ")) + more;
+    String more = all.size() > MAX_LISTED ? " and " + (all.size() - MAX_LISTED) + " more" : "";
+    return all.stream().limit(MAX_LISTED).collect(Collectors.joining(", ")) + more;
   }
 
   /** Returns whether a restart of the rank is in progress, or has completed after the request. */
@@ -158,7 +158,7 @@ public record RequestedRestarts(
    */
   Map<ProcSlot, HostNode> targets(
       WorldState world, Collection<ProcSlot> moving, Optional<HostNode> wanted) {
-    int most = world.request().orElseThrow().procsPerHost();
+    int max = world.request().orElseThrow().procsPerHost();
     Map<String, Integer> load = load(world);
     List<HostNode> hosts =
         Stream.concat(world.hosts().byRank().values().stream(), state.hosts().spare())
@@ -170,7 +170,7 @@ public record RequestedRestarts(
     for (ProcSlot slot : moving) {
       hosts.stream()
           .filter(host -> !slot.host().equals(Optional.of(host)))
-          .filter(host -> load.getOrDefault(host.node(), 0) < most)
+          .filter(host -> load.getOrDefault(host.node(), 0) < max)
           .findFirst()
           .ifPresent(
               host -> {
@@ -248,16 +248,16 @@ public record RequestedRestarts(
     if (state.hosts().contains(end.host())) {
       state
           .world(end.procs().world())
-          .ifPresent(world -> endAgain(world, end.host(), end.procs().ranks()));
+          .ifPresent(world -> resendTermination(world, end.host(), end.procs().ranks()));
     }
   }
 
   /** Resends the requests to a host whose earlier messages may have been lost. */
-  public void endAgain(WorldState world, HostNode host) {
-    endAgain(world, host, RankSet.of(world.restarts().requested().keySet()));
+  public void resendTermination(WorldState world, HostNode host) {
+    resendTermination(world, host, RankSet.of(world.restarts().requested().keySet()));
   }
 
-  private void endAgain(WorldState world, HostNode host, RankSet ranks) {
+  private void resendTermination(WorldState world, HostNode host, RankSet ranks) {
     restarts.end(
         ranks.stream()
             .mapToObj(rank -> world.slot(world.id().proc(rank)))

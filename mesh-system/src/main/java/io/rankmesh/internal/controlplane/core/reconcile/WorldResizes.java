@@ -41,7 +41,7 @@ import java.util.stream.IntStream;
 public record WorldResizes(
     MeshState state, RankPlacement placement, RankRestarts restarts, Evictions evictions) {
   /** Maximum number of lines that a refusal lists. */
-  private static final int MOST_LISTED = 3;
+  private static final int MAX_LISTED = 3;
 
   /**
    * Changes the size of a world unless it has the requested size already, and returns the progress.
@@ -67,7 +67,7 @@ public record WorldResizes(
             "its shape is now %s, not %s, because of another request".formatted(current, before),
             "try again");
       }
-      Optional<Refusal> refusal = underWay(world, after).or(() -> refusal(world, after));
+      Optional<Refusal> refusal = inProgress(world, after).or(() -> refusal(world, after));
       if (refusal.isPresent()) {
         return new ResizeReply.Refused(refusal.get());
       }
@@ -92,14 +92,14 @@ public record WorldResizes(
    * Returns why the size can't change now, if that is the case. Ranks can be removed while others
    * are waiting or starting, so that a scale-up without enough hosts can be undone.
    */
-  private Optional<Refusal> underWay(WorldState world, Shape after) {
+  private Optional<Refusal> inProgress(WorldState world, Shape after) {
     boolean isSmaller = after.size() < world.shape().size();
     WorldRestarts others = world.restarts();
-    boolean isStarting = others.isRequestUnderWay() || !others.stopped().isEmpty();
+    boolean isStarting = others.isRequestInProgress() || !others.stopped().isEmpty();
     if (world.leaving().isEmpty() && (isSmaller || !isStarting)) {
       return Optional.empty();
     }
-    String lines = String.join(", ", Causes.first(MOST_LISTED, remaining(world)));
+    String lines = String.join(", ", Causes.first(MAX_LISTED, remaining(world)));
     String next = "try again when this is complete";
     return Optional.of(
         new Refusal(
@@ -209,19 +209,19 @@ public record WorldResizes(
 
   /** The number of ranks on each host of a world, by host rank. */
   private static final class HostLoads {
-    private final int most;
+    private final int max;
     private final Map<Integer, Integer> loads = new HashMap<>();
     private final NavigableSet<Integer> open = new TreeSet<>();
 
     /**
-     * @param most the maximum number of ranks per host
+     * @param max the maximum number of ranks per host
      */
-    HostLoads(int most) {
-      this.most = most;
+    HostLoads(int max) {
+      this.max = max;
     }
 
     void add(int hostRank, int ranks) {
-      if (loads.merge(hostRank, ranks, Integer::sum) < most) {
+      if (loads.merge(hostRank, ranks, Integer::sum) < max) {
         open.add(hostRank);
       } else {
         open.remove(hostRank);
@@ -230,7 +230,7 @@ public record WorldResizes(
 
     /** Marks the host as full. */
     void close(int hostRank) {
-      add(hostRank, most);
+      add(hostRank, max);
     }
 
     IntStream used() {
@@ -242,7 +242,7 @@ public record WorldResizes(
     }
 
     boolean hasRoom(int hostRank, int ranks) {
-      return isUsed(hostRank) && loads.get(hostRank) + ranks <= most;
+      return isUsed(hostRank) && loads.get(hostRank) + ranks <= max;
     }
 
     /** Returns the first host with room. */
@@ -270,11 +270,11 @@ public record WorldResizes(
   }
 
   private ResizeReply progress(WorldState world) {
-    int most = ResizeReply.Resized.MAX_LINES;
+    int max = ResizeReply.Resized.MAX_LINES;
     boolean hasFailed = world.slots().stream().anyMatch(slot -> hasFailed(world, slot));
     return new ResizeReply.Resized(
-        Causes.first(most, remaining(world)),
-        hasFailed ? Causes.first(most, evictions.causes(world)) : List.of());
+        Causes.first(max, remaining(world)),
+        hasFailed ? Causes.first(max, evictions.causes(world)) : List.of());
   }
 
   /**

@@ -60,7 +60,7 @@ public record Routing(MeshState state) {
   }
 
   /** Handles the loss of the detached procs on a node that is gone. */
-  public void detachedEnded(ClusterNode node) {
+  public void detachedLost(ClusterNode node) {
     for (ProcId proc : state.addresses().detachedOn(node)) {
       state.addresses().forgetSubscriber(proc);
       unbind(state.addresses().forgetDestination(proc), proc, List.of());
@@ -82,7 +82,7 @@ public record Routing(MeshState state) {
    * @param gone the last states of the procs under the name
    */
   private void unbind(List<ProcId> subscribers, MeshName prefix, List<ProcSupervisionState> gone) {
-    Set<Long> ended = nodes(gone, this::hasProcessEnded);
+    Set<Long> ended = nodes(gone, this::hasProcessExited);
     Set<Long> removed =
         nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired lost && lost.isPermanent());
     send(addresses(subscribers), new Unbind(state.epoch(), prefix, ended, removed));
@@ -97,7 +97,7 @@ public record Routing(MeshState state) {
   }
 
   /** Returns whether the host has reported the exit of a process that no other proc shared. */
-  private boolean hasProcessEnded(ProcSupervisionState proc) {
+  private boolean hasProcessExited(ProcSupervisionState proc) {
     boolean ownProcess =
         state
             .world(proc.proc().world())

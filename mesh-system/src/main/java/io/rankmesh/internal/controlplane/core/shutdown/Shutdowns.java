@@ -41,7 +41,7 @@ import java.util.function.Consumer;
 public final class Shutdowns {
   private final MeshState state;
   private final Routing routing;
-  private final Set<ClusterNode> endingHosts = new HashSet<>();
+  private final Set<ClusterNode> hostsShuttingDown = new HashSet<>();
   private final List<Waiter> waiters = new ArrayList<>();
 
   /**
@@ -90,7 +90,7 @@ public final class Shutdowns {
     caller.ifPresent(
         its -> waiters.add(new Waiter(its, new TreeSet<>(stopping), new ArrayList<>())));
     stopping.forEach(this::finishIfComplete);
-    answerWaiters();
+    replyToWaiters();
     return worlds;
   }
 
@@ -157,12 +157,12 @@ public final class Shutdowns {
   }
 
   private void stopHosts(Duration procTimeout, Instant now) {
-    if (!state.isEnding()) {
+    if (!state.isShuttingDown()) {
       Ending ending = ending(Optional.empty(), true, procTimeout, now);
       WorldShutdown system = begin(WorldId.SYSTEM, ending, false, now);
       for (HostNode host : state.hosts().all()) {
         system.awaitHost(host.clusterNode());
-        endHost(host, procTimeout);
+        shutDownHost(host, procTimeout);
       }
     }
   }
@@ -193,31 +193,31 @@ public final class Shutdowns {
    * system stops, or if the host was started for this world and the world was not evicted.
    */
   private void stopOnHost(HostNode host, WorldId world, Ending ending) {
-    boolean endsWithTheWorld = host.dedicated().isPresent() && ending.evictedFor().isEmpty();
-    if (ending.everything() || endsWithTheWorld) {
-      endHost(host, ending.procTimeout());
+    boolean stopsWithTheWorld = host.dedicated().isPresent() && ending.evictedFor().isEmpty();
+    if (ending.everything() || stopsWithTheWorld) {
+      shutDownHost(host, ending.procTimeout());
     } else {
       state.emit(new Effect.StopWorldOnHost(host, world, ending.procTimeout()));
     }
   }
 
   /** Asks the host to shut down, at most once per host. */
-  public void endHost(HostNode host, Duration timeout) {
-    if (endingHosts.add(host.clusterNode())) {
+  public void shutDownHost(HostNode host, Duration timeout) {
+    if (hostsShuttingDown.add(host.clusterNode())) {
       state.emit(new Effect.StopHost(host, timeout));
     }
   }
 
   /** Returns whether the host was asked to shut down. */
-  public boolean isEnding(HostNode host) {
-    return endingHosts.contains(host.clusterNode());
+  public boolean isShuttingDown(HostNode host) {
+    return hostsShuttingDown.contains(host.clusterNode());
   }
 
   /** Stops a host that arrives while the whole system stops. */
-  public void hostArrivedAtTheEnd(HostNode host) {
+  public void hostArrivedDuringShutdown(HostNode host) {
     state.hosts().add(host);
     state.shutdown(WorldId.SYSTEM).orElseThrow().awaitHost(host.clusterNode());
-    endHost(host, state.limits().procStop());
+    shutDownHost(host, state.limits().procStop());
   }
 
   // Resending
@@ -250,8 +250,9 @@ public final class Shutdowns {
   }
 
   /** Resends a shutdown request that has timed out, until the host is gone. */
-  public void hostSilent(Effect.StopHost stop) {
-    if (state.hosts().contains(stop.host()) && endingHosts.contains(stop.host().clusterNode())) {
+  public void stopTimedOut(Effect.StopHost stop) {
+    if (state.hosts().contains(stop.host())
+        && hostsShuttingDown.contains(stop.host().clusterNode())) {
       state.emit(stop);
     }
   }
@@ -260,7 +261,7 @@ public final class Shutdowns {
    * Resends a stop request that has timed out, until the host is gone or a new world has the same
    * name.
    */
-  public void hostSilent(Effect.StopWorldOnHost stop) {
+  public void stopTimedOut(Effect.StopWorldOnHost stop) {
     boolean isNewWorld = state.world(stop.world()).isPresent() && !state.isStopping(stop.world());
     if (state.hosts().contains(stop.host()) && !isNewWorld) {
       state.emit(stop);
@@ -269,29 +270,29 @@ public final class Shutdowns {
 
   // Replies
 
-  public void procAnswered(ProcStopResult result) {
-    progress(result.proc().world(), shutdown -> shutdown.procAnswered(result));
+  public void procReplied(ProcStopResult result) {
+    progress(result.proc().world(), shutdown -> shutdown.procReplied(result));
   }
 
   public void procExited(ProcId proc, long start, Instant now) {
-    progress(proc.world(), shutdown -> shutdown.procEnded(proc, start, now));
+    progress(proc.world(), shutdown -> shutdown.procExited(proc, start, now));
   }
 
   /**
    * Handles a host's reply. If {@code world} is empty, the host itself has shut down, and the reply
    * counts for all worlds.
    */
-  public void hostAnswered(Optional<WorldId> world, HostStopResult result) {
+  public void hostReplied(Optional<WorldId> world, HostStopResult result) {
     if (world.isPresent()) {
-      progress(world.get(), shutdown -> shutdown.hostAnswered(result));
+      progress(world.get(), shutdown -> shutdown.hostReplied(result));
     } else {
-      progressAll(shutdown -> shutdown.hostAnswered(result));
+      progressAll(shutdown -> shutdown.hostReplied(result));
     }
   }
 
   /** Stops waiting for a removed node. A new host on the same node will be asked to stop, too. */
   public void nodeGone(ClusterNode node) {
-    endingHosts.remove(node);
+    hostsShuttingDown.remove(node);
     progressAll(shutdown -> shutdown.nodeGone(node));
   }
 
@@ -313,11 +314,11 @@ public final class Shutdowns {
    * The period is extended as long as processes keep exiting, because many JVMs on few CPUs take
    * longer.
    */
-  public void graceOver(WorldId world, Instant now) {
+  public void graceExpired(WorldId world, Instant now) {
     Instant extended =
         state.shutdowns().stream()
             .filter(s -> world.equals(WorldId.SYSTEM) || world.equals(s.world()))
-            .map(shutdown -> shutdown.lastEnd().plus(state.limits().stopMargin()))
+            .map(shutdown -> shutdown.lastExit().plus(state.limits().stopMargin()))
             .max(Comparator.naturalOrder())
             .orElse(now);
     if (extended.isAfter(now)) {
@@ -350,9 +351,9 @@ public final class Shutdowns {
         waiter.parts().add(shutdown.outcome());
       }
     }
-    answerWaiters();
+    replyToWaiters();
     if (id.equals(WorldId.SYSTEM)) {
-      state.emit(new Effect.EndSystem());
+      state.emit(new Effect.TerminateSystem());
     } else {
       finishIfComplete(WorldId.SYSTEM);
     }
@@ -369,11 +370,11 @@ public final class Shutdowns {
     state.publish(world, shutdown.end());
   }
 
-  private void answerWaiters() {
+  private void replyToWaiters() {
     for (Waiter waiter : List.copyOf(waiters)) {
       if (waiter.remaining().isEmpty()) {
         waiters.remove(waiter);
-        state.emit(new Effect.Answer(waiter.caller(), ShutdownReport.join(waiter.parts())));
+        state.emit(new Effect.Reply(waiter.caller(), ShutdownReport.join(waiter.parts())));
       }
     }
   }

@@ -63,10 +63,10 @@ public sealed interface Effect {
   /** Asks the host to stop all its procs and then shut down. */
   record StopHost(HostNode host, Duration timeout) implements Effect {}
 
-  /** Calls {@code Worlds.deadlineOver} after the given time. */
+  /** Calls {@code Worlds.deadlineExpired} after the given time. */
   record StartDeadline(Deadline deadline, Duration after) implements Effect {}
 
-  /** Cancels the call of {@code Worlds.deadlineOver} for this deadline. */
+  /** Cancels the call of {@code Worlds.deadlineExpired} for this deadline. */
   record CancelDeadline(Deadline deadline) implements Effect {}
 
   /**
@@ -76,7 +76,7 @@ public sealed interface Effect {
   record AwaitOwner(ProcAddress subscriber) implements Effect {}
 
   /** Replies to a caller that has waited for the outcome of a stop. */
-  record Answer(Consumer<ShutdownReport> caller, ShutdownReport report) implements Effect {}
+  record Reply(Consumer<ShutdownReport> caller, ShutdownReport report) implements Effect {}
 
   /** Sends the event to the subscribers whose filter matches the labels of its world. */
   record Publish(WorldEvent.Change event, Labels worldLabels) implements Effect {}
@@ -88,7 +88,7 @@ public sealed interface Effect {
   record DownNode(ClusterNode node) implements Effect {}
 
   /** Terminates the control plane after everything has stopped. */
-  record EndSystem() implements Effect {}
+  record TerminateSystem() implements Effect {}
 
   /** A deadline with one timer, which can be cancelled. */
   sealed interface Deadline {
@@ -103,6 +103,6 @@ public sealed interface Effect {
     record Eviction(WorldId world) implements Deadline {}
 
     /** The time by which the programs of a lost host are guaranteed to have been killed. */
-    record ProgramsEnd(WorldId world) implements Deadline {}
+    record ProgramsKilled(WorldId world) implements Deadline {}
   }
 }

@@ -22,7 +22,7 @@ public final class HostPool {
       Comparator.comparingInt((Entry entry) -> entry.load).thenComparing(e -> e.host.node());
 
   /** Maximum number of hosts that an error lists. */
-  private static final int MOST_LISTED = 20;
+  private static final int MAX_LISTED = 20;
 
   private static final Version NO_VERSION = Version.parse("0");
 
@@ -134,7 +134,7 @@ public final class HostPool {
     return byNode.isEmpty()
         ? "no hosts are running"
         : all().stream()
-            .limit(MOST_LISTED)
+            .limit(MAX_LISTED)
             .map(HostNode::node)
             .collect(Collectors.joining(", ", "the hosts are on ", ""));
   }

@@ -168,12 +168,12 @@ public final class MeshState {
   }
 
   /** Returns whether the whole system is being stopped, so that nothing new may start. */
-  public boolean isEnding() {
+  public boolean isShuttingDown() {
     return shutdowns.containsKey(WorldId.SYSTEM);
   }
 
   public boolean isStopping(WorldId world) {
-    return isEnding() || shutdowns.containsKey(world);
+    return isShuttingDown() || shutdowns.containsKey(world);
   }
 
   // Hosts that are being drained

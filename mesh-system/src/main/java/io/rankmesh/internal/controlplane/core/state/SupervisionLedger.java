@@ -192,8 +192,8 @@ public final class SupervisionLedger {
    * because the exit is more precise. The only recovery is from temporarily unreachable to alive.
    */
   public static ProcHealth after(ProcHealth known, ProcHealth reported) {
-    boolean comesBack = isUnreachable(known) && reported instanceof ProcHealth.Alive;
-    return comesBack || rank(reported) > rank(known) ? reported : known;
+    boolean recovers = isUnreachable(known) && reported instanceof ProcHealth.Alive;
+    return recovers || rank(reported) > rank(known) ? reported : known;
   }
 
   /** Returns whether the proc is gone for good, as opposed to being unreachable. */

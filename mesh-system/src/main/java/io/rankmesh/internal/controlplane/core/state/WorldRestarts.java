@@ -43,7 +43,7 @@ public final class WorldRestarts {
   public record Requested(long start, Optional<Integer> hostRank) {}
 
   /** Returns whether any rank was lost or is missing, and has not rejoined. */
-  public boolean isUnderWay() {
+  public boolean isInProgress() {
     return !lostStarts.isEmpty() || !missing.isEmpty();
   }
 
@@ -82,7 +82,7 @@ public final class WorldRestarts {
   }
 
   /** Returns whether ranks are stopping or starting because of a request. */
-  public boolean isRequestUnderWay() {
+  public boolean isRequestInProgress() {
     return !requested.isEmpty() || !starting.isEmpty();
   }
 
@@ -114,7 +114,7 @@ public final class WorldRestarts {
 
   /** Returns whether no rank was lost, so that all restarts are requested ones. */
   public boolean isOnlyRequested() {
-    return stopped.containsAll(waiting) && !isUnderWay();
+    return stopped.containsAll(waiting) && !isInProgress();
   }
 
   // Lost ranks

@@ -33,7 +33,7 @@ public final class WorldShutdown {
   private final List<ActorId> actorsStopped = new ArrayList<>();
   private final List<ActorId> actorsAborted = new ArrayList<>();
   private final Map<ProcId, ProcTermination> ended = new TreeMap<>();
-  private Instant lastEnd = Instant.EPOCH;
+  private Instant lastExit = Instant.EPOCH;
 
   /**
    * @param isRestored whether the stop began under a previous control plane. Which procs and hosts
@@ -83,7 +83,7 @@ public final class WorldShutdown {
   }
 
   /** Handles a proc's reply. Replies from other incarnations are ignored. */
-  public void procAnswered(ProcStopResult result) {
+  public void procReplied(ProcStopResult result) {
     if (!result.incarnation().equals(requested.get(result.proc()))) {
       return;
     }
@@ -95,19 +95,19 @@ public final class WorldShutdown {
   }
 
   /** Returns when the last process exited, or a time in the distant past if none has. */
-  public Instant lastEnd() {
-    return lastEnd;
+  public Instant lastExit() {
+    return lastExit;
   }
 
   /** Stops waiting for a proc whose process has exited and can no longer reply. */
-  public void procEnded(ProcId proc, long start, Instant now) {
-    lastEnd = now;
+  public void procExited(ProcId proc, long start, Instant now) {
+    lastExit = now;
     if (requested.containsKey(proc) && requested.get(proc).start() == start) {
       awaitedProcs.remove(proc);
     }
   }
 
-  public void hostAnswered(HostStopResult result) {
+  public void hostReplied(HostStopResult result) {
     awaitedHosts.remove(result.node());
     result
         .each()

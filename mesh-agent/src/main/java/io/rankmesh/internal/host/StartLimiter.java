@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * Limits how many JVMs a host starts at the same time. More starts than CPUs would take longer in
  * total, and the first proc would join as late as the last. Thread-safe.
  */
-final class StartTurns {
+final class StartLimiter {
   private final int max;
   private final Set<ProcStart> starting = new LinkedHashSet<>();
   private final Map<ProcStart, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
@@ -21,43 +21,43 @@ final class StartTurns {
   /**
    * @param max maximum number of JVMs that start at the same time; at least 1
    */
-  StartTurns(int max) {
+  StartLimiter(int max) {
     this.max = max;
   }
 
-  /** Returns a future that completes when the proc may start. */
-  synchronized CompletableFuture<Void> take(ProcStart proc) {
-    CompletableFuture<Void> turn = new CompletableFuture<>();
-    waiting.put(proc, turn);
-    giveTurns();
-    return turn;
+  /** Acquires a permit. The future completes when the proc may start. */
+  synchronized CompletableFuture<Void> acquire(ProcStart proc) {
+    CompletableFuture<Void> permit = new CompletableFuture<>();
+    waiting.put(proc, permit);
+    grantPermits();
+    return permit;
   }
 
   /**
-   * Ends the turn of a proc that has started or ended. Returns the next proc that still waits, if
-   * this was its turn.
+   * Releases the permit of a proc that has started or exited. Returns the next waiting proc, if
+   * this one held a permit.
    */
-  synchronized Optional<ProcStart> end(ProcStart proc) {
+  synchronized Optional<ProcStart> release(ProcStart proc) {
     waiting.remove(proc);
     if (!starting.remove(proc)) {
       return Optional.empty();
     }
-    giveTurns();
+    grantPermits();
     return waiting.keySet().stream().findFirst();
   }
 
-  /** Returns whether no proc starts or waits. */
+  /** Returns whether no proc is starting or waiting. */
   synchronized boolean isIdle() {
     return starting.isEmpty() && waiting.isEmpty();
   }
 
-  private void giveTurns() {
+  private void grantPermits() {
     Iterator<Map.Entry<ProcStart, CompletableFuture<Void>>> next = waiting.entrySet().iterator();
     while (starting.size() < max && next.hasNext()) {
-      Map.Entry<ProcStart, CompletableFuture<Void>> turn = next.next();
+      Map.Entry<ProcStart, CompletableFuture<Void>> permit = next.next();
       next.remove();
-      starting.add(turn.getKey());
-      turn.getValue().complete(null);
+      starting.add(permit.getKey());
+      permit.getValue().complete(null);
     }
   }
 }

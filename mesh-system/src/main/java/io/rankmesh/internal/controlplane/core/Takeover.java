@@ -44,9 +44,9 @@ import java.util.function.Function;
  * <p>Worlds, hosts and deadlines are restored from the records. Requests to hosts are resent, which
  * is safe because they are idempotent. Procs rejoin.
  */
-final class TakeOver {
+final class Takeover {
   /** Maximum number of different states in one record, so that the record fits into a message. */
-  private static final int MOST_HEALTHS = 200;
+  private static final int MAX_HEALTHS = 200;
 
   private static final ProcHealth OTHER =
       new ProcHealth.ConnectionFailure("it was lost together with many others");
@@ -64,7 +64,7 @@ final class TakeOver {
   private boolean isClusterKnown = true;
   private boolean isOver = true;
 
-  TakeOver(
+  Takeover(
       MeshState state,
       RankPlacement placement,
       RankRestarts restarts,
@@ -181,7 +181,7 @@ final class TakeOver {
         how instanceof ProcHealth.Exited exited
             ? new ProcHealth.Exited(exited.exit().untimed())
             : how;
-    boolean isOneMore = ranks.size() >= MOST_HEALTHS && !ranks.containsKey(health);
+    boolean isOneMore = ranks.size() >= MAX_HEALTHS && !ranks.containsKey(health);
     ranks
         .computeIfAbsent(isOneMore ? OTHER : health, h -> new ArrayList<>())
         .add(proc.rank().value());
@@ -221,7 +221,7 @@ final class TakeOver {
     }
     restoreSlots(world, record, now);
     if (world.restarts().isWaiting()) {
-      restarts.awaitProgramsEnd(world); // the previous control plane may have been waiting, too
+      restarts.awaitProgramsKilled(world); // the previous control plane may have been waiting, too
     }
     for (WorldRecord.Restart restart : record.restarts()) {
       restart.ranks().stream()
@@ -368,7 +368,7 @@ final class TakeOver {
         } else {
           ProcStarts.of(world.startsOn(host))
               .forEach(starts -> placement.spawn(world, host, starts));
-          requests.endAgain(world, host);
+          requests.resendTermination(world, host);
         }
       }
     }
@@ -378,7 +378,7 @@ final class TakeOver {
    * Completes the restoration. Procs that have not rejoined count as unreachable, and the eviction
    * deadline of their worlds starts.
    */
-  void timeOver(Instant now) {
+  void timedOut(Instant now) {
     isOver = true;
     isClusterKnown = true;
     for (WorldState world : state.worlds()) {
