@@ -9,7 +9,7 @@ import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.SpawnContext;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Adds up what is cast to it, and says as which point of a slice it is asked. */
+/** Keeps a running total, and reports its position in the slice that it was asked through. */
 final class Counter {
   static final ActorType<Message, Params> TYPE =
       ActorType.of("counter", Message.class, Params.class, Counter::create);
@@ -20,11 +20,11 @@ final class Counter {
 
   record Add(long number) implements Message {}
 
-  record Where(ActorRef<String> replyTo) implements Message {}
-
   record Total(ActorRef<Long> replyTo) implements Message {}
 
-  /** A reducer of one's own is a record: it travels to where the answers are. */
+  record Where(ActorRef<String> replyTo) implements Message {}
+
+  /** A custom reducer is a record, because it is sent to the nodes of the members. */
   record Largest() implements Reducer<Long> {
     @Override
     public Long identity() {
@@ -32,8 +32,8 @@ final class Counter {
     }
 
     @Override
-    public Long combine(Long ofLowerRanks, Long ofHigherRanks) {
-      return Math.max(ofLowerRanks, ofHigherRanks);
+    public Long combine(Long left, Long right) {
+      return Math.max(left, right);
     }
   }
 

@@ -7,21 +7,21 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 
-/** Greets, and says where from. */
+/** Replies with a greeting that includes its coordinates in the world. */
 final class Greeter {
   static final ActorType<Greet, Params> TYPE =
       ActorType.of("greeter", Greet.class, Params.class, Greeter::create);
 
   record Params(String salutation) implements MeshSerializable {}
 
-  record Greet(String whom, ActorRef<Greeting> replyTo) implements MeshSerializable {}
+  record Greet(String name, ActorRef<Greeting> replyTo) implements MeshSerializable {}
 
   record Greeting(String text) implements MeshSerializable {}
 
-  static Behavior<Greet> create(SpawnContext where, Params params) {
+  static Behavior<Greet> create(SpawnContext spawn, Params params) {
     return Behaviors.receiveMessage(
         greet -> {
-          String text = params.salutation() + " " + greet.whom() + " from " + where.point();
+          String text = params.salutation() + " " + greet.name() + " from " + spawn.point();
           greet.replyTo().tell(new Greeting(text));
           return Behaviors.same();
         });

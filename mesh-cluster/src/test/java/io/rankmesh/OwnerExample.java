@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class OwnerExample {
   final Queue<String> log = new ConcurrentLinkedQueue<>();
 
-  /** How the mesh was, and how it ended. */
+  /** Returns the status of the mesh and the report of its stop. */
   List<String> run(World world) {
     ActorMesh<Message> counters =
         get(

@@ -10,13 +10,13 @@ import io.rankmesh.actor.Reducers;
 final class ResizeExample {
   private ResizeExample() {}
 
-  /** The sum over all ranks of the larger world. */
+  /** Returns the sum over all ranks of the larger world. */
   static long run(World world) {
     ActorMesh<Message> counters =
-        get(world.spawn("counter", Counter.TYPE, new Counter.Params())); // on the ranks 0 to 3
+        get(world.spawn("counter", Counter.TYPE, new Counter.Params())); // ranks 0 to 3
 
-    World bigger = get(world.resize("host", 3)); // 4 and 5 are new, the others continue
-    ActorMesh<Message> all = get(counters.resize(bigger)); // the same actor on 4 and 5, too
+    World bigger = get(world.resize("host", 3)); // adds ranks 4 and 5
+    ActorMesh<Message> all = get(counters.resize(bigger)); // spawns the actor on them
 
     all.cast(new Add(1));
     return get(all.ask(Long.class, Counter.Total::new).reduce(Reducers.longSum())).valueOrThrow();

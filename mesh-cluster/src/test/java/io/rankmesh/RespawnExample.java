@@ -12,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 final class RespawnExample {
   final BlockingQueue<String> log = new LinkedBlockingQueue<>();
 
-  /** The mesh that replaces its members, and its world. */
+  /** Returns the mesh that restarts its members. */
   ActorMesh<Message> run(Mesh mesh) {
     WorldSpec spec = WorldSpec.named("sturdy").shape("slot=4").respawn(3, Duration.ofMinutes(5));
     World world = get(mesh.createWorld(spec));
@@ -23,9 +23,9 @@ final class RespawnExample {
 
     counters.onFailure(failure -> log.add("lost " + failure.rank()));
     counters.onReplaced(
-        again -> {
-          counters.at(again.rank()).cast(new Add(100)); // it begins anew: tell it what it needs
-          log.add("back " + again.rank());
+        replacement -> {
+          counters.at(replacement.rank()).cast(new Add(100)); // restore its state
+          log.add("back " + replacement.rank());
         });
     return counters;
   }

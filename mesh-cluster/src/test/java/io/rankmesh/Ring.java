@@ -9,7 +9,7 @@ import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.topology.ActorId;
 
-/** Passes a token on to the next rank, by name. */
+/** Passes a token to the next rank, by name. */
 final class Ring {
   static final ActorType<Message, Params> TYPE =
       ActorType.of("ring", Message.class, Params.class, Ring::create);
@@ -20,31 +20,31 @@ final class Ring {
 
   record Token(int hops, ActorRef<Arrived> home) implements Message, MeshSerializable {}
 
-  private record CameBack(Undeliverable token) implements Message {}
+  private record Returned(Undeliverable token) implements Message {}
 
   record Arrived(int rank) implements MeshSerializable {}
 
-  static Behavior<Message> create(SpawnContext where, Params params) {
-    int nextRank = (where.rank() + 1) % where.worldSize();
-    ActorId next = where.proc().world().proc(nextRank).actor(where.meshName(), 0);
+  static Behavior<Message> create(SpawnContext spawn, Params params) {
+    int nextRank = (spawn.rank() + 1) % spawn.worldSize();
+    ActorId next = spawn.proc().world().proc(nextRank).actor(spawn.meshName(), 0);
     return Behaviors.setup(
         context -> {
-          where.ports().onReturned(context.messageAdapter(Undeliverable.class, CameBack::new));
+          spawn.ports().onReturned(context.messageAdapter(Undeliverable.class, Returned::new));
           return Behaviors.receive(Message.class)
               .onMessage(
                   Token.class,
                   token -> {
                     if (token.hops() == 0) {
-                      token.home().tell(new Arrived(where.rank()));
+                      token.home().tell(new Arrived(spawn.rank()));
                     } else {
-                      where.ports().send(next, new Token(token.hops() - 1, token.home()));
+                      spawn.ports().send(next, new Token(token.hops() - 1, token.home()));
                     }
                     return Behaviors.same();
                   })
               .onMessage(
-                  CameBack.class,
-                  back -> {
-                    context.getLog().warn("{}: {}", next, back.token().reason());
+                  Returned.class,
+                  returned -> {
+                    context.getLog().warn("{}: {}", next, returned.token().reason());
                     return Behaviors.same();
                   })
               .build();

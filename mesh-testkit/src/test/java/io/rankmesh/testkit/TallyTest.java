@@ -43,7 +43,7 @@ class TallyTest {
   }
 
   @Test
-  void answersWithoutAFailedMember(TestMesh mesh) {
+  void reportsAFailedMember(TestMesh mesh) {
     World world = mesh.world("slot=4");
     ActorMesh<Add> tallies =
         world.spawn("tally", Tally.TYPE, new Params(0), Ownership.continueOnFailure()).join();
