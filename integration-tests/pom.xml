@@ -67,6 +67,17 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../mesh-protocol/src/test/resources</directory>
+        <includes>
+          <include>long-timeouts.conf</include>
+        </includes>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -99,7 +110,7 @@
             <mesh.repository>${settings.localRepository}</mesh.repository>
             <config.file>${mesh.timeouts}</config.file>
             <!-- Not in that file, because the commands have a default that overrides it. -->
-            <mesh.client.subscription-renewal>10s</mesh.client.subscription-renewal>
+            <mesh.client.advanced.subscription-renewal>10s</mesh.client.advanced.subscription-renewal>
           </systemPropertyVariables>
           <environmentVariables>
             <XDG_CACHE_HOME>${project.build.directory}/cache</XDG_CACHE_HOME>
@@ -128,6 +139,17 @@
         <mesh.chaos.plant/>
       </properties>
       <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../mesh-protocol/src/test/resources</directory>
+        <includes>
+          <include>long-timeouts.conf</include>
+        </includes>
+      </testResource>
+    </testResources>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

@@ -35,7 +35,8 @@ public final class EventSubscription implements AutoCloseable {
    * terminates.
    *
    * @return fails with {@link MeshException} if the control plane does not respond for six times
-   *     {@code mesh.client.subscription-renewal}, and with any exception that the consumer throws
+   *     {@code mesh.client.advanced.subscription-renewal}, and with any exception that the consumer
+   *     throws
    */
   public CompletableFuture<Done> whenTerminated() {
     return terminated.copy();

@@ -36,7 +36,7 @@ public final class MeshSetup extends Setup {
    * prefixed with the name of the proc.
    *
    * @param receiver called by one thread at a time. While a call blocks, the processes wait for up
-   *     to {@code mesh.host.output-timeout}; after that, lines are dropped.
+   *     to {@code mesh.host.advanced.output-timeout}; after that, lines are dropped.
    */
   public MeshSetup output(Output receiver) {
     return new MeshSetup(actorTypes, Optional.of(receiver));

@@ -14,7 +14,8 @@ import java.util.Optional;
  *
  * @param policy what happens to the actor mesh when a member fails
  * @param lease time after which members stop unless the owner's node renews the lease. They may
- *     stop up to {@code mesh.proc.orphan-timeout} later. Default: {@code mesh.client.actor-lease}.
+ *     stop up to {@code mesh.proc.advanced.orphan-timeout} later. Default: {@code
+ *     mesh.client.actor-lease}.
  * @param owner receives the failure of the actor mesh; the members are stopped when it terminates.
  *     If empty, the actor mesh runs until it is stopped explicitly. Set by {@link #ownedBy}.
  * @param restarts restart limit per member, for {@link FailurePolicy#REPLACE_RANK}. Default: {@code

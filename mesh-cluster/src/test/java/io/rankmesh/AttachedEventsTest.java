@@ -99,7 +99,8 @@ class AttachedEventsTest {
   @DisplayName("AM-8: a subscription fails when the control plane no longer answers")
   void failsWhenTheMeshNoLongerAnswers() {
     LocalMesh shortLived = LocalMesh.start();
-    ActorSystem<Void> client = outside.client("remote", "mesh.client.subscription-renewal = 100ms");
+    ActorSystem<Void> client =
+        outside.client("remote", "mesh.client.advanced.subscription-renewal = 100ms");
     Mesh mesh = get(Mesh.attach(client, List.of(shortLived.mesh().address())));
     var subscription = mesh.events(SnapshotFilter.all(), event -> {});
     Waiting.until("the subscription", subscription::isDone);

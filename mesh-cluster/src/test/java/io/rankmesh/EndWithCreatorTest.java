@@ -57,7 +57,8 @@ class EndWithCreatorTest {
 
   /** Starts an application that creates a world and ends with it. */
   private ActorSystem<Void> driver(ActorSystem<Void> contact, String world) {
-    ActorSystem<Void> driver = outside.client("remote", "mesh.client.subscription-renewal = 200ms");
+    ActorSystem<Void> driver =
+        outside.client("remote", "mesh.client.advanced.subscription-renewal = 200ms");
     Mesh mesh = get(Mesh.attach(driver, List.of(Nodes.address(contact))));
     get(mesh.createWorld(WorldSpec.named(world).stopWithCreator()));
     return driver;

@@ -22,9 +22,9 @@ class LostNodesTest {
   private static final String QUICK_EVICTION =
       """
       mesh.system.world-eviction-timeout = 100ms
-      mesh.system.proc-stop-timeout = 300ms
-      mesh.system.stop-grace = 300ms
-      mesh.system.stop-margin = 0s
+      mesh.system.advanced.proc-stop-timeout = 300ms
+      mesh.system.advanced.stop-grace = 300ms
+      mesh.system.advanced.stop-margin = 0s
       """;
 
   @AutoClose private Nodes nodes;
@@ -81,7 +81,7 @@ class LostNodesTest {
       "SA-12, SA-21: a host that leaves loses its procs, and joins as a new incarnation when "
           + "it returns")
   void aHostThatReturnsIsANewOne() {
-    nodes = new Nodes("mesh.client.late-report-timeout = 100ms");
+    nodes = new Nodes("mesh.client.advanced.late-report-timeout = 100ms");
     ActorSystem<Void> control = nodes.control();
     ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
     Nodes.join(control, host);

@@ -32,8 +32,8 @@ class LostRecordsTest {
           + Nodes.QUICK_RETRY
           + """
           akka.coordinated-shutdown.phases.cluster-exiting.timeout = 100ms
-          mesh.store.gossip-interval = 1h
-          mesh.store.answer-timeout = 1 minute
+          mesh.store.advanced.gossip-interval = 1h
+          mesh.store.advanced.reply-timeout = 1 minute
           """;
 
   @Test

@@ -28,7 +28,7 @@ final class Nodes implements AutoCloseable {
   static final String NO_DOWNING = "akka.cluster.downing-provider-class = \"\"\n";
 
   /** Settings with which a client soon repeats a request that was lost with a node. */
-  static final String QUICK_RETRY = "mesh.client.retry-interval = 200ms\n";
+  static final String QUICK_RETRY = "mesh.client.advanced.retry-interval = 200ms\n";
 
   private final List<ActorSystem<Void>> all = new ArrayList<>();
   private final Config settings;

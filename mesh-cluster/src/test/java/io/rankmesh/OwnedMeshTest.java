@@ -32,7 +32,7 @@ class OwnedMeshTest {
 
   @BeforeAll
   static void start() {
-    nodes = new Nodes("mesh.proc.orphan-timeout = 500ms");
+    nodes = new Nodes("mesh.proc.advanced.orphan-timeout = 500ms");
     node = nodes.control();
     Nodes.join(node, nodes.node(MeshRoles.HOST));
   }
@@ -92,7 +92,8 @@ class OwnedMeshTest {
     get(world.spawn("other", Echo.TYPE, new Echo.Params(-1)));
     try (Outside outside = new Outside()) {
       // The first lease includes the spawn timeout, in case the owner ends before it renews.
-      ActorSystem<Void> owner = outside.client("remote", "mesh.client.spawn-timeout = 30s");
+      ActorSystem<Void> owner =
+          outside.client("remote", "mesh.client.advanced.spawn-timeout = 30s");
       Mesh attached = get(Mesh.attach(owner, List.of(Nodes.address(node))));
       World seen = get(attached.world(world.id()));
       get(

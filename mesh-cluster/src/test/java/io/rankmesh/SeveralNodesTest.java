@@ -95,7 +95,7 @@ class SeveralNodesTest {
   @ValueSource(ints = {1, 16})
   @DisplayName("AM-3: 10,000 casts across nodes reach each member once and in order")
   void tenThousandCastsInOrder(int width) {
-    Mesh caster = Mesh.get(NODES.client("mesh.client.cast-width = " + width));
+    Mesh caster = Mesh.get(NODES.client("mesh.client.advanced.cast-width = " + width));
     ActorMesh<Command> echo =
         get(get(caster.world(world.id())).spawn("echo" + width, Echo.TYPE, new Echo.Params(-1)));
     ActorMesh<Command> even = echo.slice("gpu", Selection.range(0, 8, 2));

@@ -43,7 +43,7 @@ class NodeIT {
     try (RunningMesh mesh = new RunningMesh();
         Program watch =
             Installation.current()
-                .with("mesh.client.subscription-renewal=1s")
+                .with("mesh.client.advanced.subscription-renewal=1s")
                 .start("watch", "--seed", mesh.seed())) {
       watch.stdout().awaitLine("there are no worlds");
       mesh.run("shutdown").succeeds();

@@ -29,7 +29,7 @@ class LinkFaultsIT {
             Trial.Place.HERE,
             Trial.Place.HERE,
             "mesh.link.delivery-timeout=" + DELIVERY_TIMEOUT.toMillis() + "ms",
-            "mesh.link.lease=" + LEASE.toMillis() + "ms");
+            "mesh.link.advanced.lease=" + LEASE.toMillis() + "ms");
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class NetworkFaultsIT {
   private static final String[] RETURNS_SOON = {
-    "mesh.link.delivery-timeout=5s", "mesh.link.lease=1500ms"
+    "mesh.link.delivery-timeout=5s", "mesh.link.advanced.lease=1500ms"
   };
 
   private static Netlab lab;

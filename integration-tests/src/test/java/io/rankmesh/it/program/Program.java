@@ -55,7 +55,8 @@ public final class Program implements AutoCloseable {
    */
   public static Program meshInTerminal(Path output, String... arguments) {
     List<String> command = new ArrayList<>(Distribution.mesh());
-    command.add(command.indexOf("-cp"), "-Dmesh.client.subscription-renewal=1s"); // its default
+    command.add(
+        command.indexOf("-cp"), "-Dmesh.client.advanced.subscription-renewal=1s"); // its default
     command.addAll(List.of(arguments));
     String inTerminal =
         "stty rows 30 cols 120; before=$(stty -g); '%s'; [ $before = $(stty -g) ] && echo restored"

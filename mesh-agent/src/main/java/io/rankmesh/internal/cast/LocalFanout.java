@@ -29,7 +29,7 @@ import java.util.function.IntFunction;
 final class LocalFanout {
   private static final UndeliverableReason TOO_MANY =
       new Overflow(
-          "the casts queued for the actor fill half of mesh.link.queue or mesh.link.queue-bytes");
+          "the casts queued for the actor fill half of mesh.link.advanced.queue or mesh.link.advanced.queue-bytes");
 
   private final Casts casts;
   final CastEnvelope envelope;

@@ -29,7 +29,7 @@ public record CodeSettings(Path cache, long cacheBytes, Duration transferTimeout
     return new CodeSettings(
         cache.isEmpty() ? PrivateDirectory.ofUserCache().resolve("code") : Path.of(cache),
         in.bytes("cache-size", 1, Long.MAX_VALUE),
-        in.positiveDuration("transfer-timeout"));
+        in.positiveDuration("advanced.transfer-timeout"));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.host;
 
+import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
@@ -12,17 +13,17 @@ import java.time.Duration;
  */
 public record FailureDetection(Duration unreachableAfter, Duration removedAfter) {
   private static final int CHECKS = 2;
-  private static final int RENEWALS = 10;
-  private static final Duration MAX_RENEWAL_INTERVAL = Duration.ofSeconds(1);
+
+  /** Reads the limits from the settings of Akka Cluster. */
+  public static FailureDetection from(Config root) {
+    Config cluster = root.getConfig("akka.cluster");
+    Duration unreachable = cluster.getDuration("failure-detector.acceptable-heartbeat-pause");
+    Duration stable = cluster.getDuration("split-brain-resolver.stable-after");
+    return new FailureDetection(unreachable, unreachable.plus(stable));
+  }
 
   /** Returns the interval at which the host checks its procs. */
   Duration interval() {
     return unreachableAfter.dividedBy(CHECKS);
-  }
-
-  /** Returns the interval at which the host passes the deadline of its lease to the guard. */
-  Duration renewalInterval() {
-    Duration interval = removedAfter.dividedBy(RENEWALS);
-    return interval.compareTo(MAX_RENEWAL_INTERVAL) < 0 ? interval : MAX_RENEWAL_INTERVAL;
   }
 }

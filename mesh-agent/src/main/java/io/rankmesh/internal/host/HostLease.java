@@ -17,6 +17,9 @@ public interface HostLease {
    */
   Duration remaining();
 
+  /** Returns the interval at which the lease is renewed. */
+  Duration renewalInterval();
+
   /** Reports that all ranks of the host have stopped, and that it will start no more. */
   default void release() {}
 }

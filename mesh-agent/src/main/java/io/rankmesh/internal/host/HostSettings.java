@@ -52,17 +52,17 @@ public record HostSettings(
   public static HostSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.host");
     return new HostSettings(
-        in.duration("terminate-after"),
+        in.duration("advanced.terminate-after"),
         in.duration("kill-after"),
         in.duration("proc-start-timeout"),
-        in.integer("stderr-tail-lines", 0, 10_000),
+        in.integer("advanced.stderr-tail-lines", 0, 10_000),
         in.integer("log-lines", 0, 100_000),
-        in.integer("ended-procs", 0, 100_000),
-        in.duration("output-timeout"),
-        in.duration("orphan-grace"),
+        in.integer("advanced.max-exited-procs", 0, 100_000),
+        in.duration("advanced.output-timeout"),
+        in.duration("advanced.orphan-grace"),
         new Labels(in.textsByName("labels")),
         in.texts("jvm.options"),
-        concurrentStarts(in.integer("jvm.concurrent-starts", 0, 10_000)),
+        concurrentStarts(in.integer("advanced.concurrent-jvm-starts", 0, 10_000)),
         in.integer("spare-procs", 0, 1_000),
         Optional.of(in.text("jvm.shared-archive")).filter(file -> !file.isEmpty()).map(Path::of));
   }

@@ -119,8 +119,7 @@ final class LeasedProcs {
         });
     Duration beforeExpiry = Collections.max(List.of(remaining.dividedBy(2), MIN_INTERVAL));
     timers.startSingleTimer(
-        new CheckLease(),
-        Collections.min(List.of(beforeExpiry, setup.detection().renewalInterval())));
+        new CheckLease(), Collections.min(List.of(beforeExpiry, setup.lease().renewalInterval())));
   }
 
   private void expire(LeaseTerm term) {

@@ -73,7 +73,9 @@ public final class Link {
         wake();
       }
     } else {
-      refuse(message, new Overflow(limit + " messages are queued, the limit of mesh.link.queue"));
+      refuse(
+          message,
+          new Overflow(limit + " messages are queued, the limit of mesh.link.advanced.queue"));
     }
   }
 

@@ -54,17 +54,17 @@ public record ProcSettings(
   public static ProcSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.proc");
     return new ProcSettings(
-        in.flag("join") ? ProcMode.JOINING : ProcMode.CONFIGURED,
+        in.flag("advanced.join") ? ProcMode.JOINING : ProcMode.CONFIGURED,
         in.positiveDuration("start-actor-timeout"),
         in.duration("stop-actor-timeout"),
-        in.duration("abort-grace"),
-        in.positiveDuration("join-interval"),
-        in.positiveDuration("join-interval-max"),
-        in.positiveDuration("retry-interval"),
-        in.duration("orphan-timeout"),
-        in.duration("report-delay"),
-        in.integer("outgoing-queue", 0, 1_000_000),
-        in.integer("terminated-retention", 0, 1_000_000),
+        in.duration("advanced.abort-grace"),
+        in.positiveDuration("advanced.join-interval"),
+        in.positiveDuration("advanced.join-interval-max"),
+        in.positiveDuration("advanced.retry-interval"),
+        in.duration("advanced.orphan-timeout"),
+        in.duration("advanced.report-delay"),
+        in.integer("advanced.outgoing-queue", 0, 1_000_000),
+        in.integer("advanced.terminated-retention", 0, 1_000_000),
         dispatcher(root, in.text("actor-dispatcher")));
   }
 

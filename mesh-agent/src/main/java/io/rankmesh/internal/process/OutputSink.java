@@ -7,9 +7,9 @@ import java.io.PrintStream;
  * Receives the output of children, line by line.
  *
  * <p>Called by one thread at a time. While a call blocks, up to 2,048 lines are queued. When the
- * queue is full, the children block for up to {@code mesh.host.output-timeout}. Then lines are
- * dropped until the sink accepts lines again. The sink then receives the number of dropped lines.
- * If a call throws an exception, that line is lost, and the next line is still delivered.
+ * queue is full, the children block for up to {@code mesh.host.advanced.output-timeout}. Then lines
+ * are dropped until the sink accepts lines again. The sink then receives the number of dropped
+ * lines. If a call throws an exception, that line is lost, and the next line is still delivered.
  */
 @FunctionalInterface
 public interface OutputSink {

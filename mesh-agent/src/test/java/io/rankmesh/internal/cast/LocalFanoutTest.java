@@ -42,7 +42,7 @@ class LocalFanoutTest {
   private static final int MOST_WAITING = 20;
   private static final ActorTestKit KIT =
       TestKits.create(
-          ConfigFactory.parseString("mesh.link.queue = " + 2 * MOST_WAITING)
+          ConfigFactory.parseString("mesh.link.advanced.queue = " + 2 * MOST_WAITING)
               .withFallback(ManualScheduler.config()));
   private static final AtomicInteger WORLDS = new AtomicInteger();
   private static final Shape SHAPE = Shape.parse("gpu=4");

@@ -95,7 +95,7 @@ class CodeOfProcsTest {
     Waiting.until("the wait", () -> host.loading.receiveMessage().progress().contains("lease"));
     host.starts.expectNoMessage(Duration.ZERO);
     host.lease.isHeld = true;
-    ManualTime.get(kit.system()).timePasses(TestHost.DETECTION.renewalInterval());
+    ManualTime.get(kit.system()).timePasses(host.lease.renewalInterval());
     host.starts.receiveMessage();
   }
 

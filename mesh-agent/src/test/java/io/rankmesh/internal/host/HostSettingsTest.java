@@ -42,8 +42,8 @@ class HostSettingsTest {
   void readsConfiguredValues() {
     Config set =
         with(
-            "terminate-after = 4s, kill-after = 0s, proc-start-timeout = 5s, stderr-tail-lines = 0, log-lines = 0, ended-procs = 7, output-timeout = 6s, orphan-grace = 8s, spare-procs = 2, labels { zone = a, \"gpu.type\" = h100 },"
-                + " jvm { options = [\"-Xmx1g\"], concurrent-starts = 3, shared-archive = \"/tmp/mesh.jsa\" }");
+            "advanced.terminate-after = 4s, kill-after = 0s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, log-lines = 0, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, advanced.orphan-grace = 8s, spare-procs = 2, labels { zone = a, \"gpu.type\" = h100 },"
+                + " jvm { options = [\"-Xmx1g\"], shared-archive = \"/tmp/mesh.jsa\" }, advanced.concurrent-jvm-starts = 3");
 
     assertThat(HostSettings.from(set))
         .isEqualTo(
@@ -69,10 +69,10 @@ class HostSettingsTest {
     "kill-after, -1s, must be 0 or longer",
     "kill-after, soon, soon",
     "proc-start-timeout, -1s, must be 0 or longer",
-    "stderr-tail-lines, -1, must be in 0..10000",
-    "stderr-tail-lines, 10001, must be in 0..10000",
+    "advanced.stderr-tail-lines, -1, must be in 0..10000",
+    "advanced.stderr-tail-lines, 10001, must be in 0..10000",
     "log-lines, -1, must be in 0..100000",
-    "stderr-tail-lines, many, stderr-tail-lines",
+    "advanced.stderr-tail-lines, many, stderr-tail-lines",
     "labels, zone, labels",
     "jvm.options, -Xmx1g, jvm.options",
     "jvm.shared-archive, [], jvm.shared-archive"

@@ -146,7 +146,7 @@ class LeasedProcsTest {
 
   private void setLease(boolean isHeld) {
     host.lease.isHeld = isHeld;
-    pass(TestHost.DETECTION.renewalInterval());
+    pass(host.lease.renewalInterval());
   }
 
   private void pass(Duration time) {

@@ -89,7 +89,7 @@ class ManyLocalProcsTest {
                 0,
                 Optional.empty()),
             TestHost.DETECTION,
-            () -> HostLease.UNLIMITED,
+            new TestLease(),
             ProcSettings.from(kit.system().settings().config()),
             InstantSource.system(),
             () -> {});

@@ -48,7 +48,8 @@ class TakeOverTest {
   static void startKit() {
     kit =
         TestKits.create(
-            ConfigFactory.parseString("mesh.proc { join-interval = 1s, join-interval-max = 3s }")
+            ConfigFactory.parseString(
+                    "mesh.proc.advanced { join-interval = 1s, join-interval-max = 3s }")
                 .withFallback(ManualScheduler.config())
                 .withFallback(TestHost.config()));
     time = ManualTime.get(kit.system());

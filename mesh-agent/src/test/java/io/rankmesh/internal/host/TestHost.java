@@ -165,9 +165,9 @@ final class TestHost implements AutoCloseable {
         mesh.proc {
           start-actor-timeout = 1h
           stop-actor-timeout = 1h
-          abort-grace = 0s
-          join-interval = 1h
-          retry-interval = 1h
+          advanced.abort-grace = 0s
+          advanced.join-interval = 1h
+          advanced.retry-interval = 1h
         }
         """
             .formatted(THREADS));

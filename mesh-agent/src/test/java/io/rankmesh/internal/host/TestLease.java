@@ -14,6 +14,11 @@ final class TestLease implements HostLease {
   }
 
   @Override
+  public Duration renewalInterval() {
+    return Duration.ofSeconds(1);
+  }
+
+  @Override
   public void release() {
     releases.incrementAndGet();
   }

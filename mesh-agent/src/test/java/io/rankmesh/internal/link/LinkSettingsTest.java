@@ -36,15 +36,15 @@ class LinkSettingsTest {
   @CsvSource({
     "mesh.link.delivery-timeout, 0s",
     "mesh.link.delivery-timeout, soon",
-    "mesh.link.lease, -1s",
-    "mesh.link.queue, 0",
-    "mesh.link.queue-bytes, 3",
-    "mesh.link.destination-queue, many",
-    "mesh.link.in-flight, 0",
-    "mesh.link.frame-bytes, 1 KB",
-    "mesh.link.ack-every, 0",
-    "mesh.link.ack-delay, 0s",
-    "mesh.link.resend-after, 0s",
+    "mesh.link.advanced.lease, -1s",
+    "mesh.link.advanced.queue, 0",
+    "mesh.link.advanced.queue-bytes, 3",
+    "mesh.link.advanced.destination-queue, many",
+    "mesh.link.advanced.in-flight, 0",
+    "mesh.link.advanced.frame-bytes, 1 KB",
+    "mesh.link.advanced.ack-every, 0",
+    "mesh.link.advanced.ack-delay, 0s",
+    "mesh.link.advanced.retransmit-after, 0s",
   })
   void aBadValueIsRefusedAndItsPathNamed(String path, String value) {
     assertThatIllegalArgumentException()
@@ -57,9 +57,9 @@ class LinkSettingsTest {
       "SY-4: a lease too long for the delivery timeout is refused, and the error names both")
   void aLeaseTooLongForTheDeliveryTimeoutIsRefused() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> with("mesh.link.lease", "20s"))
+        .isThrownBy(() -> with("mesh.link.advanced.lease", "20s"))
         .withMessage(
-            "mesh.link.delivery-timeout must be at least 48000 ms, 2.4 times mesh.link.lease, was"
+            "mesh.link.delivery-timeout must be at least 48000 ms, 2.4 times mesh.link.advanced.lease, was"
                 + " 30000 ms");
   }
 

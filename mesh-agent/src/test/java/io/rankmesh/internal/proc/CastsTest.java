@@ -41,7 +41,7 @@ class CastsTest {
 
   @BeforeAll
   static void startNodes() {
-    String longQueues = "mesh.link { queue = 100000, destination-queue = 100000 }";
+    String longQueues = "mesh.link.advanced { queue = 100000, destination-queue = 100000 }";
     here = new TestNode(longQueues);
     there = new TestNode();
   }

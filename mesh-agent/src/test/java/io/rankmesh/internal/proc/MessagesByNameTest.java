@@ -50,7 +50,7 @@ class MessagesByNameTest {
     here =
         new TestNode(
             "akka.actor.serialization-bindings.\"" + Secret.class.getName() + "\" = jackson-cbor",
-            "mesh.link.destination-queue = 5000");
+            "mesh.link.advanced.destination-queue = 5000");
     there = new TestNode();
   }
 
@@ -277,7 +277,7 @@ class MessagesByNameTest {
     assertThat(overflow.reason())
         .isEqualTo(
             new Overflow(
-                "5000 messages to the actor are queued, the limit of mesh.link.destination-queue"));
+                "5000 messages to the actor are queued, the limit of mesh.link.advanced.destination-queue"));
     returned().expectNoMessage(Duration.ZERO);
     released.countDown();
   }

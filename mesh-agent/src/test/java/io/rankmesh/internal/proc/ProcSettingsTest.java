@@ -36,9 +36,9 @@ class ProcSettingsTest {
   void readsConfiguredValues() {
     Config set =
         with(
-            "join = off, start-actor-timeout = 7s, stop-actor-timeout = 0s, abort-grace = 0s, orphan-timeout = 0s, report-delay = 0s,"
-                + " outgoing-queue = 0, join-interval = 1s, join-interval-max = 2s, retry-interval = 3s,"
-                + " terminated-retention = 0, actor-dispatcher = akka.actor.default-dispatcher");
+            "advanced.join = off, start-actor-timeout = 7s, stop-actor-timeout = 0s, advanced.abort-grace = 0s, advanced.orphan-timeout = 0s, advanced.report-delay = 0s,"
+                + " advanced.outgoing-queue = 0, advanced.join-interval = 1s, advanced.join-interval-max = 2s, advanced.retry-interval = 3s,"
+                + " advanced.terminated-retention = 0, actor-dispatcher = akka.actor.default-dispatcher");
 
     assertThat(ProcSettings.from(set))
         .isEqualTo(
@@ -63,13 +63,13 @@ class ProcSettingsTest {
     "start-actor-timeout, 0s, must be longer than 0",
     "stop-actor-timeout, -1s, must be 0 or longer",
     "stop-actor-timeout, soon, soon",
-    "orphan-timeout, -1s, must be 0 or longer",
-    "orphan-timeout, 365d, must be at most 10 d",
-    "outgoing-queue, -1, must be in 0..",
-    "join-interval, 0s, must be longer than 0",
-    "join-interval-max, 0s, must be longer than 0",
-    "join-interval-max, [], join-interval-max",
-    "retry-interval, 0s, must be longer than 0",
+    "advanced.orphan-timeout, -1s, must be 0 or longer",
+    "advanced.orphan-timeout, 365d, must be at most 10 d",
+    "advanced.outgoing-queue, -1, must be in 0..",
+    "advanced.join-interval, 0s, must be longer than 0",
+    "advanced.join-interval-max, 0s, must be longer than 0",
+    "advanced.join-interval-max, [], join-interval-max",
+    "advanced.retry-interval, 0s, must be longer than 0",
     "actor-dispatcher, {}, actor-dispatcher",
     "actor-dispatcher, no.such.dispatcher, must be the path of a dispatcher",
     "actor-dispatcher, '\"\"', must be the path of a dispatcher",

@@ -49,7 +49,7 @@ class ResolvingTest {
 
   @BeforeAll
   static void startNodes() {
-    here = new TestNode("mesh.proc.outgoing-queue = 100000");
+    here = new TestNode("mesh.proc.advanced.outgoing-queue = 100000");
     there = new TestNode();
   }
 
@@ -72,7 +72,7 @@ class ResolvingTest {
   @DisplayName(
       "RT-1: a proc requests an unknown address from the control plane until it is answered")
   void theAddressRequestIsRepeated() {
-    try (TestNode repeating = new TestNode("mesh.proc.retry-interval = 20ms")) {
+    try (TestNode repeating = new TestNode("mesh.proc.advanced.retry-interval = 20ms")) {
       NodeProc sender = repeating.proc(world + "[2]");
       ProcClient client = sender.client();
 

@@ -19,10 +19,10 @@ import java.util.Optional;
 final class TestNode implements AutoCloseable {
   /** Settings that return messages soon. Only for tests in which no message has to arrive. */
   static final String SHORT_TIMEOUT =
-      "mesh.link { delivery-timeout = 100ms, lease = 40ms }, mesh.proc.retry-interval = 20ms";
+      "mesh.link { delivery-timeout = 100ms, advanced.lease = 40ms }, mesh.proc.advanced.retry-interval = 20ms";
 
   /** Settings for a lease that expires soon. Messages that miss it are resent, not returned. */
-  static final String SHORT_LEASE = "mesh.link.lease = 400ms";
+  static final String SHORT_LEASE = "mesh.link.advanced.lease = 400ms";
 
   /**
    * Akka quarantines the address of a node that has ended after this time, until a new node there
@@ -48,8 +48,8 @@ final class TestNode implements AutoCloseable {
           shutdown-flush-timeout = 10ms
         }
       }
-      mesh.link { delivery-timeout = 1h, lease = 2m }
-      mesh.proc { start-actor-timeout = 1h, join-interval = 1h, retry-interval = 1h }
+      mesh.link { delivery-timeout = 1h, advanced.lease = 2m }
+      mesh.proc { start-actor-timeout = 1h, advanced { join-interval = 1h, retry-interval = 1h } }
       """;
 
   final ActorTestKit kit;

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcConfigTest {
   private static final String SETTINGS =
       """
-      mesh.proc.orphan-timeout = 3s
-      mesh.proc.report-delay = 100ms # the default
+      mesh.proc.advanced.orphan-timeout = 3s
+      mesh.proc.advanced.report-delay = 100ms # the default
       akka.remote.artery.ssl.config-ssl-engine.key-store-password = secret
       akka.remote.artery.bind.port = 25520
       training { data = [a, b] }
@@ -48,7 +48,7 @@ class ProcConfigTest {
         .filteredOn(setting -> System.getProperty(setting.getKey()) == null) // not set by the build
         .containsExactlyInAnyOrderElementsOf(
             ConfigFactory.parseString(SETTINGS)
-                .withoutPath("mesh.proc.report-delay")
+                .withoutPath("mesh.proc.advanced.report-delay")
                 .withoutPath("akka.remote.artery.bind")
                 .withFallback(ProcConfig.transport(ConfigFactory.defaultReference()))
                 .entrySet());

@@ -71,7 +71,7 @@ public abstract class MeshCommand implements Callable<Integer> {
   final Config settings() {
     Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
     // The end of the mesh is detected after six intervals, which must outlast a take-over.
-    defaults.put("mesh.client.subscription-renewal", "3s");
+    defaults.put("mesh.client.advanced.subscription-renewal", "3s");
     Config anyPort = ConfigFactory.parseMap(Map.of(NodeOptions.PORT, 0));
     return options.load(NodeConfig.detached(), anyPort, defaults);
   }

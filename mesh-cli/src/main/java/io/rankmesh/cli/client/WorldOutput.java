@@ -54,7 +54,7 @@ public final class WorldOutput implements AutoCloseable {
    */
   public WorldOutput(Mesh mesh, Config client, RankOutput output, Printer printer) {
     this.mesh = mesh;
-    this.stopMargin = client.getDuration("stop-margin");
+    this.stopMargin = client.getDuration("advanced.stop-margin");
     this.output = output;
     this.printer = printer;
   }

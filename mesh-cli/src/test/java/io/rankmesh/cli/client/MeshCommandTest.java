@@ -14,7 +14,7 @@ class MeshCommandTest {
   private static final String PORT = "akka.remote.artery.canonical.port";
   private static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
   private static final String SEEDS = "akka.cluster.seed-nodes";
-  private static final String RENEWAL = "mesh.client.subscription-renewal";
+  private static final String RENEWAL = "mesh.client.advanced.subscription-renewal";
 
   @TempDir Path directory;
 
@@ -43,7 +43,7 @@ class MeshCommandTest {
             akka.actor.provider = cluster
             akka.remote.artery.canonical { hostname = 10.0.0.1, port = 25520 }
             akka.cluster.seed-nodes = ["akka://mesh@10.0.0.2:2"]
-            mesh.client.subscription-renewal = 3s
+            mesh.client.advanced.subscription-renewal = 3s
             """);
     Config config = load("--config", file.toString(), "--bind", "10.0.0.9");
 

@@ -8,6 +8,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.membership.SeedDiagnosis;
+import io.rankmesh.protocol.settings.UnknownSettings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class Attachment {
    */
   public static CompletableFuture<ControlPlaneClient> start(
       ActorSystem<?> system, List<String> contacts, Duration timeout) {
+    UnknownSettings.warn(system);
     CompletableFuture<ControlPlaneClient> result = new CompletableFuture<>();
     CompletableFuture<?>[] attempts =
         contacts.stream()

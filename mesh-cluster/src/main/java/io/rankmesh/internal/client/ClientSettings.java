@@ -6,6 +6,7 @@ import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -62,22 +63,40 @@ public record ClientSettings(
   public static ClientSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.client");
     return new ClientSettings(
-        in.positiveDuration("create-world-timeout"),
+        in.positiveDurationOrAuto("create-world-timeout", derivedCreateWorldTimeout(root)),
         in.positiveDuration("ask-timeout"),
-        in.integer("cast-width", 1, 10_000),
-        in.positiveDuration("spawn-timeout"),
+        in.integer("advanced.cast-width", 1, 10_000),
+        in.positiveDurationOrAuto("advanced.spawn-timeout", derivedSpawnTimeout(root)),
         in.duration("stop-timeout"),
-        in.duration("stop-margin"),
+        in.duration("advanced.stop-margin"),
         in.positiveDuration("actor-lease"),
         in.positiveDuration("attach-timeout"),
         in.positiveDuration("inspect-timeout"),
-        in.positiveDuration("late-report-timeout"),
-        in.positiveDuration("subscription-renewal"),
+        in.positiveDuration("advanced.late-report-timeout"),
+        in.positiveDurationOrAuto("advanced.subscription-renewal", derivedRenewal(root)),
         in.positiveDuration("control-plane-timeout"),
-        in.positiveDuration("retry-interval"),
+        in.positiveDuration("advanced.retry-interval"),
         in.integer("max-restarts", 1, 1_000_000),
         in.positiveDuration("restart-window"),
         new Labels(in.textsByName("labels")),
         in.texts("code").stream().map(Path::of).toList());
+  }
+
+  /** Outlasts the timeouts of the hosts, so that the error contains the cause that they report. */
+  private static Duration derivedCreateWorldTimeout(Config root) {
+    Duration start = Settings.at(root, "mesh.host").duration("proc-start-timeout");
+    Duration transfer =
+        Settings.at(root, "mesh.code").positiveDuration("advanced.transfer-timeout");
+    return Collections.max(List.of(start.multipliedBy(4).dividedBy(3), transfer.multipliedBy(2)));
+  }
+
+  /** Outlasts the timeout of the procs, so that the error shows where an actor's start hangs. */
+  private static Duration derivedSpawnTimeout(Config root) {
+    Duration start = Settings.at(root, "mesh.proc").positiveDuration("start-actor-timeout");
+    return start.multipliedBy(6).dividedBy(5);
+  }
+
+  private static Duration derivedRenewal(Config root) {
+    return Settings.at(root, "mesh.system").positiveDuration("subscription-lease").dividedBy(4);
   }
 }

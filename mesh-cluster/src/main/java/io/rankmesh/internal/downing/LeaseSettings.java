@@ -2,6 +2,7 @@ package io.rankmesh.internal.downing;
 
 import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.host.FailureDetection;
 import io.rankmesh.protocol.settings.Settings;
 import java.time.Duration;
 
@@ -25,9 +26,7 @@ public record LeaseSettings(Duration duration, Duration grace, int majority) {
   public static LeaseSettings from(Config config) {
     boolean isVoter = config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM);
     return new LeaseSettings(
-        config
-            .getDuration("akka.cluster.failure-detector.acceptable-heartbeat-pause")
-            .plus(config.getDuration("akka.cluster.split-brain-resolver.stable-after")),
+        FailureDetection.from(config).removedAfter(),
         Settings.at(config, "mesh.host").positiveDuration("control-plane-grace"),
         isVoter ? config.getInt("mesh.control-plane-nodes") / 2 + 1 : 1);
   }

@@ -22,6 +22,7 @@ public final class Leases implements Extension, HostLease {
 
   private final ActorSystem<?> system;
   private final Cluster cluster;
+  private final LeaseSettings settings;
   private volatile State state = new State(false, System.nanoTime(), 1, List.of(), Set.of());
 
   /**
@@ -42,7 +43,7 @@ public final class Leases implements Extension, HostLease {
   private Leases(ActorSystem<?> system) {
     this.system = system;
     this.cluster = Cluster.get(system);
-    LeaseSettings settings = LeaseSettings.from(system.settings().config());
+    this.settings = LeaseSettings.from(system.settings().config());
     system.systemActorOf(
         LeaseAgent.create(settings, next -> state = next),
         LeaseAgent.NAME,
@@ -60,6 +61,11 @@ public final class Leases implements Extension, HostLease {
     return now.isUnlimited
         ? UNLIMITED
         : Duration.ofNanos(Math.max(0, now.expiryNs - System.nanoTime()));
+  }
+
+  @Override
+  public Duration renewalInterval() {
+    return settings.interval();
   }
 
   @Override

@@ -17,7 +17,6 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Leave;
 import akka.cluster.typed.Subscribe;
-import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
 import io.rankmesh.internal.code.CodeAgent;
@@ -37,9 +36,9 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.SteadyClock;
 import io.rankmesh.internal.process.OutputSink;
 import io.rankmesh.protocol.code.CodeMessage;
+import io.rankmesh.protocol.settings.UnknownSettings;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.Incarnation;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +79,9 @@ public final class MeshNode implements Extension {
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
     DowningCheck.warn(system);
+    if (!self.hasRole(MeshRoles.PROC)) { // its host has already warned
+      UnknownSettings.warn(system);
+    }
     if (self.hasRole(MeshRoles.SYSTEM) || self.hasRole(MeshRoles.HOST)) {
       Leases.get(system);
       system
@@ -196,7 +198,7 @@ public final class MeshNode implements Extension {
             codeAgent.narrow(),
             output(),
             HostSettings.from(system.settings().config()),
-            detection(system.settings().config()),
+            FailureDetection.from(system.settings().config()),
             Leases.get(system),
             ProcSettings.from(system.settings().config()),
             SteadyClock.start(),
@@ -205,14 +207,6 @@ public final class MeshNode implements Extension {
         HostAgent.create(setup), NodeActors.HOST_AGENT, ProcSettings.AGENT_DISPATCHER);
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "mesh-host-leave", this::leave);
-  }
-
-  /** Akka Cluster does not remove an unresponsive node before both durations have elapsed. */
-  private static FailureDetection detection(Config config) {
-    Config cluster = config.getConfig("akka.cluster");
-    Duration unreachable = cluster.getDuration("failure-detector.acceptable-heartbeat-pause");
-    Duration stable = cluster.getDuration("split-brain-resolver.stable-after");
-    return new FailureDetection(unreachable, unreachable.plus(stable));
   }
 
   private OutputSink output() {

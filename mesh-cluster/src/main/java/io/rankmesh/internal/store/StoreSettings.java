@@ -35,10 +35,10 @@ public record StoreSettings(
     String directory = in.text("directory");
     return new StoreSettings(
         directory.equals(OFF) ? Optional.empty() : Optional.of(Path.of(directory)),
-        in.positiveDuration("answer-timeout"),
-        in.positiveDuration("warning-interval"),
-        in.positiveDuration("gossip-interval"),
-        in.positiveDuration("ended-kept"),
-        in.integer("host-copies", 0, 100));
+        in.positiveDuration("advanced.reply-timeout"),
+        in.positiveDuration("advanced.warning-interval"),
+        in.positiveDuration("advanced.gossip-interval"),
+        in.positiveDuration("advanced.tombstone-retention"),
+        in.integer("advanced.host-copies", 0, 100));
   }
 }

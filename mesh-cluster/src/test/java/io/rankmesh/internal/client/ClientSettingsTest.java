@@ -19,15 +19,45 @@ class ClientSettingsTest {
     assertThat(settings.createWorldTimeout()).isEqualTo(Duration.ofSeconds(60));
     assertThat(settings.spawnTimeout()).isEqualTo(Duration.ofSeconds(30));
     assertThat(settings.castWidth()).isEqualTo(16);
+    assertThat(settings.subscriptionRenewal()).hasSeconds(5);
+  }
+
+  @Test
+  void derivedTimeoutsFollowTheSettingsThatTheyDependOn() {
+    ClientSettings settings =
+        ClientSettings.from(
+            parse(
+                """
+                mesh.host.proc-start-timeout = 3m
+                mesh.proc.start-actor-timeout = 50s
+                mesh.system.subscription-lease = 60s
+                """));
+
+    assertThat(settings.createWorldTimeout()).hasMinutes(4);
+    assertThat(settings.spawnTimeout()).hasSeconds(60);
+    assertThat(settings.subscriptionRenewal()).hasSeconds(15);
+  }
+
+  @Test
+  void worldCreationTimesOutEvenIfProcsMayTakeForever() {
+    Config unlimited = parse("mesh.host.proc-start-timeout = 0s");
+
+    assertThat(ClientSettings.from(unlimited).createWorldTimeout()).hasSeconds(60);
+  }
+
+  @Test
+  void anExplicitValueOverridesTheDerivedOne() {
+    assertThat(ClientSettings.from(with("create-world-timeout = 2s")).createWorldTimeout())
+        .hasSeconds(2);
   }
 
   @ParameterizedTest
   @DisplayName("SY-4: the error for an invalid value contains its path")
   @CsvSource({
     "create-world-timeout, 0s, must be longer than 0",
-    "spawn-timeout, 11d, must be at most 10 d",
+    "advanced.spawn-timeout, 11d, must be at most 10 d",
     "stop-timeout, -1s, must be 0 or longer",
-    "cast-width, 0, must be in 1..",
+    "advanced.cast-width, 0, must be in 1..",
     "max-restarts, 0, must be in 1..",
     "labels, red, labels"
   })
@@ -39,7 +69,11 @@ class ClientSettingsTest {
   }
 
   private static Config with(String settings) {
-    return ConfigFactory.parseString("mesh.client { " + settings + " }")
+    return parse("mesh.client { " + settings + " }");
+  }
+
+  private static Config parse(String settings) {
+    return ConfigFactory.parseString(settings)
         .withFallback(ConfigFactory.defaultReference())
         .resolve();
   }

@@ -47,7 +47,7 @@ class SilentControlPlaneTest {
           1,
           ConfigFactory.parseString(
                   """
-                  mesh.client.subscription-renewal = 50ms
+                  mesh.client.advanced.subscription-renewal = 50ms
                   mesh.client.control-plane-timeout = 20s
                   """)
               .withFallback(ConfigFactory.defaultApplication()));

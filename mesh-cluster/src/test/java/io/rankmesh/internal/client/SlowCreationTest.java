@@ -40,7 +40,8 @@ class SlowCreationTest {
 
   @AutoClose("shutdownTestKit")
   private static final ActorTestKit KIT =
-      SynchronousKits.create("mesh.client { control-plane-timeout = 10h, retry-interval = 10h }");
+      SynchronousKits.create(
+          "mesh.client { control-plane-timeout = 10h, advanced.retry-interval = 10h }");
 
   private static final ManualTime TIME = ManualTime.get(KIT.system());
 

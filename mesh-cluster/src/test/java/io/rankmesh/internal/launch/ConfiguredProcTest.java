@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 class ConfiguredProcTest {
   @Test
-  @DisplayName("PA-1, PA-2: with mesh.proc.join = off, a proc waits for Configure")
+  @DisplayName("PA-1, PA-2: with mesh.proc.advanced.join = off, a proc waits for Configure")
   void aProcWaitsForItsConfigure() {
     ActorSystem<Void> system =
         ActorSystem.create(
@@ -37,7 +37,7 @@ class ConfiguredProcTest {
             NodeConfig.detached()
                 .address("127.0.0.1", 0)
                 .over(
-                    ConfigFactory.parseString("mesh.proc.join = off")
+                    ConfigFactory.parseString("mesh.proc.advanced.join = off")
                         .withFallback(ConfigFactory.defaultApplication())));
     try {
       String address = system.address().toString();

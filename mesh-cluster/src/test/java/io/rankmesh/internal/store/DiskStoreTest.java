@@ -102,7 +102,11 @@ class DiskStoreTest {
     private static ActorSystem<Void> start(Path directory) {
       Config settings =
           ConfigFactory.parseMap(
-                  Map.of("mesh.store.directory", directory.toString(), "mesh.store.host-copies", 0))
+                  Map.of(
+                      "mesh.store.directory",
+                      directory.toString(),
+                      "mesh.store.advanced.host-copies",
+                      0))
               .withFallback(ConfigFactory.defaultApplication());
       Config config = NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).over(settings);
       return ActorSystem.create(Behaviors.empty(), NodeConfig.SYSTEM_NAME, config);

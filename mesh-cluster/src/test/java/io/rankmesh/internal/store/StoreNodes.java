@@ -37,8 +37,8 @@ final class StoreNodes implements AutoCloseable {
               """
           akka.cluster.downing-provider-class = ""
           akka.remote.artery.advanced.test-mode = on
-          mesh.store.answer-timeout = 500ms
-          mesh.store.host-copies = 0
+          mesh.store.advanced.reply-timeout = 500ms
+          mesh.store.advanced.host-copies = 0
           akka.cluster.role.mesh-system.min-nr-of-members = 1
           """)
           .withFallback(ConfigFactory.defaultApplication());

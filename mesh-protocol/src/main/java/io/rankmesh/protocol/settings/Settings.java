@@ -50,6 +50,11 @@ public final class Settings {
     return limited(key);
   }
 
+  /** Returns a {@linkplain #positiveDuration positive duration}, or {@code derived} for "auto". */
+  public Duration positiveDurationOrAuto(String key, Duration derived) {
+    return text(key).equals("auto") ? Timeouts.limited(derived) : positiveDuration(key);
+  }
+
   private Duration limited(String key) {
     return checked(
         key, section::getDuration, value -> Timeouts.limited(value).equals(value), "at most 10 d");

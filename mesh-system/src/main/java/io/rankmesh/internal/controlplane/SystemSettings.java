@@ -33,17 +33,17 @@ public record SystemSettings(
     Settings in = Settings.at(root, "mesh.system");
     return new SystemSettings(
         new Limits(
-            in.positiveDuration("stop-grace"),
-            in.duration("stop-margin"),
+            in.positiveDuration("advanced.stop-grace"),
+            in.duration("advanced.stop-margin"),
             in.positiveDuration("world-eviction-timeout"),
-            in.duration("proc-stop-timeout"),
-            in.positiveDuration("retry-interval"),
+            in.duration("advanced.proc-stop-timeout"),
+            in.positiveDuration("advanced.retry-interval"),
             in.integer("max-processes-per-host", 1, 100_000),
-            in.positiveDuration("ended-world-retention")),
-        in.positiveDuration("greeting-interval"),
-        in.positiveDuration("spawn-answer-timeout"),
+            in.positiveDuration("completed-world-retention")),
+        in.positiveDuration("advanced.greeting-interval"),
+        in.positiveDuration("advanced.spawn-retry-interval"),
         in.positiveDuration("subscription-lease"),
-        in.positiveDuration("restore-time"),
-        in.integer("max-waiting-requests", 1, Integer.MAX_VALUE));
+        in.positiveDuration("advanced.restore-time"),
+        in.integer("advanced.max-waiting-requests", 1, Integer.MAX_VALUE));
   }
 }

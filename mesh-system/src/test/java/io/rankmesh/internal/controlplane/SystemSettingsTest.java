@@ -38,23 +38,23 @@ class SystemSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "stop-grace, -1s",
-    "stop-grace, 0s",
-    "stop-grace, soon",
-    "stop-margin, -1ms",
-    "stop-margin, 5 apples",
+    "advanced.stop-grace, -1s",
+    "advanced.stop-grace, 0s",
+    "advanced.stop-grace, soon",
+    "advanced.stop-margin, -1ms",
+    "advanced.stop-margin, 5 apples",
     "world-eviction-timeout, 0s",
-    "proc-stop-timeout, -1s",
-    "spawn-answer-timeout, 0s",
+    "advanced.proc-stop-timeout, -1s",
+    "advanced.spawn-retry-interval, 0s",
     "subscription-lease, 0s",
-    "restore-time, 0s",
-    "ended-world-retention, 0s",
-    "retry-interval, 0s",
-    "max-waiting-requests, 0",
+    "advanced.restore-time, 0s",
+    "completed-world-retention, 0s",
+    "advanced.retry-interval, 0s",
+    "advanced.max-waiting-requests, 0",
     "max-processes-per-host, 0",
-    "greeting-interval, 0s",
-    "greeting-interval, -5s",
-    "greeting-interval, []"
+    "advanced.greeting-interval, 0s",
+    "advanced.greeting-interval, -5s",
+    "advanced.greeting-interval, []"
   })
   @DisplayName("SY-4: the error for an invalid value contains its path")
   void aBadValueNamesItsPath(String key, String value) {
@@ -78,7 +78,7 @@ class SystemSettingsTest {
   @DisplayName("SY-4: a stop-margin of 0 is allowed")
   void aMarginOfNothingIsAllowed() {
     Config config =
-        ConfigFactory.parseString("mesh.system.stop-margin = 0s").withFallback(REFERENCE);
+        ConfigFactory.parseString("mesh.system.advanced.stop-margin = 0s").withFallback(REFERENCE);
 
     assertThat(SystemSettings.from(config).limits().stopMargin()).isZero();
   }

@@ -35,7 +35,7 @@ class BlockedActorsTest {
         TestKits.create(
             ConfigFactory.parseString(
                     "mesh.proc.default-actor-dispatcher.elastic-executor {threads-min = 2,"
-                        + " threads-max = 2, held-after = 20ms}")
+                        + " threads-max = 2, blocked-after = 20ms}")
                 .withFallback(TestProc.config()));
   }
 

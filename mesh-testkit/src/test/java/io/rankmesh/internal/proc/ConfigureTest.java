@@ -168,7 +168,7 @@ class ConfigureTest {
     assertThat(overflow.reason())
         .isEqualTo(
             new UndeliverableReason.Overflow(
-                "2 messages are waiting for addresses (mesh.proc.outgoing-queue)"));
+                "2 messages are waiting for addresses (mesh.proc.advanced.outgoing-queue)"));
     assertThat(text(((ReturnedMessage) overflow).envelope().payload())).isEqualTo("3");
     returned.expectNoMessage(Duration.ZERO);
   }

@@ -77,7 +77,7 @@ class LeaseExpiryTest {
   @DisplayName("PA-12: with orphan-timeout = 0, actors outlive their lease")
   void leasesCanBeIgnored() {
     proc.close();
-    proc = new TestProc(kit, "mesh.proc.orphan-timeout = 0s");
+    proc = new TestProc(kit, "mesh.proc.advanced.orphan-timeout = 0s");
     leasedWorker("trainer", SECOND);
 
     proc.timePasses(Duration.ofHours(1));

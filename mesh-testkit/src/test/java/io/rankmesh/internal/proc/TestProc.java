@@ -63,7 +63,7 @@ final class TestProc implements AutoCloseable {
   }
 
   TestProc(ActorTestKit kit, ProcMode mode) {
-    this(kit, "mesh.proc.join = " + (mode == ProcMode.JOINING));
+    this(kit, "mesh.proc.advanced.join = " + (mode == ProcMode.JOINING));
   }
 
   TestProc(ActorTestKit kit, String settings, ActorType<?, ?>... types) {
@@ -85,7 +85,7 @@ final class TestProc implements AutoCloseable {
             ConfigFactory.parseString(
                 """
                 mesh.proc.default-actor-dispatcher.elastic-executor.threads-min = 8
-                mesh.proc { join-interval-max = 1s, outgoing-queue = 2, terminated-retention = 2 }
+                mesh.proc.advanced { join-interval-max = 1s, outgoing-queue = 2, terminated-retention = 2 }
                 mesh.host.labels.role = test
                 mesh.link.delivery-timeout = 1h
                 """));

@@ -39,7 +39,7 @@ public record LinkSettings(
   public LinkSettings {
     if (delivery < 2 * fence(lease)) {
       throw new IllegalArgumentException(
-          "mesh.link.delivery-timeout must be at least %s ms, 2.4 times mesh.link.lease, was %s ms"
+          "mesh.link.delivery-timeout must be at least %s ms, 2.4 times mesh.link.advanced.lease, was %s ms"
               .formatted(
                   Duration.ofNanos(2 * fence(lease)).toMillis(),
                   Duration.ofNanos(delivery).toMillis()));
@@ -57,16 +57,16 @@ public record LinkSettings(
     int messageBytes = arteryFrame - ENVELOPE_BYTES;
     return new LinkSettings(
         in.positiveDuration("delivery-timeout").toNanos(),
-        in.positiveDuration("lease").toNanos(),
-        in.integer("queue", 1, 1_000_000),
-        in.bytes("queue-bytes", 1024, Long.MAX_VALUE),
-        in.integer("destination-queue", 1, 1_000_000),
-        in.integer("in-flight", 1, 1_000_000),
-        (int) Math.min(messageBytes / 2, in.bytes("frame-bytes", 1024, Integer.MAX_VALUE)),
+        in.positiveDuration("advanced.lease").toNanos(),
+        in.integer("advanced.queue", 1, 1_000_000),
+        in.bytes("advanced.queue-bytes", 1024, Long.MAX_VALUE),
+        in.integer("advanced.destination-queue", 1, 1_000_000),
+        in.integer("advanced.in-flight", 1, 1_000_000),
+        (int) Math.min(messageBytes / 2, in.bytes("advanced.frame-bytes", 1024, Integer.MAX_VALUE)),
         messageBytes,
-        in.integer("ack-every", 1, 1_000_000),
-        in.positiveDuration("ack-delay").toNanos(),
-        in.positiveDuration("resend-after").toNanos());
+        in.integer("advanced.ack-every", 1, 1_000_000),
+        in.positiveDuration("advanced.ack-delay").toNanos(),
+        in.positiveDuration("advanced.retransmit-after").toNanos());
   }
 
   private static long fence(long lease) {

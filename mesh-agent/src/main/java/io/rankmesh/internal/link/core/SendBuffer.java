@@ -66,10 +66,12 @@ final class SendBuffer {
   /** Adds a message, or returns the limit that it would exceed. */
   Optional<Overflow> add(Outgoing message) {
     if (queued.size() + inFlight.size() >= limits.queued()) {
-      return overflow(limits.queued() + " messages are queued, the limit of mesh.link.queue");
+      return overflow(
+          limits.queued() + " messages are queued, the limit of mesh.link.advanced.queue");
     }
     if (bytes + message.size() > limits.bytes()) {
-      return overflow(limits.bytes() + " bytes are queued, the limit of mesh.link.queue-bytes");
+      return overflow(
+          limits.bytes() + " bytes are queued, the limit of mesh.link.advanced.queue-bytes");
     }
     Destination destination = destinations.find(message.target());
     if (destination == null) {
@@ -81,12 +83,12 @@ final class SendBuffer {
     if (message.target().isOfNode() && destination.waiting.size() >= limits.queued()) {
       return overflow(
           limits.queued()
-              + " casts are queued for members of the mesh, the limit of mesh.link.queue");
+              + " casts are queued for members of the mesh, the limit of mesh.link.advanced.queue");
     }
     if (!message.target().isOfNode() && destination.open() >= limits.perDestination()) {
       return overflow(
           limits.perDestination()
-              + " messages to the actor are queued, the limit of mesh.link.destination-queue");
+              + " messages to the actor are queued, the limit of mesh.link.advanced.destination-queue");
     }
     put(message, destination);
     return Optional.empty();

@@ -50,7 +50,8 @@ public final class Outbox {
   public Optional<Overflow> hold(MessageEnvelope envelope, long now) {
     if (size == limit) {
       return Optional.of(
-          new Overflow(limit + " messages are waiting for addresses (mesh.proc.outgoing-queue)"));
+          new Overflow(
+              limit + " messages are waiting for addresses (mesh.proc.advanced.outgoing-queue)"));
     }
     size++;
     ProcId to = envelope.destination().owner().owner();

@@ -28,7 +28,7 @@ public final class ElasticExecutor extends ExecutorServiceConfigurator {
         new ElasticPool.Size(
             Math.max(min, Math.min(max, width)),
             in.integer("extra-threads-max", 0, 100_000),
-            in.positiveDuration("held-after"));
+            in.positiveDuration("blocked-after"));
     this.threads = prerequisites.threadFactory();
   }
 

@@ -55,7 +55,7 @@ class SenderTest {
     }
     assertThat(returned()).containsExactly(11);
     assertThat(link.returned.get(0).why())
-        .isEqualTo(new Overflow("10 messages are queued, the limit of mesh.link.queue"));
+        .isEqualTo(new Overflow("10 messages are queued, the limit of mesh.link.advanced.queue"));
   }
 
   @Test
@@ -66,7 +66,8 @@ class SenderTest {
     link.sender.post(TestLink.message(2, 1, 401, link.now), link.now);
     assertThat(returned()).containsExactly(2);
     assertThat(link.returned.get(0).why())
-        .isEqualTo(new Overflow("1000 bytes are queued, the limit of mesh.link.queue-bytes"));
+        .isEqualTo(
+            new Overflow("1000 bytes are queued, the limit of mesh.link.advanced.queue-bytes"));
 
     link.exchange();
     link.sender.post(TestLink.message(3, 1, 401, link.now), link.now);
@@ -94,7 +95,7 @@ class SenderTest {
     assertThat(link.returned.get(0).why())
         .isEqualTo(
             new Overflow(
-                "8 messages to the actor are queued, the limit of mesh.link.destination-queue"));
+                "8 messages to the actor are queued, the limit of mesh.link.advanced.destination-queue"));
     begin(2, 1);
     begin(1, 1);
     link.exchange();

@@ -66,7 +66,9 @@ class OutboxTest {
     }
 
     assertThat(outbox.hold(to(KNOWN, 3), 0))
-        .contains(new Overflow("3 messages are waiting for addresses (mesh.proc.outgoing-queue)"));
+        .contains(
+            new Overflow(
+                "3 messages are waiting for addresses (mesh.proc.advanced.outgoing-queue)"));
 
     assertThat(outbox.take(UNKNOWN)).hasSize(3);
     assertThat(outbox.hold(to(KNOWN, 4), 0)).isEmpty();
