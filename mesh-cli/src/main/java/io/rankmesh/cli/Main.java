@@ -41,6 +41,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     name = "mesh",
     description = "Ranked worlds of processes for Akka.",
     scope = ScopeType.INHERIT,
+    abbreviateSynopsis = true,
     mixinStandardHelpOptions = true,
     versionProvider = Main.Versions.class,
     subcommands = {
@@ -70,11 +71,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:The command succeeded.",
-      "1:The command failed. The cause is on stderr.",
+      "1:The command failed; stderr has the cause.",
       "2:The command line is invalid."
     })
 public final class Main {
-  /** The commands in the order of the help. */
+  /** The commands, in the order in which the help lists them. */
   private static final List<Group> GROUPS =
       List.of(
           new Group("Write and run a program", "new", "run", "demo"),
@@ -105,7 +106,7 @@ public final class Main {
     System.exit(run(args));
   }
 
-  /** Ends the JVM although Akka's threads are running. */
+  /** Exits the JVM, which Akka's threads would otherwise keep alive. */
   private static void onError(Thread main, Throwable error) {
     error.printStackTrace();
     System.exit(ExitCode.SOFTWARE);
@@ -113,14 +114,15 @@ public final class Main {
 
   /** Returns the command with its subcommands. */
   static CommandLine line() {
-    return Arguments.register(new CommandLine(new Main()));
+    CommandLine line = Arguments.register(new CommandLine(new Main()));
+    line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Main::commands);
+    line.getSubcommands().get("run").setStopAtPositional(true); // the program's own options follow
+    return line;
   }
 
   static int run(String... args) {
     CommandLine line = line();
-    line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Main::commands);
-    line.getSubcommands().get("run").setStopAtPositional(true); // the program's own options follow
     line.setParameterExceptionHandler((invalid, arguments) -> explain(invalid));
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {

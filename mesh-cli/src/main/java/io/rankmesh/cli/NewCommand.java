@@ -17,7 +17,11 @@ import picocli.CommandLine.Spec;
 /** {@code mesh new}. */
 @Command(
     name = "new",
-    description = "Creates a Maven project with an actor, a program that uses it, and a test.")
+    description = "Creates a Maven project with an actor, a program that uses it, and a test.",
+    footer =
+        "%nThe project depends on the Rankmesh libraries. In a checkout, ./mesh installs"
+            + " them in the local Maven repository. A distribution does not: run `mvn install"
+            + " -DskipTests` in a checkout first, or use a repository that has them.")
 final class NewCommand implements Callable<Integer> {
   private static final List<String> FILES =
       List.of(
@@ -29,7 +33,9 @@ final class NewCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "DIRECTORY", description = "The new project, such as my-app.")
+  @Parameters(
+      paramLabel = "DIRECTORY",
+      description = "Directory of the new project, such as my-app.")
   private Path directory;
 
   @Override
@@ -37,10 +43,10 @@ final class NewCommand implements Callable<Integer> {
     String name = directory.toAbsolutePath().normalize().getFileName().toString();
     if (!name.matches("[A-Za-z][A-Za-z0-9-]*")) {
       throw new ParameterException(
-          spec.commandLine(), "The name of the project must look like my-app, was " + name);
+          spec.commandLine(), "The project name must look like my-app, was " + name);
     }
     if (Files.exists(directory)) {
-      throw new IllegalArgumentException(directory + " exists already");
+      throw new IllegalArgumentException(directory + " already exists");
     }
     for (String file : FILES) {
       Path target = directory.resolve(file);

@@ -173,8 +173,8 @@ class MainTest {
         "actor stop w | Missing required parameter: 'NAME'",
         "actor stop w a --timeout 0s | Invalid value for option '--timeout': must be more",
         "actor status w a b | Unmatched argument",
-        "logs | Missing required parameter: 'WORLD[SLICE]'",
-        "logs w[x] | Invalid value for positional parameter at index 0 (WORLD[SLICE]): \"w[x]\"",
+        "logs | Missing required parameter: 'WORLD'",
+        "logs w[x] | Invalid value for positional parameter at index 0 (WORLD): \"w[x]\"",
         "logs w[0] --lines 0 | Invalid value for option '--lines': must be at least 1",
         "shutdown now | Unmatched argument"
       })

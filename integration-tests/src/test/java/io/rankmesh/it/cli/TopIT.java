@@ -126,7 +126,7 @@ class TopIT {
     try (Terminal top = new Terminal("top", "--seed", seed)) {
       top.await("there are no worlds");
       first.close();
-      top.await("NO ANSWER since ");
+      top.await("NO REPLY since ");
       try (Program second = Program.mesh(system)) {
         RunningMesh.addressOf("system", second);
         top.await("there are no worlds; 0 hosts");

@@ -50,8 +50,7 @@ class NodeIT {
 
       assertThat(watch.awaitExit()).isZero();
       assertThat(watch.stderr().lines())
-          .containsExactly(
-              "mesh watch: the mesh no longer answers; it has ended or can't be reached");
+          .containsExactly("mesh watch: the mesh has stopped or is unreachable");
     }
   }
 

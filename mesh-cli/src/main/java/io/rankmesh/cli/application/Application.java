@@ -14,9 +14,9 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * A program of a user.
+ * A user's Java application.
  *
- * @param classPath jars and directories, without libraries that the mesh has itself
+ * @param classPath jars and directories, without the libraries that the mesh provides
  * @param mainClass binary name of the class with the main method
  */
 public record Application(List<Path> classPath, String mainClass) {
@@ -31,7 +31,8 @@ public record Application(List<Path> classPath, String mainClass) {
   private static final String COLOR = "\u001b\\[[\\d;]*m";
 
   /**
-   * Returns the program of a jar, a directory with classes, or a Maven project, which is compiled.
+   * Loads the application from a jar, a directory of classes, or a Maven project, which it
+   * compiles.
    *
    * @param mainClass the class to run, if the program has several main methods
    * @throws IllegalArgumentException if the program can't be run; the message gives the reason
@@ -50,8 +51,8 @@ public record Application(List<Path> classPath, String mainClass) {
       return of(List.of(program), mainClass);
     }
     try (ApplicationJar jar = open(path)) {
-      Optional<String> ofJar = jar.mainClass();
-      return of(List.copyOf(jar.classPath()), mainClass.isPresent() ? mainClass : ofJar);
+      Optional<String> declared = jar.mainClass();
+      return of(List.copyOf(jar.classPath()), mainClass.isPresent() ? mainClass : declared);
     }
   }
 
@@ -68,12 +69,12 @@ public record Application(List<Path> classPath, String mainClass) {
    */
   private static Application of(List<Path> classPath, Optional<String> mainClass)
       throws IOException {
-    List<Path> own = classPath.stream().filter(file -> !isOfMesh(file)).toList();
+    List<Path> own = classPath.stream().filter(file -> !isProvided(file)).toList();
     return new Application(
         own, mainClass.isPresent() ? mainClass.get() : findMainClass(own.get(0), own));
   }
 
-  /** Compiles a Maven project, and returns the libraries that it needs to run. */
+  /** Compiles a Maven project, and returns its runtime dependencies. */
   private static List<Path> compile(Path project) throws IOException {
     System.err.println("mesh run: compiling " + project);
     Path result = Files.createTempFile("mesh-run", ".classpath");
@@ -108,7 +109,7 @@ public record Application(List<Path> classPath, String mainClass) {
     }
   }
 
-  private static boolean isOfMesh(Path library) {
+  private static boolean isProvided(Path library) {
     Path mesh = Path.of(System.getProperty("java.class.path").split(File.pathSeparator)[0]);
     return Files.exists(mesh.resolveSibling("lib").resolve(library.getFileName()));
   }

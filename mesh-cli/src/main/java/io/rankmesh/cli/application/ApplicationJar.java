@@ -29,10 +29,7 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/**
- * A jar of an application. Its manifest may refer to other jars, and an executable jar of Spring
- * Boot contains them.
- */
+/** An application's jar. Its manifest may refer to other jars; a Spring Boot jar contains them. */
 final class ApplicationJar implements AutoCloseable {
   private static final String BOOT_CLASSES = "BOOT-INF/classes/";
   private static final String BOOT_LIBRARIES = "BOOT-INF/lib/";
@@ -42,16 +39,16 @@ final class ApplicationJar implements AutoCloseable {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
   /** How long unpacked files are kept after their last use. */
-  private static final Duration KEPT = Duration.ofDays(30);
+  private static final Duration RETENTION = Duration.ofDays(30);
 
-  /** The shared lock of the unpacked files, until this JVM ends. */
+  /** A shared lock on the unpacked files, held until this JVM exits. */
   private static Optional<FileChannel> inUse = Optional.empty();
 
   private final Path file;
   private final JarFile jar;
 
   /**
-   * @throws IllegalArgumentException if the file is no jar
+   * @throws IllegalArgumentException if the file is not a jar
    */
   ApplicationJar(Path file) {
     this.file = file;
@@ -100,8 +97,8 @@ final class ApplicationJar implements AutoCloseable {
 
   /** Returns the main class that the manifest names. */
   Optional<String> mainClass() throws IOException {
-    Optional<String> ofBoot = attribute(BOOT_MAIN_CLASS);
-    return ofBoot.isPresent() ? ofBoot : attribute(Attributes.Name.MAIN_CLASS);
+    Optional<String> bootClass = attribute(BOOT_MAIN_CLASS);
+    return bootClass.isPresent() ? bootClass : attribute(Attributes.Name.MAIN_CLASS);
   }
 
   private Optional<String> attribute(Attributes.Name name) throws IOException {
@@ -116,7 +113,7 @@ final class ApplicationJar implements AutoCloseable {
         .toList();
   }
 
-  /** Copies the classes to a jar of their own. */
+  /** Copies the classes to a separate jar. */
   private Path unpackClasses(List<JarEntry> classes) throws IOException {
     CRC32 content = new CRC32();
     for (JarEntry entry : classes) {
@@ -147,7 +144,7 @@ final class ApplicationJar implements AutoCloseable {
   }
 
   /**
-   * Returns a file in the user's cache, which is written unless it exists. The script {@code mesh}
+   * Returns a file in the user's cache, writing it first if it is missing. The script {@code mesh}
    * has checked that the cache is private.
    */
   private static Path unpack(String version, String name, Content content) throws IOException {
@@ -171,8 +168,8 @@ final class ApplicationJar implements AutoCloseable {
   }
 
   /**
-   * Prevents that other programs delete unpacked files until this one ends. The first program that
-   * uses them, while no other does, deletes old ones.
+   * Prevents other processes from deleting unpacked files until this one exits. Deletes stale files
+   * first if no other process holds the lock.
    */
   private static synchronized void use(Path unpacked) throws IOException {
     if (inUse.isEmpty()) {
@@ -184,8 +181,8 @@ final class ApplicationJar implements AutoCloseable {
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
       inUse = Optional.of(lock);
-      try (FileLock alone = lock.tryLock()) {
-        if (alone != null) {
+      try (FileLock exclusive = lock.tryLock()) {
+        if (exclusive != null) {
           deleteOld(unpacked);
         }
       }
@@ -193,9 +190,9 @@ final class ApplicationJar implements AutoCloseable {
     }
   }
 
-  /** Deletes the files that were not used for some time. */
+  /** Deletes the files that have not been used recently. */
   static void deleteOld(Path unpacked) throws IOException {
-    Instant oldest = Instant.now().minus(KEPT);
+    Instant oldest = Instant.now().minus(RETENTION);
     try (Stream<Path> files = Files.walk(unpacked, 2)) {
       for (Path file : files.filter(path -> path.toString().matches(".*\\.(jar|part)")).toList()) {
         if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The class path of an application, as text with the separators of the platform. */
+/** Parses, formats and extends class paths. */
 public final class ClassPath {
   private static final String PROPERTY = "java.class.path";
   private static final String ALL_JARS = "*";
@@ -23,7 +23,7 @@ public final class ClassPath {
   private ClassPath() {}
 
   /**
-   * Returns the files of class paths.
+   * Expands class paths to their files.
    *
    * @param texts class paths; {@code lib/*} stands for all jars in {@code lib}
    * @throws IllegalArgumentException if a file does not exist
@@ -64,8 +64,8 @@ public final class ClassPath {
   }
 
   /**
-   * Adds files to the class path of this JVM and of the JVMs that it starts. Classes of this
-   * program have priority.
+   * Adds files to the class path of this JVM and of the JVMs that it starts. The mesh's own classes
+   * take precedence.
    */
   public static void add(List<Path> files) {
     if (files.isEmpty()) {
@@ -106,7 +106,7 @@ public final class ClassPath {
     return new URLClassLoader(urls, ClassPath.class.getClassLoader());
   }
 
-  /** Returns the class path of this program, with more files at its end. */
+  /** Returns the class path of this program, with the files appended. */
   public static String with(List<Path> files) {
     String own = System.getProperty(PROPERTY);
     return files.isEmpty() ? own : own + File.pathSeparator + join(files);

@@ -4,11 +4,11 @@ import io.rankmesh.EventSubscription;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Waits for results of the mesh in the main thread of a program. */
+/** Blocks a command's main thread until an asynchronous result is available. */
 public final class Await {
   private Await() {}
 
-  /** Returns the value of the stage, or throws its exception without a wrapper. */
+  /** Returns the value of the stage, or throws its unwrapped exception. */
   public static <T> T value(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().join();

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class Connection implements AutoCloseable {
   private static final int CONNECT_TIMEOUT_MS = 1000;
 
-  /** Maximum time to terminate. Akka would wait for connections that are never answered. */
+  /** Maximum time to terminate. Akka would wait for connections that are never accepted. */
   private static final long TERMINATE_MS = 1000;
 
   private static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
@@ -54,7 +54,7 @@ public final class Connection implements AutoCloseable {
     this.source = config.getString(NodeOptions.DISCOVERY);
     if (source.equals(NodeOptions.OFF)) {
       this.seeds = config.getStringList("akka.cluster.seed-nodes");
-      requireListening(); // before the ActorSystem, which needs longer to start
+      requireListening(); // before the ActorSystem, which is slow to start
       this.system = start(config);
     } else {
       this.system = start(config);
@@ -93,7 +93,7 @@ public final class Connection implements AutoCloseable {
   /**
    * Attaches to the mesh.
    *
-   * @throws MeshException if no node answers; the message has the reason
+   * @throws MeshException if no node replies; the message gives the reason
    */
   public Mesh attach() {
     return Await.value(Mesh.attach(system, seeds));

@@ -32,7 +32,7 @@ public abstract class MeshCommand implements Callable<Integer> {
   @Spec protected CommandSpec spec;
   @Mixin private NodeOptions options;
 
-  @Option(names = "--json", description = "Print the result as JSON to stdout.")
+  @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
   @Override
@@ -55,11 +55,11 @@ public abstract class MeshCommand implements Callable<Integer> {
     while (parsed.hasSubcommand()) {
       parsed = parsed.subcommand();
     }
-    MeshCommand chosen = (MeshCommand) parsed.commandSpec().userObject();
+    MeshCommand other = (MeshCommand) parsed.commandSpec().userObject();
     try {
-      return chosen.run(connection);
+      return other.run(connection);
     } catch (RuntimeException e) {
-      chosen.log(chosen.spec.qualifiedName() + ": " + e.getMessage());
+      other.log(other.spec.qualifiedName() + ": " + e.getMessage());
       return ExitCode.SOFTWARE;
     }
   }
@@ -70,7 +70,7 @@ public abstract class MeshCommand implements Callable<Integer> {
    */
   final Config settings() {
     Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
-    // The end of the mesh is detected after six intervals, which must outlast a take-over.
+    // The mesh counts as lost after six intervals, which must outlast a takeover.
     defaults.put("mesh.client.advanced.subscription-renewal", "3s");
     Config anyPort = ConfigFactory.parseMap(Map.of(NodeOptions.PORT, 0));
     return options.load(NodeConfig.detached(), anyPort, defaults);

@@ -14,25 +14,25 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Prints the output of ranks, with the rank in front of each line. Equal lines of several ranks are
- * printed once: {@code train[0-7] | text}.
+ * Prints the output of ranks, each line prefixed with its rank. Identical lines from several ranks
+ * are printed once: {@code train[0-7] | text}.
  *
- * <p>Each line waits 100 to 200 ms for equal lines. The lines of one rank keep their order.
- * Thread-safe.
+ * <p>Each line is buffered for 100 to 200 ms to collect identical ones. The lines of one rank keep
+ * their order. Thread-safe.
  */
 public final class RankOutput implements AutoCloseable {
   private static final long DELAY_MS = 100;
-  private static final int MAX_WAITING = 1000;
+  private static final int MAX_BUFFERED = 1000;
 
-  /** Longer names of ranks are not aligned. */
+  /** Longer prefixes are not aligned. */
   private static final int MAX_WIDTH = 24;
 
-  private final Executor later;
+  private final Executor delayed;
   private final boolean isAligned;
-  private final Deque<Line> waiting = new ArrayDeque<>();
-  private final CompletableFuture<Done> unread = new CompletableFuture<>();
-  private boolean isPlanned;
-  private int width; // of the names, if they are aligned
+  private final Deque<Line> buffered = new ArrayDeque<>();
+  private final CompletableFuture<Done> pipeBroken = new CompletableFuture<>();
+  private boolean isScheduled;
+  private int width; // of the prefixes, if they are aligned
 
   /** A line that has not been printed, and the ranks that have written it. */
   private record Line(WorldId world, BitSet ranks, PrintStream stream, String text) {
@@ -50,23 +50,23 @@ public final class RankOutput implements AutoCloseable {
   }
 
   /**
-   * @param isAligned whether the lines are aligned: a column for people, not for programs
+   * @param isAligned whether to pad the prefixes to one width, for human readers
    */
   public RankOutput(boolean isAligned) {
     this(CompletableFuture.delayedExecutor(DELAY_MS, TimeUnit.MILLISECONDS), isAligned);
   }
 
   /**
-   * @param later runs a task after the time that a line waits for equal lines
+   * @param later runs a task after the buffering delay
    */
-  RankOutput(Executor later, boolean isAligned) {
-    this.later = later;
+  RankOutput(Executor delayed, boolean isAligned) {
+    this.delayed = delayed;
     this.isAligned = isAligned;
   }
 
   public synchronized void add(ProcId proc, PrintStream stream, String text) {
     Line equal = null;
-    for (Iterator<Line> lines = waiting.descendingIterator(); lines.hasNext(); ) {
+    for (Iterator<Line> lines = buffered.descendingIterator(); lines.hasNext(); ) {
       Line line = lines.next();
       if (line.isFrom(proc)) {
         break;
@@ -75,52 +75,52 @@ public final class RankOutput implements AutoCloseable {
     }
     if (equal == null) {
       equal = new Line(proc.world(), new BitSet(), stream, text);
-      waiting.add(equal);
+      buffered.add(equal);
     }
     equal.ranks().set(proc.rank().value());
-    if (waiting.size() > MAX_WAITING) {
-      print(MAX_WAITING / 2);
+    if (buffered.size() > MAX_BUFFERED) {
+      print(MAX_BUFFERED / 2);
     }
-    plan();
+    scheduleFlush();
   }
 
-  /** Plans to print the lines that are waiting now. One task serves all of them. */
-  private void plan() {
-    if (!isPlanned && !waiting.isEmpty()) {
-      isPlanned = true;
-      Line last = waiting.getLast();
-      later.execute(() -> printUntil(last));
+  /** Schedules one task that prints all lines buffered so far. */
+  private void scheduleFlush() {
+    if (!isScheduled && !buffered.isEmpty()) {
+      isScheduled = true;
+      Line last = buffered.getLast();
+      delayed.execute(() -> printUntil(last));
     }
   }
 
   private synchronized void printUntil(Line last) {
-    isPlanned = false;
+    isScheduled = false;
     int lines = 0;
-    for (Line line : waiting) {
+    for (Line line : buffered) {
       lines++;
       if (line == last) {
         print(lines);
         break;
       }
     }
-    plan();
+    scheduleFlush();
   }
 
-  /** Prints the oldest lines, those to the same stream at once. */
+  /** Prints the oldest lines, with one write for consecutive lines to the same stream. */
   private void print(int lines) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < lines; i++) {
-      Line line = waiting.remove();
+      Line line = buffered.remove();
       String ranks = line.world() + "[" + RankSet.of(line.ranks().stream()) + "]";
       if (isAligned && ranks.length() <= MAX_WIDTH) {
         width = Math.max(width, ranks.length());
       }
       text.append(ranks).append(" ".repeat(Math.max(0, width - ranks.length())));
       text.append(" | ").append(line.text()).append(System.lineSeparator());
-      if (i + 1 == lines || waiting.element().stream() != line.stream()) {
+      if (i + 1 == lines || buffered.element().stream() != line.stream()) {
         line.stream().print(text);
         if (line.stream().checkError()) {
-          unread.complete(Done.getInstance());
+          pipeBroken.complete(Done.getInstance());
         }
         text.setLength(0);
       }
@@ -128,13 +128,13 @@ public final class RankOutput implements AutoCloseable {
   }
 
   /** Completes when lines can't be written, for example after {@code | head -n 1}. */
-  public CompletableFuture<Done> whenUnread() {
-    return unread;
+  public CompletableFuture<Done> whenPipeBroken() {
+    return pipeBroken;
   }
 
-  /** Prints the lines that are still waiting. */
+  /** Prints all buffered lines. */
   public synchronized void flush() {
-    print(waiting.size());
+    print(buffered.size());
   }
 
   @Override

@@ -25,16 +25,16 @@ import java.util.concurrent.TimeUnit;
  * lines of each proc.
  */
 public final class WorldOutput implements AutoCloseable {
-  /** The output of a rank arrives late if its host is busy, and is not skipped. */
-  public static final Config PATIENT =
+  /** Waits for the output of a busy host instead of skipping it. */
+  public static final Config LONG_TIMEOUTS =
       ConfigFactory.parseString("mesh.client { attach-timeout = 30s, inspect-timeout = 1m }");
 
   private final Mesh mesh;
   private final Duration stopMargin;
   private final RankOutput output;
   private final Printer printer;
-  private final Set<CompletableFuture<Done>> unread = ConcurrentHashMap.newKeySet();
-  private final Map<ProcId, Long> next = new ConcurrentHashMap<>(); // numbers of lines
+  private final Set<CompletableFuture<Done>> streams = ConcurrentHashMap.newKeySet();
+  private final Map<ProcId, Long> next = new ConcurrentHashMap<>(); // next expected line number
   private Optional<EventSubscription> events = Optional.empty();
   private volatile boolean isMissing;
 
@@ -59,7 +59,7 @@ public final class WorldOutput implements AutoCloseable {
     this.printer = printer;
   }
 
-  /** Begins to print the output of these worlds, including those that are created later. */
+  /** Starts printing the output of these worlds, including those that are created later. */
   public void print(SnapshotFilter filter) {
     events = Optional.of(Await.value(mesh.events(filter, this::onEvent)));
   }
@@ -69,24 +69,24 @@ public final class WorldOutput implements AutoCloseable {
    */
   public void onEvent(WorldEvent event) {
     if (event instanceof WorldEvent.Current current) {
-      current.snapshot().worlds().stream().map(WorldSnapshot::world).forEach(this::begin);
+      current.snapshot().worlds().stream().map(WorldSnapshot::world).forEach(this::follow);
     } else if (event instanceof WorldEvent.Created created) {
-      begin(created.world());
+      follow(created.world());
     }
   }
 
-  private void begin(WorldId world) {
-    CompletableFuture<Done> end =
+  private void follow(WorldId world) {
+    CompletableFuture<Done> stream =
         print(SliceName.all(world), 0, true).thenCompose(EventSubscription::whenTerminated);
-    unread.add(end);
-    end.exceptionally(this::explain).thenRun(() -> unread.remove(end));
+    streams.add(stream);
+    stream.exceptionally(this::report).thenRun(() -> streams.remove(stream));
   }
 
   /**
-   * Begins to print the output of some ranks of a world.
+   * Starts printing the output of some ranks of a world.
    *
-   * @param lastLines number of lines of each rank to begin with; 0: all
-   * @param follow whether to continue until the end of the world
+   * @param lastLines number of past lines to print per rank, or 0 for all
+   * @param follow whether to continue until the world terminates
    */
   public CompletableFuture<EventSubscription> print(
       SliceName ranks, int lastLines, boolean follow) {
@@ -112,29 +112,29 @@ public final class WorldOutput implements AutoCloseable {
     }
   }
 
-  /** Returns whether a rank has no output of its own, which has been printed with the reason. */
+  /** Returns whether the output of some rank was unavailable. The reason has been printed. */
   public boolean isMissing() {
     return isMissing;
   }
 
-  /** Waits until the output of all worlds has been printed that have ended. */
-  public void awaitEnd() {
-    CompletableFuture.allOf(unread.toArray(CompletableFuture[]::new))
-        .exceptionally(explained -> null)
+  /** Waits until all output of the terminated worlds has been printed. */
+  public void awaitPrinted() {
+    CompletableFuture.allOf(streams.toArray(CompletableFuture[]::new))
+        .exceptionally(reported -> null)
         .completeOnTimeout(null, stopMargin.toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
-  private Done explain(Throwable failure) {
+  private Done report(Throwable failure) {
     output.flush();
     System.err.println(failure.getMessage());
     return Done.getInstance();
   }
 
-  /** Prints what the ranks have written so far, and ends. */
+  /** Prints what the ranks have written so far, and unsubscribes. */
   @Override
   public void close() {
     events.ifPresent(EventSubscription::close);
-    awaitEnd();
+    awaitPrinted();
   }
 }

@@ -14,13 +14,29 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "links",
     description = {
-      "Shows the traffic from each node to the others, one row per link.",
-      "Nodes that do not answer within 2 s are listed."
+      "Shows the message traffic between nodes, one row per link.",
+      "Each node reports its 300 busiest links, with counters since its start."
+          + " Unresponsive nodes are listed separately."
+    },
+    footer = {
+      "%nColumns:",
+      "  STATE      IDLE (unused), OPENING, OPEN, DOWN (the peer is unresponsive, so",
+      "             envelopes are returned) or CLOSED (the peer is gone)",
+      "  EPOCH      increases each time the link reopens",
+      "  POSTED     envelopes sent to the peer",
+      "  BEGUN      envelopes that their receiver has started to handle",
+      "  RETURNED   envelopes returned to their sender, by reason",
+      "  RESENT     envelopes retransmitted",
+      "  QUEUED     envelopes queued at the sender",
+      "  IN FLIGHT  envelopes that the peer has not acknowledged",
+      "  WAITING    envelopes in mailboxes at the peer",
+      "  BYTES      payload size, including retransmissions",
+      "%nA returned envelope that has no sender counts as lost."
     })
 public final class LinksCommand extends MeshCommand {
   @Parameters(
       paramLabel = "NODE",
-      description = "Only links from these nodes, such as akka://mesh@127.0.0.1:25521.")
+      description = "Show only links from these nodes, such as akka://mesh@127.0.0.1:25521.")
   private List<String> nodes = List.of();
 
   @Override

@@ -23,33 +23,31 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "logs",
     description = {
-      "Prints the last output of ranks, stdout and stderr, with the rank in front of each line.",
-      "Equal lines of several ranks are printed once. The lines of a single rank are printed"
-          + " unchanged.",
-      "Also works for some time after the ranks have ended. With --json, prints one document per"
-          + " line."
+      "Prints the recent output (stdout and stderr) of ranks.",
+      "Each line is prefixed with its rank, unless only one rank is selected. Identical"
+          + " lines from several ranks are printed once. Output remains available for a while"
+          + " after a rank exits. Procs inside their host's JVM have no output of their own."
+          + " Exits with 1 if a host does not reply."
     })
 public final class LogsCommand extends MeshCommand {
-  @Parameters(
-      paramLabel = "WORLD[SLICE]",
-      description = "All ranks (train), one rank (train[3]) or a slice (train[host=0]).")
+  @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
   private SliceName where;
 
   @Option(
       names = "--lines",
       paramLabel = "N",
-      description = "Begin with the last N lines of each rank.",
+      description = "Start with the last N lines of each rank.",
       converter = Arguments.Count.class)
   private Optional<Integer> lines = Optional.empty();
 
   @Option(
       names = "--follow",
       description =
-          "Continue until the world has ended, or until Ctrl-C. Includes ranks that start later or"
-              + " again.")
+          "Keep printing until the world terminates or you press Ctrl-C. Includes new and"
+              + " restarted ranks.")
   private boolean follow;
 
-  private final CompletableFuture<Done> unread = new CompletableFuture<>();
+  private final CompletableFuture<Done> pipeBroken = new CompletableFuture<>();
   private volatile boolean hasPrinted;
 
   @Override
@@ -75,9 +73,9 @@ public final class LogsCommand extends MeshCommand {
         Await.value(
             CompletableFuture.anyOf(
                 logs.whenTerminated(),
-                stdout.whenUnread().copy(),
-                output.whenUnread().copy(),
-                unread));
+                stdout.whenPipeBroken().copy(),
+                output.whenPipeBroken().copy(),
+                pipeBroken));
       }
       if (!hasPrinted && !follow && !world.isMissing()) {
         log(where + " has not printed anything");
@@ -89,7 +87,7 @@ public final class LogsCommand extends MeshCommand {
   private void print(ProcId proc, long number, String line) {
     print(Report.ofLine(proc, number, line));
     if (out().checkError()) {
-      unread.complete(Done.getInstance());
+      pipeBroken.complete(Done.getInstance());
     }
   }
 }

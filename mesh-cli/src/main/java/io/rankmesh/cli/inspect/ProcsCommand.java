@@ -6,6 +6,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.report.ProcReport;
 import io.rankmesh.report.Report;
 import io.rankmesh.topology.SliceName;
@@ -19,11 +20,7 @@ public abstract class ProcsCommand extends MeshCommand {
   @Parameters(
       paramLabel = "WORLD",
       arity = "0..1",
-      description = {
-        "A world, or ranks of a world:",
-        "train[3], 'train[host=0,gpu=0..8:2]'.",
-        "Default: all worlds."
-      })
+      description = Arguments.RANKS + " Default: all worlds.")
   private Optional<SliceName> where = Optional.empty();
 
   abstract Report report(Inspection inspection);
@@ -46,8 +43,9 @@ public abstract class ProcsCommand extends MeshCommand {
   @Command(
       name = "ps",
       description = {
-        "Lists procs: host, process, uptime, actors and status.",
-        "Procs that do not answer within 2 s are listed with the data of the control plane."
+        "Lists procs with their host, PID, uptime, actors and status.",
+        "For an unresponsive proc or host, it shows what the control plane knows, and still"
+            + " exits with 0."
       })
   public static final class Ps extends ProcsCommand {
     @Override
@@ -60,8 +58,9 @@ public abstract class ProcsCommand extends MeshCommand {
   @Command(
       name = "tree",
       description = {
-        "Shows worlds as trees of hosts, procs and actors.",
-        "Shows the first 100 actors of each proc, with the reasons of failures and delays."
+        "Shows each world as a tree of hosts, procs and actors.",
+        "Lists the first 100 actors of each proc, with the causes of failures and delays."
+            + " During an upgrade, it also shows the version of each node."
       })
   public static final class Tree extends ProcsCommand {
     @Override

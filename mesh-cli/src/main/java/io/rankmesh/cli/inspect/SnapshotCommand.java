@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "snapshot",
     description = {
-      "Shows all worlds in full, or those that match.",
-      "A world matches if it has one of the given names and all of the given labels."
+      "Shows the full state of all worlds, or of those that match.",
+      "A world matches if it has any of the given names and all of the given labels."
     })
 public final class SnapshotCommand extends MeshCommand {
   @Mixin private Worlds worlds;
@@ -25,7 +25,7 @@ public final class SnapshotCommand extends MeshCommand {
   @Option(
       names = "--proc-label",
       paramLabel = "KEY=VALUE",
-      description = "Show only procs with this label. Can be repeated.")
+      description = "Show only procs with this label. Repeatable.")
   private List<Labels> procLabels = List.of();
 
   /** The options that select worlds. */
@@ -33,13 +33,13 @@ public final class SnapshotCommand extends MeshCommand {
     @Option(
         names = "--world",
         paramLabel = "NAME",
-        description = "Only this world. Can be repeated.")
+        description = "Show only this world. Repeatable.")
     private List<WorldId> names = List.of();
 
     @Option(
         names = "--label",
         paramLabel = "KEY=VALUE",
-        description = "Only worlds with this label. Can be repeated.")
+        description = "Show only worlds with this label. Repeatable.")
     private List<Labels> labels = List.of();
 
     SnapshotFilter filter(MeshCommand command, Labels procLabels) {

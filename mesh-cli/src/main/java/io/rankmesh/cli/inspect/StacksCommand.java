@@ -3,6 +3,7 @@ package io.rankmesh.cli.inspect;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.report.StacksReport;
 import io.rankmesh.topology.SliceName;
 import picocli.CommandLine.Command;
@@ -13,13 +14,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "stacks",
     description = {
-      "Shows what all ranks of a world are doing, to find the one that holds up the others.",
-      "Ranks that do the same are one entry. The most suspicious ones come first."
+      "Shows what each rank is doing, to find the one that blocks the others.",
+      "Ranks with the same activity are grouped. The most suspicious group comes first."
     })
 public final class StacksCommand extends MeshCommand {
-  @Parameters(
-      paramLabel = "WORLD",
-      description = "A world, or ranks of a world: train[3], 'train[host=0,gpu=0..8:2]'.")
+  @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
   private SliceName where;
 
   @Option(names = "--full", description = "Print all stack frames and all activities.")

@@ -28,12 +28,12 @@ import picocli.CommandLine.Option;
     name = "watch",
     description = {
       "Prints the current state of the worlds, then every event.",
-      "Ends with Ctrl-C, or when the mesh has ended. With --json, prints one document per line."
+      "Runs until the mesh stops or you press Ctrl-C."
     })
 public final class WatchCommand extends MeshCommand {
   @Mixin private SnapshotCommand.Worlds worlds;
 
-  @Option(names = "--for", paramLabel = "TIME", description = "End after this time.")
+  @Option(names = "--for", paramLabel = "TIME", description = "Exit after this time, such as 10s.")
   private Optional<Duration> time = Optional.empty();
 
   private final CompletableFuture<Done> done = new CompletableFuture<>();
@@ -54,13 +54,13 @@ public final class WatchCommand extends MeshCommand {
         limit ->
             done.completeOnTimeout(Done.getInstance(), limit.toMillis(), TimeUnit.MILLISECONDS));
     try (OutputWatch stdout = new OutputWatch()) {
-      stdout.whenUnread().thenAccept(done::complete);
+      stdout.whenPipeBroken().thenAccept(done::complete);
       while (mesh.isPresent() && !watch(mesh.get())) {
         mesh = reattach(connection);
       }
     }
     if (mesh.isEmpty()) {
-      log("mesh watch: the mesh no longer answers; it has ended or can't be reached");
+      log("mesh watch: the mesh has stopped or is unreachable");
     }
     return ExitCode.OK;
   }
@@ -74,7 +74,7 @@ public final class WatchCommand extends MeshCommand {
       Await.value(
           CompletableFuture.anyOf(done.copy(), events.whenTerminated().toCompletableFuture()));
       return true;
-    } catch (MeshException silence) {
+    } catch (MeshException lost) {
       return done.isDone();
     }
   }
@@ -87,15 +87,16 @@ public final class WatchCommand extends MeshCommand {
   }
 
   /**
-   * Attaches again, because the control plane may be moving to another node. Gives up after a
-   * timeout, or when no seed accepts connections.
+   * Reattaches, because the control plane may be moving to another node. Gives up after a timeout,
+   * or when no seed accepts connections.
    */
   private static Optional<Mesh> reattach(Connection connection) {
-    Instant end = Instant.now().plus(connection.settings().getDuration("control-plane-timeout"));
-    while (connection.isAnySeedListening() && Instant.now().isBefore(end)) {
+    long deadline =
+        System.nanoTime() + connection.settings().getDuration("control-plane-timeout").toNanos();
+    while (connection.isAnySeedListening() && System.nanoTime() - deadline < 0) {
       try {
         return Optional.of(connection.attach());
-      } catch (MeshException noAnswer) {
+      } catch (MeshException noReply) {
         // Each attempt has its own timeout.
       }
     }

@@ -11,10 +11,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "down",
     description = {
-      "Declares that unreachable nodes have stopped.",
-      "The mesh then continues without them. You must be sure that the nodes and their ranks have"
-          + " stopped; otherwise a control plane or a rank may run twice. Give any surviving member"
-          + " with --seed. No control plane is needed."
+      "Removes unreachable nodes that you know have stopped.",
+      "Make sure that the nodes and their ranks have really stopped; otherwise a control"
+          + " plane or a rank may run twice. Pass any surviving member as --seed; no control"
+          + " plane is needed. If a NODE is unknown or reachable, no node is downed."
     })
 public final class DownCommand extends MeshCommand {
   @Parameters(

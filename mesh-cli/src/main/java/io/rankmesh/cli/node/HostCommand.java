@@ -32,8 +32,20 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "host",
     description = {
-      "Runs a host, which starts procs, until the mesh stops it.",
-      "Without --seed and --discover, the host joins a control plane on this machine at port 25520."
+      "Runs a host, which starts and supervises procs.",
+      "Without --seed or --discover, it joins the control plane at 127.0.0.1:25520."
+    },
+    exitCodeList = {
+      "0:The mesh stopped the node.",
+      "1:The node failed to start, or was removed from the cluster; stderr has the cause.",
+      "2:The command line is invalid.",
+      "130, 143:The node left after SIGINT or SIGTERM."
+    },
+    footer = {
+      "%nGive hosts a fixed --port: a host that returns at the same address proves that"
+          + " its predecessor has exited, so recovery need not wait.",
+      "%nOn SIGTERM or Ctrl-C, the host stops its procs and then leaves the cluster."
+          + " By default, actors get 10 s to stop."
     },
     subcommands = HostCommand.Drain.class)
 public final class HostCommand extends NodeCommand {
@@ -42,25 +54,22 @@ public final class HostCommand extends NodeCommand {
   @Option(
       names = "--host-id",
       paramLabel = "ID",
-      description = {
-        "Serve only one world, as its host with this rank: hosttrain[0] is host 0 of world train.",
-        "By default, any world can use the host."
-      })
+      description =
+          "Dedicate the host to one world: hosttrain[0] is host 0 of world train. By default,"
+              + " any world can use the host.")
   private Optional<HostId> hostId = Optional.empty();
 
   @Option(
       names = "--classpath",
       paramLabel = "PATH",
-      description = {
-        "Jars and directories with the code of an application, separated by ':'. Can be repeated.",
-        "The host and its procs can run the actors of this code."
-      })
+      description =
+          "Jars and directories with an application's actors, separated by ':'. Repeatable.")
   private List<String> classPath = List.of();
 
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "A label of all procs on this host, such as zone=a. Can be repeated.")
+      description = "Label for all procs on this host, such as zone=a. Repeatable.")
   private List<Labels> labels = List.of();
 
   @Override
@@ -80,10 +89,10 @@ public final class HostCommand extends NodeCommand {
   @Command(
       name = "drain",
       description = {
-        "Moves all ranks of a host to other hosts, then ends the host.",
-        "The host gets no new ranks. The drain is refused if a rank can't move: no other host has"
-            + " room, or its world restarts no ranks. If this command is interrupted, the drain"
-            + " continues."
+        "Moves all ranks off a host, then stops the host.",
+        "A draining host gets no new ranks. The drain is refused if a rank can't move,"
+            + " because no other host has capacity or its world does not restart ranks. Ctrl-C"
+            + " interrupts the command, not the drain."
       })
   static final class Drain extends MeshCommand {
     @Parameters(paramLabel = "NODE", description = "Address of the host, such as 10.0.0.1:25520.")
@@ -91,18 +100,18 @@ public final class HostCommand extends NodeCommand {
 
     @ArgGroup private Mode mode = new Mode();
 
-    /** Options that exclude each other. */
+    /** Mutually exclusive options. */
     private static final class Mode {
       @Option(names = "--force", description = "Stop the ranks that can't move.")
       private boolean force;
 
       @Option(
           names = "--cancel",
-          description = "Cancel the drain. Ranks that have moved stay where they are.")
+          description = "Cancel the drain. Ranks that have already moved stay on their new hosts.")
       private boolean cancel;
     }
 
-    /** Options in front of {@code drain}, such as {@code --tls}, would be ignored. */
+    /** Rejects options before {@code drain}, such as {@code --tls}, which would be ignored. */
     @Override
     protected void check() {
       List<OptionSpec> early = spec.parent().commandLine().getParseResult().matchedOptions();
@@ -116,7 +125,7 @@ public final class HostCommand extends NodeCommand {
       Mesh mesh = connection.attach();
       if (mode.cancel) {
         Await.value(mesh.admin().cancelDrain(node));
-        log("host on " + node + " is not drained any more");
+        log("cancelled the drain of the host on " + node);
         return ExitCode.OK;
       }
       log("draining the host on " + node);

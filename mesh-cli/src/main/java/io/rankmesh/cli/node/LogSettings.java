@@ -15,7 +15,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.core.status.NopStatusListener;
 
 /**
- * The log of the mesh's own programs: lines on stderr. {@code -Dmesh.log=DEBUG} shows what the mesh
+ * Configures the mesh's own programs to log to stderr. {@code -Dmesh.log=DEBUG} shows what the mesh
  * does, {@code -Dmesh.log.akka=INFO} what Akka does. {@code -Dmesh.log.format=json} writes each
  * event as a JSON document.
  *
@@ -27,7 +27,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
   /** System property with the {@link Format}. */
   static final String FORMAT = "mesh.log.format";
 
-  /** Puts the name of a user actor, if there is one, in front of the message. */
+  /** Prefixes the message with the name of the user's actor, if there is one. */
   private static final String LINE =
       "%d{HH:mm:ss.SSS} %-5level %replace(%X{mesh.world}[%X{mesh.rank}].%X{mesh.actor}: )"
           + "{'^\\[\\]\\.: $',''}%msg%n";
@@ -84,8 +84,8 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
   }
 
   /**
-   * Drops Akka's advice to disable the check that has refused a node. The programs report why it
-   * was refused.
+   * Drops Akka's advice to disable the check that refused a node. The programs report the refusal
+   * themselves.
    */
   private static final class RefusalFilter extends Filter<ILoggingEvent> {
     @Override

@@ -25,23 +25,23 @@ abstract class NodeCommand implements Callable<Integer> {
       names = "--port",
       paramLabel = "PORT",
       description =
-          "Port to listen on, or 0 for a free port. Default: 25520 for mesh system, else 0.",
+          "Port to listen on, or 0 for a free port. Default: 25520 for `mesh system`, 0 for"
+              + " `mesh host`.",
       converter = Arguments.Port.class)
   private Optional<Integer> port = Optional.empty();
 
   @Option(
       names = "--fast",
-      description = {
-        "Detect lost nodes within about 2 s instead of 5 s. Suitable for up to 20 nodes on a good"
-            + " network. Use this option on the control plane and on all hosts."
-      })
+      description =
+          "Detect failures faster, at the price of removing any node that pauses for 3 s. For"
+              + " up to 20 nodes with a good network and spare CPUs. Set it on all nodes.")
   private boolean fast;
 
   @Option(
       names = "--log-format",
       paramLabel = "FORMAT",
       description =
-          "Format of the log on stderr, also of JVM procs: text, or json for one document per event.")
+          "Format of the log on stderr, including that of JVM procs: text (default) or json.")
   private LogSettings.Format logFormat = LogSettings.Format.text;
 
   /**
@@ -68,7 +68,7 @@ abstract class NodeCommand implements Callable<Integer> {
     }
   }
 
-  /** Passes the format of the log on to JVM procs. */
+  /** Propagates the log format to JVM procs. */
   private Config withLogFormat(Config config) {
     if (logFormat == LogSettings.Format.text) {
       return config;

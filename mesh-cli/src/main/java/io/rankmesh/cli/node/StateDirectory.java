@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * The directory of a control plane node below the user's state directory, {@code
- * ~/.local/state/rankmesh/127.0.0.1_25520}. A node that starts again at the same address finds its
+ * ~/.local/state/rankmesh/127.0.0.1_25520}. A node that restarts at the same address finds its
  * state there.
  */
 final class StateDirectory {

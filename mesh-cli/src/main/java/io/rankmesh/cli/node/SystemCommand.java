@@ -23,19 +23,27 @@ import picocli.CommandLine.Option;
 @Command(
     name = "system",
     description = {
-      "Runs a control plane node until the mesh stops it.",
-      "Without --seed and --discover, the node creates a new cluster, which hosts and clients join at"
-          + " its address.",
-      "Run one node, or three. Give each of them the same --discover, or the addresses of all three as"
-          + " seeds."
-    })
+      "Runs a control plane node.",
+      "Without --seed or --discover, the node creates a new cluster. For a control plane"
+          + " that survives the loss of a node, run three, each with the same --discover or"
+          + " with all three addresses as seeds."
+    },
+    exitCodeList = {
+      "0:The mesh stopped the node.",
+      "1:The node failed to start, or was removed from the cluster; stderr has the cause.",
+      "2:The command line is invalid.",
+      "130, 143:The node left after SIGINT or SIGTERM."
+    },
+    footer =
+        "%nOn SIGTERM or Ctrl-C, the node hands over the control plane and leaves the"
+            + " cluster; hosts and procs keep running. Restart one node at a time.")
 public final class SystemCommand extends NodeCommand {
   private static final String STORE = "mesh.store.directory";
   private static final String JOURNAL = "mesh.journal.file";
   private static final String HTTP = "mesh.http.address";
   private static final String OFF = "off";
 
-  /** Stands for the user's state directory until the address of the node is known. */
+  /** Placeholder for the user's state directory until the address of the node is known. */
   private static final String DEFAULT = "default";
 
   @Option(
@@ -61,8 +69,9 @@ public final class SystemCommand extends NodeCommand {
       names = "--store",
       paramLabel = "DIR",
       description = {
-        "Directory for the state of the mesh, which the node finds when it is started again; off: only"
-            + " in memory. Default: rankmesh/HOST_PORT in the user's state directory, or off with"
+        "Directory that keeps the mesh's state across restarts, or off to keep it in"
+            + " memory. Nodes can't share a directory.",
+        "Default: ~/.local/state/rankmesh/HOST_PORT (respects XDG_STATE_HOME), or off with"
             + " --port 0."
       })
   private Optional<String> store = Optional.empty();
@@ -70,28 +79,25 @@ public final class SystemCommand extends NodeCommand {
   @Option(
       names = "--journal",
       paramLabel = "FILE",
-      description = {
-        "File for the events of all worlds, one JSON document per line; off: none."
-            + " Default: journal.jsonl in the directory of --store."
-      })
+      description =
+          "File that records the events of all worlds as JSON lines, or off. Default:"
+              + " journal.jsonl in the --store directory.")
   private Optional<String> journal = Optional.empty();
 
   @Option(
       names = "--http",
       paramLabel = "[HOST:]PORT",
-      description = {
-        "Serve the API, metrics and health checks over HTTP, on loopback unless HOST is given. Port 0"
-            + " selects a free port. Prints a URL that logs in."
-      })
+      description =
+          "Serve the web page, API, metrics and health checks, on loopback unless HOST is"
+              + " given. Port 0 selects a free port. Prints a login URL.")
   private Optional<String> http = Optional.empty();
 
   @Option(
       names = "--http-token",
       paramLabel = "FILE",
-      description = {
-        "File with the token for HTTP requests; created if it does not exist. Default: a new token"
-            + " for each start, in a temporary file."
-      })
+      description =
+          "File with the token for HTTP requests; created if missing. Default: a temporary"
+              + " file with a new token at each start.")
   private Optional<String> httpToken = Optional.empty();
 
   @Override

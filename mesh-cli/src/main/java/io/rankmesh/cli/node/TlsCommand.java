@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** {@code mesh tls}: keys for encrypted connections between the nodes of a mesh. */
 @Command(
     name = "tls",
-    description = "Creates keys for encrypted connections.",
+    description = "Manages the keys for mutual TLS.",
     subcommands = TlsCommand.NewKeys.class)
 public final class TlsCommand {
   private TlsCommand() {}
@@ -19,13 +19,13 @@ public final class TlsCommand {
   @Command(
       name = "new",
       description = {
-        "Creates keys for a mesh that does not use the user's default keys.",
-        "Keeps the keys that DIR already has."
+        "Creates a separate set of keys, for use with --tls.",
+        "Existing keys in DIR are kept."
       })
   static final class NewKeys implements Runnable {
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "The directory for the keys.")
+    @Parameters(paramLabel = "DIR", description = "Directory for the keys.")
     private Path directory;
 
     @Override
@@ -33,7 +33,10 @@ public final class TlsCommand {
       Path keys = TlsKeys.create(directory).directory();
       spec.commandLine()
           .getOut()
-          .println("the keys are in " + keys + "; copy it to each machine, and use it with --tls");
+          .println(
+              "the keys are in "
+                  + keys
+                  + "; copy the directory to each machine, and pass it to --tls");
     }
   }
 }

@@ -32,8 +32,12 @@ public final class Arguments {
   public static final String DEFAULT_SEED =
       "akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + DEFAULT_PORT;
 
-  private static final int LAST_PORT = 65_535;
-  private static final Duration LONGEST = Duration.ofHours(24);
+  /** Help text of a parameter that selects ranks. */
+  public static final String RANKS =
+      "A world (train), a rank (train[3]) or a slice ('train[host=0,gpu=0..8:2]').";
+
+  private static final int MAX_PORT = 65_535;
+  private static final Duration MAX_DURATION = Duration.ofHours(24);
 
   private Arguments() {}
 
@@ -78,7 +82,10 @@ public final class Arguments {
   static Duration duration(String text) {
     require(text.matches("\\d{1,9}(ms|s|m|h)"), "be a number with ms, s, m or h, such as 5s", text);
     Duration time = ConfigFactory.parseMap(Map.of("time", text)).getDuration("time");
-    require(!time.isZero() && time.compareTo(LONGEST) <= 0, "be more than 0 and at most 24h", text);
+    require(
+        !time.isZero() && time.compareTo(MAX_DURATION) <= 0,
+        "be more than 0 and at most 24h",
+        text);
     return time;
   }
 
@@ -111,7 +118,7 @@ public final class Arguments {
   }
 
   /**
-   * The address of a node, or only its host and port. The cluster of an application can have any
+   * A node's full address, or just its host and port. An application's ActorSystem can have any
    * name.
    */
   public static final class Seed implements ITypeConverter<String> {
@@ -130,7 +137,7 @@ public final class Arguments {
             && uri.getUserInfo().matches("[a-zA-Z0-9][a-zA-Z0-9_-]*")
             && uri.getHost() != null
             && uri.getPort() > 0
-            && uri.getPort() <= LAST_PORT
+            && uri.getPort() <= MAX_PORT
             && uri.getPath().isEmpty();
       } catch (URISyntaxException e) {
         return false;
@@ -160,7 +167,7 @@ public final class Arguments {
     }
   }
 
-  /** A JSON document. The receiver checks its content. */
+  /** A JSON document. Only the syntax is checked here. */
   public static final class Json implements ITypeConverter<String> {
     private static final ObjectMapper MAPPER =
         new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
@@ -199,7 +206,7 @@ public final class Arguments {
   /** A port to listen on; 0 selects a free port. */
   public static final class Port extends Range {
     Port() {
-      super(0, LAST_PORT);
+      super(0, MAX_PORT);
     }
   }
 

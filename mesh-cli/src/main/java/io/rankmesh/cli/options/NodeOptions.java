@@ -30,23 +30,30 @@ public final class NodeOptions {
   @Option(
       names = "--bind",
       paramLabel = "HOST",
-      description = "Host name or address of this machine that the other nodes can reach.")
+      description = {
+        "Host name or address at which other nodes can reach this machine.",
+        "Default: 127.0.0.1."
+      })
   private Optional<String> bind = Optional.empty();
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Settings (HOCON). They override the defaults, and options override them.")
+      description = "Configuration file (HOCON). Options take precedence over it.")
   private Optional<Path> file = Optional.empty();
 
   @ArgGroup private TlsOptions tls = new TlsOptions();
 
-  /** How to find the other nodes. These options exclude each other. */
+  /** How to find the other nodes. These options are mutually exclusive. */
   private static final class Others {
     @Option(
         names = "--seed",
         paramLabel = "ADDRESS",
-        description = {"A node of the mesh, such as 127.0.0.1:25520. Can be repeated."},
+        description = {
+          "Address of a node, as HOST:PORT or as an Akka address. HOST must match the node's"
+              + " --bind. Repeatable.",
+          "Default: 127.0.0.1:25520, except for `mesh system`."
+        },
         converter = Arguments.Seed.class)
     private List<String> seeds = List.of();
 

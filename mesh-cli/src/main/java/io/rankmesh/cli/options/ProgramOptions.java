@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** The options for worlds whose ranks run any program. */
+/** The options for worlds whose ranks run an external program. */
 public final class ProgramOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
@@ -25,21 +25,21 @@ public final class ProgramOptions {
   @Option(
       names = "--env",
       paramLabel = "NAME=VALUE",
-      description = "An environment variable of the program. Can be repeated.")
+      description = "Environment variable for the program. Repeatable.")
   private List<Labels> variables = List.of();
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Working directory of the program on its hosts. Default: that of the host.")
+      description = "Working directory of the program. Default: the host's.")
   private Optional<String> directory = Optional.empty();
 
   @Option(
       names = "--file",
       paramLabel = "PATH",
       description =
-          "A file or directory to send to the hosts. The program runs in a new directory with its"
-              + " files, which is deleted at its end. Can be repeated.",
+          "File or directory to ship to the hosts. The program then runs in a temporary"
+              + " directory with these files. Repeatable.",
       converter = ExistingFile.class)
   private List<Path> files = List.of();
 
@@ -47,13 +47,12 @@ public final class ProgramOptions {
       names = "--ready",
       paramLabel = "REGEX|tcp:PORT",
       description =
-          "A rank is ready when its output has a match of the regular expression, or when the port"
-              + " of its host accepts connections. Ranks of one host that have different ports need an"
-              + " expression. Default: as soon as the program runs.",
+          "Consider a rank ready when a line of its output matches REGEX, or when PORT on its"
+              + " host accepts connections. Default: as soon as the program starts.",
       converter = ReadyWhen.class)
   private Ready ready = new Ready.Started();
 
-  public boolean areGiven() {
+  public boolean isAnySet() {
     return !variables.isEmpty()
         || directory.isPresent()
         || !files.isEmpty()
@@ -70,9 +69,9 @@ public final class ProgramOptions {
   }
 
   /**
-   * Lets the ranks of a world run a program with these options.
+   * Returns the specification with this program and these options.
    *
-   * @param hasInput whether rank 0 has an input
+   * @param hasInput whether rank 0 receives standard input
    */
   public WorldSpec addTo(WorldSpec spec, String program, List<String> arguments, boolean hasInput) {
     return spec.environment(environment(program, arguments).hasInput(hasInput))
@@ -112,7 +111,7 @@ public final class ProgramOptions {
             ? new Ready.Listening(new Arguments.Port().convert(text.substring(TCP.length())))
             : new Ready.Printed(text);
       } catch (PatternSyntaxException e) {
-        throw new TypeConversionException("no regular expression: " + e.getMessage());
+        throw new TypeConversionException("invalid regular expression: " + e.getMessage());
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage());
       }

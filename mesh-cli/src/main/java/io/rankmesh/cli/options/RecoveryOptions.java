@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options for worlds that lose ranks. */
+/** The options that control how a world recovers from lost ranks. */
 public final class RecoveryOptions {
   /** What happens to a world that has lost ranks. */
   enum Recovery {
@@ -35,26 +35,34 @@ public final class RecoveryOptions {
 
   @Option(
       names = "--recovery",
-      paramLabel = "evict|respawn|restart-all",
-      description =
-          "What happens when ranks are lost: stop the world if they do not return (programs continue"
-              + " on the other ranks), restart them, or restart all ranks. Default: evict.")
+      paramLabel = "POLICY",
+      description = {
+        "What to do when a rank is lost:",
+        "evict: stop the world unless the rank returns; the other ranks of an external"
+            + " program keep running (default).",
+        "respawn: restart the rank.",
+        "restart-all: restart all ranks, as collective operations require."
+      })
   private Recovery recovery = Recovery.EVICT;
 
   @Option(
       names = "--max-restarts",
       paramLabel = "N",
-      description =
-          "Maximum number of restarts of a rank, or of the world with restart-all, within"
-              + " --restart-window. Default: mesh.client.max-restarts (3).",
+      description = {
+        "Maximum number of restarts per rank (per world with restart-all) within"
+            + " --restart-window.",
+        "Default: mesh.client.max-restarts (3)."
+      },
       converter = Arguments.Count.class)
   private Optional<Integer> maxRestarts = Optional.empty();
 
   @Option(
       names = "--restart-window",
       paramLabel = "TIME",
-      description =
-          "Period in which restarts are counted. Default: mesh.client.restart-window (5m).")
+      description = {
+        "Period in which restarts are counted.",
+        "Default: mesh.client.restart-window (5m)."
+      })
   private Optional<Duration> restartWindow = Optional.empty();
 
   /** Throws a ParameterException if the options can't be combined. */

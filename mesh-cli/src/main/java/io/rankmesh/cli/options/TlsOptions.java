@@ -7,24 +7,26 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The options for TLS. They exclude each other, and override all settings. */
+/** The options for TLS. They are mutually exclusive, and override the configuration. */
 public final class TlsOptions {
   public static final String SETTING = "mesh.tls";
   public static final String WARNING =
-      "warning: --insecure turns TLS off; everyone who can connect to a node, including other users"
+      "warning: --insecure turns TLS off; anyone who can connect to a node, including other users"
           + " of its machine, can control the mesh and run programs as its owner";
 
   @Option(
       names = "--tls",
       paramLabel = "DIR",
-      description =
-          "Use the keys in this directory of `mesh tls new`. Default: the user's keys in"
-              + " ~/.local/state/rankmesh/keys, which the first command creates.")
+      description = {
+        "Use the keys that `mesh tls new` created in DIR.",
+        "Default: ~/.local/state/rankmesh/keys, created on first use."
+      })
   private Optional<Path> directory = Optional.empty();
 
   @Option(
       names = "--insecure",
-      description = "Use no TLS. Everyone who can connect to a node can run programs as its owner.")
+      description =
+          "Turn TLS off. Anyone who can connect to a node can then run programs as its owner.")
   private boolean insecure;
 
   public void warnIfInsecure() {

@@ -19,17 +19,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "demo",
     description = {
-      "Counts the words of text files on a mesh of JVMs on this machine.",
-      "Starts the mesh, counts the words of all text files under PATH, and stops the mesh.",
-      "Words are counted as `wc -w` does in the C locale.",
-      "Skips symbolic links, .git directories, and files with a NUL in their first 8,192 bytes."
+      "Runs the word count example on a new mesh on this machine.",
+      "Counts the words in all text files under PATH, like `wc -w` in the C locale. Skips"
+          + " symbolic links, .git directories and binary files."
     })
 public final class DemoCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "PATH",
-      defaultValue = "${mesh.home:-.}",
-      description = "File or directory whose words are counted. Default: this repository.")
+      defaultValue = ".",
+      description = "File or directory to count. Default: the current directory.")
   private Path path;
 
   @Option(
@@ -44,7 +43,7 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--slots",
       paramLabel = "N",
       defaultValue = "2",
-      description = "Number of procs on each host, 1 to 64. Default: ${DEFAULT-VALUE}.",
+      description = "Number of procs per host, 1 to 64. Default: ${DEFAULT-VALUE}.",
       converter = Arguments.ProcessCount.class)
   private int slots;
 
@@ -52,7 +51,8 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--procs",
       paramLabel = "local|jvm",
       defaultValue = "jvm",
-      description = "Run each proc in its own JVM, or inside the JVM of its host. Default: jvm.")
+      description =
+          "Run each proc inside its host's JVM (local) or in its own (jvm). Default: jvm.")
   private WorldCreateCommand.Procs procs;
 
   @Option(
@@ -65,7 +65,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   @ArgGroup private TlsOptions tls = new TlsOptions();
 
-  @Option(names = "--json", description = "Print the result as JSON to stdout.")
+  @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
   @Override
@@ -80,7 +80,7 @@ public final class DemoCommand implements Callable<Integer> {
       arguments.add("--json");
     }
     tls.warnIfInsecure();
-    return new ProgramRun("mesh demo", Examples.wordCount(), arguments)
+    return new ApplicationRun("mesh demo", Examples.wordCount(), arguments)
         .onNewMesh(hosts, port == 0 ? MeshProcesses.freePort() : port, port == 0, tls);
   }
 

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A control plane and hosts on this machine, as child processes. They end with this JVM, however it
- * ends.
+ * A control plane and hosts on this machine, as child processes. They exit when this JVM does, even
+ * if it is killed.
  */
 final class MeshProcesses implements AutoCloseable {
   private static final String MAIN = "io.rankmesh.cli.Main";
@@ -38,15 +38,15 @@ final class MeshProcesses implements AutoCloseable {
   private static final int LONG_ARGUMENT = 40_000;
 
   /**
-   * Ports below the range from which the kernel assigns ports, so that no other process gets a port
-   * before it is used.
+   * Ports below the range from which the kernel assigns ports, so that it gives none of them to
+   * another process before we bind it.
    */
   private static final int FIRST_PORT = 20_000;
 
   private static final int END_PORT = 32_000;
 
-  /** Options for quick starts, which are wrong for programs that run for a long time. */
-  private static final Pattern QUICK_START = Pattern.compile("-XX:TieredStopAtLevel=.*|-Xss.*");
+  /** Options that speed up startup but harm long-running programs. */
+  private static final Pattern FAST_STARTUP = Pattern.compile("-XX:TieredStopAtLevel=.*|-Xss.*");
 
   private final List<Process> processes = new ArrayList<>();
   private final List<CompletableFuture<Void>> outputs = new ArrayList<>();
@@ -58,7 +58,7 @@ final class MeshProcesses implements AutoCloseable {
     return isFree(port) ? port : freePort();
   }
 
-  /** Returns this port if it is free and not 0, else another one. */
+  /** Returns this port if it is free and not 0, otherwise a free one. */
   static int freePort(int preferred) {
     return preferred != 0 && isFree(preferred) ? preferred : freePort();
   }
@@ -74,7 +74,7 @@ final class MeshProcesses implements AutoCloseable {
   /**
    * Starts a command of this program, and passes each line of its output to a consumer.
    *
-   * @return completes when the process has ended; fails if it has failed before {@link #close}
+   * @return completes when the process exits; fails if it exits abnormally before {@link #close}
    */
   synchronized CompletableFuture<Void> start(
       String name, Consumer<String> stdout, Consumer<String> stderr, List<String> arguments) {
@@ -84,7 +84,7 @@ final class MeshProcesses implements AutoCloseable {
     try {
       ProcessBuilder builder = builder(command);
       builder.environment().put(MeshProgram.END_WITH_PARENT, "true");
-      Process process = begin(builder);
+      Process process = launch(builder);
       ConcurrentLinkedDeque<String> errors = new ConcurrentLinkedDeque<>();
       outputs.add(forward(name, process.inputReader(), stdout, new ConcurrentLinkedDeque<>()));
       CompletableFuture<Void> read = forward(name, process.errorReader(), stderr, errors);
@@ -99,7 +99,7 @@ final class MeshProcesses implements AutoCloseable {
   }
 
   /**
-   * Starts a program of a user, which shares the input and output of this process.
+   * Starts a user's program, which inherits the standard streams of this process.
    *
    * @param arguments options, class path, main class and arguments
    */
@@ -107,15 +107,15 @@ final class MeshProcesses implements AutoCloseable {
     List<String> command =
         java(
             ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> !QUICK_START.matcher(option).matches())
+                .filter(option -> !FAST_STARTUP.matcher(option).matches())
                 .toList());
     command.addAll(arguments);
-    return begin(builder(command).inheritIO());
+    return launch(builder(command).inheritIO());
   }
 
   /**
    * Returns a builder for a JVM. The JVM reads its arguments from a file if one of them may be too
-   * long for the system, such as a class path with a thousand jars.
+   * long for the operating system, such as a class path with a thousand jars.
    */
   private static ProcessBuilder builder(List<String> java) throws IOException {
     if (java.stream().allMatch(argument -> argument.length() < LONG_ARGUMENT)) {
@@ -133,7 +133,7 @@ final class MeshProcesses implements AutoCloseable {
     return new ProcessBuilder(java.get(0), "@" + file);
   }
 
-  private Process begin(ProcessBuilder builder) throws IOException {
+  private Process launch(ProcessBuilder builder) throws IOException {
     if (closed) {
       throw new IllegalStateException("interrupted");
     }
@@ -142,22 +142,22 @@ final class MeshProcesses implements AutoCloseable {
     return process;
   }
 
-  /** Returns whether the processes are being ended. */
+  /** Returns whether the processes are being terminated. */
   boolean isClosed() {
     return closed;
   }
 
   /**
-   * Terminates the remaining processes, and kills those that have not ended after 10 s. Returns
-   * when their children, such as the procs of hosts, have ended too, and all output is read. No
-   * process can be started afterwards.
+   * Terminates the remaining processes, and kills those that have not exited after 10 s. Returns
+   * when their children, such as the procs of hosts, have exited too, and all output has been read.
+   * No process can be started afterwards.
    */
   @Override
   public void close() {
     synchronized (this) {
       closed = true;
     }
-    CompletableFuture<Void> ended =
+    CompletableFuture<Void> exited =
         CompletableFuture.allOf(
             processes.stream()
                 .flatMap(
@@ -165,14 +165,14 @@ final class MeshProcesses implements AutoCloseable {
                 .map(ProcessHandle::onExit)
                 .toArray(CompletableFuture[]::new));
     processes.forEach(process -> process.toHandle().destroy());
-    await(ended, TERMINATE_MS);
+    await(exited, TERMINATE_MS);
     processes.forEach(process -> process.toHandle().destroyForcibly());
-    await(ended, KILL_MS);
+    await(exited, KILL_MS);
     await(CompletableFuture.allOf(outputs.toArray(CompletableFuture[]::new)), READ_MS);
   }
 
-  private static void await(CompletableFuture<Void> ended, long timeoutMs) {
-    ended.copy().completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS).join();
+  private static void await(CompletableFuture<Void> exited, long timeoutMs) {
+    exited.copy().completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS).join();
   }
 
   /** Returns a command line with options of this JVM, such as its archive. */
@@ -184,13 +184,13 @@ final class MeshProcesses implements AutoCloseable {
     return command;
   }
 
-  /** Passes the lines on, and keeps the last ones. */
+  /** Forwards each line to the consumer, and retains the last few. */
   private CompletableFuture<Void> forward(
       String name,
       BufferedReader output,
       Consumer<String> consumer,
       ConcurrentLinkedDeque<String> last) {
-    CompletableFuture<Void> end = new CompletableFuture<>();
+    CompletableFuture<Void> drained = new CompletableFuture<>();
     Runnable reading =
         () -> {
           try (output) {
@@ -205,15 +205,15 @@ final class MeshProcesses implements AutoCloseable {
                       }
                     });
           } catch (IOException | UncheckedIOException e) {
-            // The process has ended.
+            // The process has exited.
           } finally {
-            end.complete(null);
+            drained.complete(null);
           }
         };
     Thread thread = new Thread(reading, "output of " + name);
     thread.setDaemon(true);
     thread.start();
-    return end;
+    return drained;
   }
 
   private void onExit(String name, int code, List<String> errors) {

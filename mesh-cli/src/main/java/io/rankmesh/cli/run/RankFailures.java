@@ -31,15 +31,15 @@ import java.util.concurrent.TimeUnit;
 final class RankFailures {
   private static final int FAILED = 1;
 
-  /** In this time, most ranks fail that fail for the same reason. */
-  private static final long OTHERS_MS = 1000;
+  /** Ranks that fail for the same reason usually do so within this time. */
+  private static final long GRACE_MS = 1000;
 
   private static final Restarts ANY = new Restarts(1, Duration.ofMinutes(1));
 
   private final WorldSpec spec;
   private final boolean failFast;
   private final RankOutput output;
-  private final Executor later;
+  private final Executor delayed;
   private final Set<ProcId> completed = new HashSet<>();
   private final Map<ProcId, WorldEvent.ProcJoined> joined = new HashMap<>();
   private final Map<ProcId, RankFailure> failures = new LinkedHashMap<>();
@@ -47,29 +47,26 @@ final class RankFailures {
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
 
   /**
-   * @param failFast whether all ranks are stopped when one has failed
-   * @param output the output of the ranks, which is printed up to a failure before its report
+   * @param failFast whether to stop all ranks when one fails
+   * @param output the output of the ranks; flushed before a failure is reported
    */
   RankFailures(WorldSpec spec, boolean failFast, RankOutput output) {
     this(
-        spec,
-        failFast,
-        output,
-        CompletableFuture.delayedExecutor(OTHERS_MS, TimeUnit.MILLISECONDS));
+        spec, failFast, output, CompletableFuture.delayedExecutor(GRACE_MS, TimeUnit.MILLISECONDS));
   }
 
   /**
-   * @param later runs a task when other ranks have had time to fail, too
+   * @param later runs a task after other ranks have had time to fail as well
    */
-  RankFailures(WorldSpec spec, boolean failFast, RankOutput output, Executor later) {
+  RankFailures(WorldSpec spec, boolean failFast, RankOutput output, Executor delayed) {
     this.spec = spec;
     this.failFast = failFast;
     this.output = output;
-    this.later = later;
+    this.delayed = delayed;
   }
 
   /**
-   * Completes when all programs have ended: with 0, or with the exit code of the rank that probably
+   * Completes when all ranks have exited: with 0, or with the exit code of the rank that probably
    * caused the failures of the others. Fails if the control plane is lost.
    */
   CompletableFuture<Integer> exitCode() {
@@ -82,8 +79,8 @@ final class RankFailures {
   }
 
   void onMeshLost(Throwable reason) {
-    String why = reason == null ? "the connection was closed" : reason.getMessage();
-    exitCode.completeExceptionally(new MeshException("the mesh is lost: " + why));
+    String cause = reason == null ? "the connection was closed" : reason.getMessage();
+    exitCode.completeExceptionally(new MeshException("lost the connection to the mesh: " + cause));
   }
 
   synchronized void onEvent(WorldEvent event) {
@@ -92,16 +89,16 @@ final class RankFailures {
       onJoined(started.proc());
     } else if (event instanceof WorldEvent.ProcLost lost && !lost.health().isStoppedOnRequest()) {
       onLost(lost);
-    } else if (event instanceof WorldEvent.ProcCompleted ended) {
-      completed.add(ended.proc());
+    } else if (event instanceof WorldEvent.ProcCompleted done) {
+      completed.add(done.proc());
     } else if (event instanceof WorldEvent.Completed) {
       exitCode.complete(0);
     } else if (event instanceof WorldEvent.Stopped) {
-      end(List.of());
+      complete(List.of());
     } else if (event instanceof WorldEvent.Failed failed) {
-      end(isRestarted() ? failed.causes() : List.of());
+      complete(restartsRanks() ? failed.causes() : List.of());
     } else if (event instanceof WorldEvent.Evicted evicted) {
-      end(evicted.causes());
+      complete(evicted.causes());
     }
   }
 
@@ -111,9 +108,9 @@ final class RankFailures {
     }
     if (spec.restartsAll()) {
       failures.clear();
-      log("all ranks were started again");
+      log("all ranks were restarted");
     } else {
-      log(proc + " was started again");
+      log(proc + " was restarted");
     }
   }
 
@@ -130,8 +127,8 @@ final class RankFailures {
     if (failures.size() == 1) {
       log(lost.proc() + " " + failure.cause());
       first.complete(Done.getInstance());
-      if (!failFast && !isRestarted()) {
-        later.execute(this::reportOthers);
+      if (!failFast && !restartsRanks()) {
+        delayed.execute(this::reportOthers);
       }
     }
   }
@@ -139,21 +136,24 @@ final class RankFailures {
   private synchronized void reportOthers() {
     int running = spec.shape().size() - failures.size() - completed.size();
     if (running > 0 && !exitCode.isDone()) {
-      String others = running == 1 ? "1 other rank continues" : running + " other ranks continue";
-      log(others + " (--fail-fast ends all at once)");
+      String others =
+          running == 1
+              ? "1 other rank is still running"
+              : running + " other ranks are still running";
+      log(others + " (--fail-fast would stop all ranks)");
     }
   }
 
-  private boolean isRestarted() {
+  private boolean restartsRanks() {
     return spec.restarts(ANY).isPresent();
   }
 
   /**
-   * Reports the cause again, because the output of the others may have hidden it.
+   * Repeats the root cause, because the output of other ranks may have buried it.
    *
-   * @param causes those of the control plane, which knows the restarts; else empty
+   * @param causes the causes according to the control plane, which tracks restarts; may be empty
    */
-  private void end(List<String> causes) {
+  private void complete(List<String> causes) {
     if (exitCode.isDone()) {
       return;
     }

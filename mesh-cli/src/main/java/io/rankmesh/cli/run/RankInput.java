@@ -13,16 +13,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Passes the standard input of this command to a program, until either ends.
+ * Forwards this command's standard input to a program, until end of file or the program's exit.
  *
- * @param run completed when the run has ended
+ * @param run completes when the run is over
  */
 record RankInput(Mesh mesh, ProcId proc, Future<?> run) {
   private static final int BUFFER_BYTES = 64 * 1024;
-  private static final Executor LATER =
+  private static final Executor RETRY_DELAY =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
-  /** Starts to read on a thread of its own, which may block until this JVM ends. */
+  /** Starts reading on a daemon thread, which may block until this JVM exits. */
   void start() {
     Thread thread = new Thread(this::copy, "standard input");
     thread.setDaemon(true);
@@ -35,7 +35,7 @@ record RankInput(Mesh mesh, ProcId proc, Future<?> run) {
         copyTo(Await.value(mesh.admin().input(proc)));
         return;
       } catch (MeshException e) { // the program has not been started yet
-        CompletableFuture.runAsync(() -> {}, LATER).join();
+        CompletableFuture.runAsync(() -> {}, RETRY_DELAY).join();
       }
     }
   }
@@ -47,9 +47,9 @@ record RankInput(Mesh mesh, ProcId proc, Future<?> run) {
         Await.value(input.write(Arrays.copyOf(buffer, count)));
       }
     } catch (MeshException e) {
-      return; // the program reads no more
+      return; // the program has closed its input
     } catch (IOException e) {
-      System.err.println("mesh run: the standard input can't be read: " + e.getMessage());
+      System.err.println("mesh run: can't read standard input: " + e.getMessage());
     }
     input.close();
   }

@@ -13,7 +13,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
-import io.rankmesh.cli.client.LateRanks;
+import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RankOutput;
 import io.rankmesh.cli.client.WorldOutput;
 import io.rankmesh.cli.options.Arguments;
@@ -28,11 +28,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One run of a program on each rank of a world. Prints the output of the ranks, and ends them when
+ * One run of a program on each rank of a world. Prints the output of the ranks, and stops them when
  * this JVM is interrupted.
  */
 final class RankRun {
-  /** The commands of one machine share its CPUs with the program. */
+  /** Settings for a mesh in this JVM, which competes with the program for CPUs. */
   private static final Config ONE_MACHINE =
       ConfigFactory.parseString(
           """
@@ -41,7 +41,7 @@ final class RankRun {
           akka.jvm-shutdown-hooks = off
           """);
 
-  private static final long INTERRUPTED_MS = 20_000;
+  private static final long CLEAN_UP_TIMEOUT_MS = 20_000;
 
   private final WorldSpec spec;
   private final boolean failFast;
@@ -49,7 +49,7 @@ final class RankRun {
 
   /**
    * @param spec a world of programs
-   * @param failFast whether all ranks are stopped when one has failed
+   * @param failFast whether to stop all ranks when one fails
    */
   RankRun(WorldSpec spec, boolean failFast) {
     this.failFast = failFast;
@@ -57,9 +57,9 @@ final class RankRun {
   }
 
   /**
-   * Returns the name for the world of a program: that of its script, or its own.
+   * Derives a world name from the program's script if it has one, otherwise from the program.
    *
-   * @param isUnique whether other users of the mesh may run the same program
+   * @param isUnique whether to append the PID, because others may run the same program on the mesh
    */
   static String worldName(String program, List<String> arguments, boolean isUnique) {
     String script =
@@ -102,7 +102,7 @@ final class RankRun {
     return run(local.mesh(), Optional.empty());
   }
 
-  /** Starts a mesh. Uses another port if a program has taken this one in the meantime. */
+  /** Starts a mesh. Falls back to a free port if another process has taken this one. */
   private static LocalMesh start(
       int hosts, int port, Config settings, MeshSetup setup, TlsOptions tls) {
     try {
@@ -119,7 +119,7 @@ final class RankRun {
    * @param client settings of the client, with the nodes of the mesh
    */
   int onRunningMesh(Config client) {
-    try (Connection connection = new Connection(WorldOutput.PATIENT.withFallback(client))) {
+    try (Connection connection = new Connection(WorldOutput.LONG_TIMEOUTS.withFallback(client))) {
       Mesh mesh = connection.attach();
       try (WorldOutput worlds = new WorldOutput(mesh, connection.settings(), output)) {
         return run(mesh, Optional.of(worlds));
@@ -145,12 +145,12 @@ final class RankRun {
       Runtime.getRuntime().addShutdownHook(interrupted);
       events.whenTerminated().whenComplete((done, lost) -> failures.onMeshLost(lost));
       Await.value(mesh.requestWorld(spec));
-      LateRanks.report(
+      PendingRanks.report(
           mesh,
           SnapshotFilter.world(spec.id()),
           failures.exitCode(),
-          late -> System.err.println("mesh run: " + late));
-      output.whenUnread().thenRun(() -> onUnread(mesh));
+          pending -> System.err.println("mesh run: " + pending));
+      output.whenPipeBroken().thenRun(() -> onBrokenPipe(mesh));
       if (failFast) {
         failures.first().thenRun(() -> mesh.stop(spec.id()));
       }
@@ -159,7 +159,7 @@ final class RankRun {
       }
       int code = Await.value(failures.exitCode());
       CompletableFuture<ShutdownReport> removed = mesh.stop(spec.id());
-      worlds.ifPresent(WorldOutput::awaitEnd); // hosts keep the output for a while
+      worlds.ifPresent(WorldOutput::awaitPrinted); // hosts keep the output for a while
       Await.value(removed);
       return code;
     } finally {
@@ -168,15 +168,15 @@ final class RankRun {
     }
   }
 
-  private void onUnread(Mesh mesh) {
-    System.err.println("mesh run: the output can't be written any longer; ending all ranks");
+  private void onBrokenPipe(Mesh mesh) {
+    System.err.println("mesh run: can't write the output; stopping all ranks");
     mesh.stop(spec.id());
   }
 
-  /** Ends the program on all ranks, and waits until the rest of its output is printed. */
+  /** Stops all ranks, and waits until their remaining output has been printed. */
   private void onInterrupt(Mesh mesh, CompletableFuture<Void> stopped) {
-    System.err.println("mesh run: interrupted; ending all ranks");
+    System.err.println("mesh run: interrupted; stopping all ranks");
     mesh.stop(spec.id());
-    stopped.completeOnTimeout(null, INTERRUPTED_MS, TimeUnit.MILLISECONDS).join();
+    stopped.completeOnTimeout(null, CLEAN_UP_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
   }
 }

@@ -31,14 +31,29 @@ import picocli.CommandLine.Spec;
       "       mesh run [OPTIONS] -- PROGRAM [ARG...]"
     },
     description = {
-      "Runs a program on a mesh, and exits with its code.",
-      "APP is a Java program that uses a mesh: a jar, a directory with classes, or a Maven project."
-          + " It finds the mesh with Mesh.connect().",
-      "PROGRAM, after --, is any program. It runs once for each rank, which it finds in RANK. The"
-          + " exit code is 0 if all ranks have returned 0, else that of the first that failed.",
-      "Starts a control plane and hosts on this machine, and stops them at the end. Other commands,"
-          + " such as `mesh ps`, find them at port 25520, or with --seed at the address that this"
-          + " command prints."
+      "Runs a program on a mesh.",
+      "%nAPP is a Java application that calls Mesh.connect(): a jar, a directory of"
+          + " classes, or a Maven project, which is compiled first. A jar may contain its"
+          + " libraries, list them in its manifest, or be a Spring Boot jar. If the mesh has"
+          + " the same library, the mesh's version is used.",
+      "%nPROGRAM, after --, is any executable. It runs once per rank, with torchrun's"
+          + " environment variables (RANK, WORLD_SIZE, ...).",
+      "%nWithout --seed, the command starts a control plane and hosts on this machine,"
+          + " and stops them afterwards. Options of `mesh run` must precede APP or --.%n"
+    },
+    exitCodeList = {
+      "0:APP exited with 0, or PROGRAM exited with 0 on every rank.",
+      "1:The program could not run, or the control plane or the last host was lost.",
+      "2:The command line is invalid.",
+      "N:The exit code of APP, or of the rank that failed first (128 + n for signal n)."
+    },
+    footer = {
+      "%nEach line of output is prefixed with its rank. Identical lines from several"
+          + " ranks are printed once. Ranks of APP that run inside the JVM of their host appear"
+          + " as `host 0 | ...`; with --seed, their output stays on the host.",
+      "%nExamples:",
+      "  mesh run my-app.jar --epochs 8",
+      "  mesh run --shape host=2,slot=4 -- python3 train.py"
     })
 public final class RunCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -56,19 +71,18 @@ public final class RunCommand implements Callable<Integer> {
       names = "--port",
       paramLabel = "PORT",
       description =
-          "Port of the control plane to start, or 0 for a free port. If it is in use, a free port is"
-              + " selected. Default: 25520.",
+          "Port of the new control plane, or 0 for a free port. If the port is in use, the"
+              + " command picks a free one and prints its address. Default: 25520.",
       converter = Arguments.Port.class)
   private int port = Arguments.DEFAULT_PORT;
 
   @Option(
       names = "--seed",
       paramLabel = "ADDRESS",
-      description = {
-        "A node of a running mesh to use, instead of starting one. Can be repeated.",
-        "The worlds of the program are stopped at its end.",
-        "The hosts get the code of APP for worlds whose procs have their own JVM."
-      },
+      description =
+          "Use the running mesh at this address instead of starting one. The code of APP is"
+              + " shipped to worlds with JVM procs. The program's worlds are stopped when it exits."
+              + " Repeatable.",
       converter = Arguments.Seed.class)
   private List<String> seeds = List.of();
 
@@ -76,7 +90,10 @@ public final class RunCommand implements Callable<Integer> {
       names = "--bind",
       paramLabel = "HOST",
       defaultValue = "127.0.0.1",
-      description = "With --seed: address of this machine that the nodes of the mesh can reach.")
+      description = {
+        "With --seed: address at which the nodes can reach this machine.",
+        "Default: ${DEFAULT-VALUE}."
+      })
   private String bind;
 
   @ArgGroup private TlsOptions tls = new TlsOptions();
@@ -84,25 +101,27 @@ public final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--main",
       paramLabel = "CLASS",
-      description = "Class of APP with the main method. Default: the only one that it has.")
+      description =
+          "Main class of APP. Default: the one in the manifest, or the only class with a main"
+              + " method.")
   private Optional<String> mainClass = Optional.empty();
 
   @Option(
       names = {"-n", "--shape"},
       paramLabel = "SHAPE",
-      description = "Ranks of PROGRAM: host=2,slot=4 runs it on 2 hosts, 4 times on each.")
+      description =
+          "Ranks of PROGRAM, outermost dimension first: host=2,slot=4 runs 4 ranks on each of"
+              + " 2 hosts, and 4 runs 4 ranks on one host. Default: slot=1.")
   private Optional<Shape> shape = Optional.empty();
 
   @Option(
       names = "--stdin",
       description =
-          "Pass the standard input of this command to rank 0 of PROGRAM. After a restart, rank 0 has"
-              + " an empty input, as the other ranks have.")
+          "Forward standard input to rank 0 of PROGRAM. Other ranks, and rank 0 after a"
+              + " restart, get empty input.")
   private boolean stdin;
 
-  @Option(
-      names = "--fail-fast",
-      description = "End all ranks of PROGRAM as soon as one has failed.")
+  @Option(names = "--fail-fast", description = "Stop all ranks of PROGRAM as soon as one fails.")
   private boolean failFast;
 
   @Mixin private RecoveryOptions recovery;
@@ -111,7 +130,7 @@ public final class RunCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "APP|PROGRAM", description = "The program to run.")
   private String program;
 
-  @Parameters(index = "1..*", paramLabel = "ARG", description = "Arguments of the program.")
+  @Parameters(index = "1..*", paramLabel = "ARG", description = "Arguments for the program.")
   private List<String> arguments = List.of();
 
   @Override
@@ -119,25 +138,25 @@ public final class RunCommand implements Callable<Integer> {
     recovery.check();
     programOptions.check();
     tls.warnIfInsecure();
-    return isForRanks() ? runRanks() : runApplication();
+    return followsDoubleDash() ? runRanks() : runApplication();
   }
 
   /** Returns whether the program follows {@code --}. */
-  private boolean isForRanks() {
+  private boolean followsDoubleDash() {
     List<String> all = spec.commandLine().getParseResult().originalArgs();
     int at = all.size() - arguments.size() - 1;
     return at > 0 && all.get(at - 1).equals("--");
   }
 
   private int runApplication() throws Exception {
-    if (shape.isPresent() || stdin || programOptions.areGiven()) {
+    if (shape.isPresent() || stdin || programOptions.isAnySet()) {
       throw new ParameterException(
           spec.commandLine(),
           "--shape, --env, --dir, --file, --ready and --stdin are for programs after --: mesh run --shape slot=4 -- "
               + program);
     }
     Application application = Application.of(Path.of(program), mainClass);
-    ProgramRun run = new ProgramRun("mesh run", application, arguments);
+    ApplicationRun run = new ApplicationRun("mesh run", application, arguments);
     return seeds.isEmpty()
         ? run.onNewMesh(hosts.orElse(2), MeshProcesses.freePort(port), true, tls)
         : run.onRunningMesh(client());

@@ -23,8 +23,8 @@ import org.jline.utils.InfoCmp.Capability;
 import org.jline.utils.ShutdownHooks;
 
 /**
- * Draws on the whole terminal and reads keys, until it is closed or the program ends. Then the
- * terminal is as before.
+ * Draws on the whole terminal and reads keys, until it is closed or the JVM exits. Then it restores
+ * the terminal.
  */
 final class FullScreen implements AutoCloseable {
   private static final String TYPED = "typed";
@@ -36,12 +36,12 @@ final class FullScreen implements AutoCloseable {
   private final Terminal terminal;
   private final Attributes before;
   private final Display display;
-  private boolean isEnded; // used by the thread of the view
+  private boolean hasQuit; // used by the thread of the view
   private boolean isRestored; // guarded by this
 
   /** What the terminal shows. Only used by the thread that runs {@link #show}. */
   interface View {
-    /** Returns at most {@code rows} lines. Longer lines than the terminal are cut. */
+    /** Returns at most {@code rows} lines. Lines wider than the terminal are truncated. */
     List<AttributedString> lines(int rows, int columns);
 
     /**
@@ -49,15 +49,15 @@ final class FullScreen implements AutoCloseable {
      * {@code page up}, {@code page down}, {@code home}, {@code end}, {@code enter}, {@code
      * backspace} or {@code escape}.
      *
-     * @return false to end
+     * @return false to quit
      */
     boolean onKey(String key);
   }
 
   private FullScreen() throws IOException {
-    // Else the thread that reads keys changes the settings of the terminal, also after the end.
+    // Otherwise the key reader changes the terminal's settings, even after they are restored.
     System.setProperty(TerminalBuilder.PROP_NON_BLOCKING_READS, "false");
-    ShutdownHooks.add(onExit); // before that of the terminal, which closes it
+    ShutdownHooks.add(onExit); // before the terminal's own hook, which closes it
     try {
       terminal =
           TerminalBuilder.builder()
@@ -83,7 +83,7 @@ final class FullScreen implements AutoCloseable {
     terminal.handle(Terminal.Signal.WINCH, signal -> post(() -> {}));
   }
 
-  /** Returns the screen; empty if the input or the output is no terminal that can be controlled. */
+  /** Returns the screen; empty if the input or the output is not a capable terminal. */
   static Optional<FullScreen> open() {
     String type = System.getenv().getOrDefault("TERM", "dumb");
     if (type.startsWith("dumb")) {
@@ -96,7 +96,7 @@ final class FullScreen implements AutoCloseable {
     }
   }
 
-  /** Cuts the list to this number of lines, or adds empty ones. */
+  /** Truncates or pads the list to this number of lines. */
   static void resize(List<AttributedString> lines, int rows) {
     while (lines.size() < rows) {
       lines.add(AttributedString.EMPTY);
@@ -109,12 +109,12 @@ final class FullScreen implements AutoCloseable {
     tasks.add(task);
   }
 
-  /** Shows a view until it ends, or until the connection to the terminal is lost. */
+  /** Shows a view until the user quits, or until the connection to the terminal is lost. */
   void show(View view) {
     Thread keys = new Thread(() -> readKeys(view), "keys");
     keys.setDaemon(true);
     keys.start();
-    while (!isEnded) {
+    while (!hasQuit) {
       draw(view);
       try {
         for (Runnable next = tasks.take(); next != null; next = tasks.poll()) {
@@ -148,8 +148,8 @@ final class FullScreen implements AutoCloseable {
       CompletableFuture<Boolean> handled = new CompletableFuture<>();
       post(
           () -> {
-            isEnded = key.filter(view::onKey).isEmpty();
-            handled.complete(!isEnded);
+            hasQuit = key.filter(view::onKey).isEmpty();
+            handled.complete(!hasQuit);
           });
       isOpen = handled.join();
     }

@@ -15,8 +15,8 @@ import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
 
 /**
- * The overview of a mesh on a limited number of lines, with a chosen world and rank. Each world has
- * a line. The other lines belong to the chosen world first, then to the others in order.
+ * The overview of a mesh on a limited number of lines, with a selected world and rank. Each world
+ * gets one line. The remaining lines go to the selected world first, then to the others in order.
  */
 final class OverviewPane {
   private static final String INDENT = "    ";
@@ -24,9 +24,9 @@ final class OverviewPane {
   private final AttributedStyle alarm;
   private OverviewReport overview;
   private List<WorldLines> worlds = List.of();
-  private Optional<WorldId> chosen = Optional.empty();
+  private Optional<WorldId> selected = Optional.empty();
   private Optional<Integer> rank = Optional.empty();
-  private boolean hasChosen; // else the first world is chosen, which needs attention most
+  private boolean hasSelected; // until then, the world that most needs attention is selected
 
   /**
    * @param hasColours whether worlds that need attention are red; their status says so, too
@@ -42,12 +42,12 @@ final class OverviewPane {
     return System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
   }
 
-  /** Shows another state. The chosen world and rank remain, if they exist. */
+  /** Shows a new state. The selected world and rank remain, if they exist. */
   void show(OverviewReport next) {
     overview = next;
     worlds = next.worlds();
-    if (!hasChosen || world().isEmpty()) {
-      chosen = worlds.stream().findFirst().map(first -> first.world().world());
+    if (!hasSelected || world().isEmpty()) {
+      selected = worlds.stream().findFirst().map(first -> first.world().world());
       rank = Optional.empty();
     }
   }
@@ -56,20 +56,20 @@ final class OverviewPane {
     return overview;
   }
 
-  /** Returns the chosen world; empty if there are no worlds. */
+  /** Returns the selected world; empty if there are no worlds. */
   Optional<WorldSnapshot> world() {
     return worlds.stream()
         .map(WorldLines::world)
-        .filter(world -> chosen.equals(Optional.of(world.world())))
+        .filter(world -> selected.equals(Optional.of(world.world())))
         .findFirst();
   }
 
-  /** Returns the chosen rank; empty if the whole world is chosen. */
+  /** Returns the selected rank; empty if the whole world is selected. */
   Optional<ProcId> rank() {
-    return chosen.flatMap(world -> rank.map(world::proc));
+    return selected.flatMap(world -> rank.map(world::proc));
   }
 
-  /** Returns the node of the chosen rank. */
+  /** Returns the node of the selected rank. */
   Optional<String> node() {
     return world().stream()
         .flatMap(world -> world.hosts().stream())
@@ -78,47 +78,47 @@ final class OverviewPane {
         .findFirst();
   }
 
-  /** Chooses another world. */
+  /** Selects another world. */
   void moveWorld(int by) {
-    int next = Math.max(0, Math.min(worlds.size() - 1, chosenIndex() + by));
+    int next = Math.max(0, Math.min(worlds.size() - 1, selectedIndex() + by));
     if (!worlds.isEmpty()) {
-      chosen = Optional.of(worlds.get(next).world().world());
-      hasChosen = true;
+      selected = Optional.of(worlds.get(next).world().world());
+      hasSelected = true;
       rank = Optional.empty();
     }
   }
 
-  /** Chooses another rank, those that need attention first; before the first, the whole world. */
+  /** Selects another rank, those that need attention first; before the first, the whole world. */
   void moveRank(int by) {
     List<Integer> ranks = world().map(overview::ranks).orElse(List.of());
     int next = rank.map(ranks::indexOf).orElse(-1) + by;
-    hasChosen = true;
+    hasSelected = true;
     rank =
         next < 0 || ranks.isEmpty()
             ? Optional.empty()
             : Optional.of(ranks.get(Math.min(next, ranks.size() - 1)));
   }
 
-  /** Chooses a rank by number. Returns false if the world does not have it. */
-  boolean chooseRank(int number) {
+  /** Selects a rank by number. Returns false if the world does not have it. */
+  boolean selectRank(int number) {
     boolean exists =
         world().map(WorldSnapshot::shape).filter(s -> s.isKnown() && number < s.size()).isPresent();
     if (exists) {
       rank = Optional.of(number);
-      hasChosen = true;
+      hasSelected = true;
     }
     return exists;
   }
 
-  private int chosenIndex() {
+  private int selectedIndex() {
     return IntStream.range(0, worlds.size())
-        .filter(i -> chosen.equals(Optional.of(worlds.get(i).world().world())))
+        .filter(i -> selected.equals(Optional.of(worlds.get(i).world().world())))
         .findFirst()
         .orElse(0);
   }
 
-  /** Returns the chosen rank or world in one line. */
-  String choice() {
+  /** Returns the selected rank or world in one line. */
+  String selection() {
     return world()
         .map(
             world ->
@@ -129,9 +129,9 @@ final class OverviewPane {
 
   /** Returns at most this number of lines. */
   List<AttributedString> lines(int rows) {
-    int most = Math.max(1, rows / 2);
-    int shown = Math.min(worlds.size(), most);
-    int first = Math.max(0, Math.min(worlds.size() - shown, chosenIndex() - shown / 2));
+    int maxWorlds = Math.max(1, rows / 2);
+    int shown = Math.min(worlds.size(), maxWorlds);
+    int first = Math.max(0, Math.min(worlds.size() - shown, selectedIndex() - shown / 2));
     int hidden = worlds.size() - shown;
     int[] details = details(first, shown, rows - shown - (hidden > 0 ? 1 : 0));
     List<AttributedString> lines = new ArrayList<>();
@@ -144,31 +144,33 @@ final class OverviewPane {
     return lines;
   }
 
-  /** Distributes the free lines over the worlds: the chosen one first, then the others in order. */
+  /**
+   * Distributes the free lines over the worlds: the selected one first, then the others in order.
+   */
   private int[] details(int first, int shown, int free) {
     int[] details = new int[shown];
-    int left = Math.max(0, free);
+    int remaining = Math.max(0, free);
     for (int i :
         IntStream.range(0, shown)
             .boxed()
-            .sorted(Comparator.comparing(i -> first + i != chosenIndex()))
+            .sorted(Comparator.comparing(i -> first + i != selectedIndex()))
             .toList()) {
-      details[i] = Math.min(left, worlds.get(first + i).lines().size() - 1);
-      left -= details[i];
+      details[i] = Math.min(remaining, worlds.get(first + i).lines().size() - 1);
+      remaining -= details[i];
     }
     return details;
   }
 
   private void add(List<AttributedString> lines, WorldLines world, int details) {
-    boolean isChosen = chosen.equals(Optional.of(world.world().world()));
+    boolean isSelected = selected.equals(Optional.of(world.world().world()));
     AttributedStyle style = world.isWell() ? AttributedStyle.DEFAULT : alarm;
-    lines.add(new AttributedString((isChosen ? "> " : "  ") + world.lines().get(0), style));
+    lines.add(new AttributedString((isSelected ? "> " : "  ") + world.lines().get(0), style));
     List<String> all = world.lines().subList(1, world.lines().size());
-    boolean isCut = details < all.size();
+    boolean isTruncated = details < all.size();
     all.stream()
-        .limit(isCut ? Math.max(0, details - 1) : details)
+        .limit(isTruncated ? Math.max(0, details - 1) : details)
         .forEach(line -> lines.add(new AttributedString(INDENT + line)));
-    if (isCut && details > 0) {
+    if (isTruncated && details > 0) {
       lines.add(new AttributedString(INDENT + "and " + (all.size() - details + 1) + " more lines"));
     }
   }

@@ -20,30 +20,29 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replay",
     description = {
-      "Shows the state of a mesh at any moment of a journal, which mesh system writes.",
-      "Needs no running mesh. Without a terminal, or with --json, prints one state."
+      "Shows the state of a mesh at any point in its journal.",
+      "Needs no running mesh. Without a terminal, or with --json, it prints the state" + " once."
     })
 public final class ReplayCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Parameters(
       paramLabel = "FILE",
-      description = "The journal. Older files, FILE.1 and so on, are read, too.")
+      description = "A journal written by `mesh system`. Rotated files (FILE.1, ...) are read too.")
   private Path file;
 
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      description = {
-        "Begin at this time: 14:03:11 on the last day, or '2026-12-24 14:03:11'.",
-        "Default: the end."
-      })
+      description =
+          "Start at this local time: 14:03:11 (on the journal's last day) or '2026-12-24"
+              + " 14:03:11'. Default: the last event.")
   private Optional<String> time = Optional.empty();
 
-  @Option(names = "--once", description = "Print the state once, also in a terminal.")
+  @Option(names = "--once", description = "Print the state once, even in a terminal.")
   private boolean once;
 
-  @Option(names = "--json", description = "Print the state as JSON to stdout.")
+  @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
   @Override

@@ -9,11 +9,11 @@ import org.jline.utils.AttributedStyle;
 
 /** The screen of {@code mesh replay}: the overview after an event, and the events around it. */
 final class ReplayView implements FullScreen.View {
-  private static final int MANY = 10;
+  private static final int PAGE_EVENTS = 10;
   private static final int EVENTS = 7;
 
-  /** Lines of other content: position, message and keys. */
-  private static final int OTHERS = 3;
+  /** Lines for the position, the message and the keys. */
+  private static final int FIXED_LINES = 3;
 
   private static final String KEYS =
       "left, right event  PgUp, PgDn 10 events  f next failure  b previous  t time  up, down world"
@@ -43,8 +43,8 @@ final class ReplayView implements FullScreen.View {
         }
         case "left" -> replay.moveTo(replay.position() - 1);
         case "right" -> replay.moveTo(replay.position() + 1);
-        case "page up" -> replay.moveTo(replay.position() - MANY);
-        case "page down" -> replay.moveTo(replay.position() + MANY);
+        case "page up" -> replay.moveTo(replay.position() - PAGE_EVENTS);
+        case "page down" -> replay.moveTo(replay.position() + PAGE_EVENTS);
         case "home" -> replay.moveTo(0);
         case "end" -> replay.moveTo(Integer.MAX_VALUE);
         case "f" -> hint = replay.moveToFailure(true) ? "" : "no later failure";
@@ -78,7 +78,7 @@ final class ReplayView implements FullScreen.View {
   @Override
   public List<AttributedString> lines(int rows, int columns) {
     int events = Math.min(EVENTS, rows / 3);
-    int free = Math.max(0, rows - events - OTHERS);
+    int free = Math.max(0, rows - events - FIXED_LINES);
     List<AttributedString> lines = new ArrayList<>();
     lines.add(new AttributedString(replay.title() + "  " + pane.overview().summary()));
     lines.addAll(pane.lines(free));

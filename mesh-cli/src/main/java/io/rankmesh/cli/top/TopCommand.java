@@ -18,14 +18,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "top",
     description = {
-      "Shows the state of the mesh on one screen: failures first, then what holds up others.",
-      "Press ? for the keys. Without a terminal, or with --json, prints the state once."
+      "Shows a live overview of the mesh, with failures and outliers first.",
+      "Press ? for the keys. Without a terminal, or with --json, it prints the state" + " once."
     })
 public final class TopCommand extends MeshCommand {
-  @Parameters(paramLabel = "WORLD", arity = "0..1", description = "Only this world.")
+  @Parameters(paramLabel = "WORLD", arity = "0..1", description = "Show only this world.")
   private Optional<WorldId> world = Optional.empty();
 
-  @Option(names = "--once", description = "Print the state once, also in a terminal.")
+  @Option(names = "--once", description = "Print the state once, even in a terminal.")
   private boolean once;
 
   @Override

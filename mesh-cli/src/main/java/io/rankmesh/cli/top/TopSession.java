@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 
 /**
- * Reads the state of the mesh for the screen every 2 s and after events, and runs the commands that
- * the user chooses. Attaches to the mesh again if it has not answered.
+ * Refreshes the screen every 2 s and after events, and runs the commands that the user selects.
+ * Reattaches when the mesh stops replying.
  */
 final class TopSession {
   private static final long INTERVAL_MS = 2000;
@@ -52,7 +52,8 @@ final class TopSession {
   }
 
   /**
-   * Shows the mesh until the user quits. Until then, all output of this program is on the screen.
+   * Shows the mesh until the user quits. Until then, stdout and stderr are redirected to the
+   * screen.
    */
   void run(Mesh mesh) {
     OverviewReport first =
@@ -100,8 +101,8 @@ final class TopSession {
         if (connection.isAnySeedListening()) {
           mesh = connection.attach(); // the mesh may have been restarted
         }
-      } catch (RuntimeException silence) {
-        screen.post(() -> view.showSilence(String.valueOf(silence.getMessage())));
+      } catch (RuntimeException noReply) {
+        screen.post(() -> view.showNoReply(String.valueOf(noReply.getMessage())));
       }
     }
   }
@@ -110,10 +111,10 @@ final class TopSession {
   private void watch(Mesh mesh, TopView view) {
     OverviewReader reader = new OverviewReader(mesh, worlds);
     try (EventSubscription events = Await.value(mesh.events(worlds, event -> changes.release()))) {
-      CompletableFuture<?> end = events.whenTerminated().toCompletableFuture();
+      CompletableFuture<?> terminated = events.whenTerminated().toCompletableFuture();
       while (!isClosedWithin(PAUSE_MS)) {
         changes.drainPermits();
-        Object next = Await.value(CompletableFuture.anyOf(reader.read(), end));
+        Object next = Await.value(CompletableFuture.anyOf(reader.read(), terminated));
         if (next instanceof OverviewReport overview) {
           screen.post(() -> view.show(overview));
         } else {
@@ -121,8 +122,8 @@ final class TopSession {
         }
         awaitChange();
       }
-    } catch (MeshException silence) {
-      screen.post(() -> view.showSilence(String.valueOf(silence.getMessage())));
+    } catch (MeshException noReply) {
+      screen.post(() -> view.showNoReply(String.valueOf(noReply.getMessage())));
     }
   }
 

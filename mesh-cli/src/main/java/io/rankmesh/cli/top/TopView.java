@@ -14,14 +14,14 @@ import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
 
 /**
- * The screen of {@code mesh top}: the overview, or the output of a command that the user has chosen
- * with a key.
+ * The screen of {@code mesh top}: the overview, or the output of a command that the user has
+ * started with a key.
  */
 final class TopView implements FullScreen.View {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
-  /** Number of output lines of a rank, and of each rank of a world. */
+  /** Lines of output to show for a single rank, and per rank for a whole world. */
   private static final String LINES = "200";
 
   private static final String LINES_OF_EACH = "10";
@@ -31,14 +31,14 @@ final class TopView implements FullScreen.View {
   private final OverviewPane pane;
   private final BiConsumer<TopView, List<String>> runner;
   private final ZoneId zone;
-  private Optional<String> silence = Optional.empty();
+  private Optional<String> noReply = Optional.empty();
   private String number = ""; // typed digits of a rank
   private String hint = "";
-  private Optional<List<String>> question = Optional.empty();
+  private Optional<List<String>> confirmation = Optional.empty();
   private Optional<Output> output = Optional.empty();
   private Optional<Output> running = Optional.empty(); // also while the overview is shown
 
-  /** The output of a command; empty for the help. */
+  /** The output of a command, or the help. */
   private static final class Output {
     private final String title;
     private final List<String> lines = new ArrayList<>();
@@ -51,14 +51,14 @@ final class TopView implements FullScreen.View {
     }
   }
 
-  /** Keys that run a command for the chosen world or rank. */
+  /** Keys that run a command for the selected world or rank. */
   private enum Action {
     SHOW("enter", "show", "world show", "show the world in full"),
     LOG("l", "log", "logs", "print the output"),
     STACKS("s", "stacks", "stacks", "show what the ranks are doing"),
     RESTART("r", "restart", "rank restart", "restart the rank on its host"),
     MOVE("m", "move", "rank move", "restart the rank on another host"),
-    DRAIN("d", "drain", "host drain", "move all ranks of its host, then end the host"),
+    DRAIN("d", "drain", "host drain", "move all ranks off its host, then stop the host"),
     STOP("x", "stop", "world stop", "stop the world");
 
     private final String key;
@@ -79,8 +79,8 @@ final class TopView implements FullScreen.View {
   }
 
   /**
-   * @param runner runs a {@code mesh} command; its output is passed to {@link #print}, and its end
-   *     to {@link #finished}
+   * @param runner runs a {@code mesh} command; its output is passed to {@link #print}, and its exit
+   *     code to {@link #finished}
    */
   TopView(OverviewPane pane, ZoneId zone, BiConsumer<TopView, List<String>> runner) {
     this.pane = pane;
@@ -90,25 +90,25 @@ final class TopView implements FullScreen.View {
 
   void show(OverviewReport overview) {
     pane.show(overview);
-    silence = Optional.empty();
+    noReply = Optional.empty();
   }
 
-  /** Shows that the mesh does not answer. The last state remains on the screen. */
-  void showSilence(String reason) {
-    silence = Optional.of(reason);
+  /** Shows that the mesh does not reply. The last state remains on the screen. */
+  void showNoReply(String reason) {
+    noReply = Optional.of(reason);
   }
 
   /** Adds a line to the output of the running command. */
   void print(String line) {
     running
-        .map(its -> its.lines)
+        .map(it -> it.lines)
         .filter(lines -> lines.size() < MAX_LINES)
         .ifPresent(lines -> lines.add(line.replaceAll("\\p{Cntrl}", "  ")));
   }
 
-  /** Shows that the command has ended. */
+  /** Shows that the command has finished. */
   void finished(int exitCode) {
-    running.ifPresent(its -> its.state = exitCode == 0 ? "done" : "failed");
+    running.ifPresent(it -> it.state = exitCode == 0 ? "done" : "failed");
     running = Optional.empty();
   }
 
@@ -117,9 +117,9 @@ final class TopView implements FullScreen.View {
   @Override
   public boolean onKey(String key) {
     hint = "";
-    if (question.isPresent()) {
-      List<String> command = question.get();
-      question = Optional.empty();
+    if (confirmation.isPresent()) {
+      List<String> command = confirmation.get();
+      confirmation = Optional.empty();
       if (key.equals("y")) {
         run(command);
       }
@@ -140,11 +140,11 @@ final class TopView implements FullScreen.View {
       case "?", "h" -> help();
       default -> {
         if (!number.isEmpty()) {
-          chooseRank();
+          selectRank();
         }
         for (Action action : Action.values()) {
           if (action.key.equals(key)) {
-            choose(action);
+            trigger(action);
           }
         }
       }
@@ -152,14 +152,14 @@ final class TopView implements FullScreen.View {
     return true;
   }
 
-  private void chooseRank() {
-    if (number.length() > 9 || !pane.chooseRank(Integer.parseInt(number))) {
+  private void selectRank() {
+    if (number.length() > 9 || !pane.selectRank(Integer.parseInt(number))) {
       hint = "there is no rank " + number;
       number = "";
     }
   }
 
-  /** Handles a key of the output. Returns false if it has another meaning. */
+  /** Handles a key while output is shown. Returns false if the key does not apply to the output. */
   private boolean scroll(Output shown, String key) {
     boolean wasAtEnd = shown.isAtEnd;
     shown.isAtEnd = false;
@@ -179,23 +179,23 @@ final class TopView implements FullScreen.View {
     return true;
   }
 
-  private void choose(Action action) {
+  private void trigger(Action action) {
     Optional<List<String>> command = command(action);
     if (command.isEmpty()) {
-      hint = "choose a rank first: arrow keys, or type its number";
+      hint = "select a rank first: arrow keys, or type its number";
     } else if (running.isPresent()) {
       output = running;
       hint = "this command is still running";
     } else if (action.isChange()) {
-      question = command;
+      confirmation = command;
     } else {
       run(command.get());
     }
   }
 
-  /** Returns the command for the chosen world or rank; empty if it needs a rank. */
+  /** Returns the command for the selected world or rank; empty if it needs a rank. */
   private Optional<List<String>> command(Action action) {
-    Optional<String> world = pane.world().map(its -> its.world().name());
+    Optional<String> world = pane.world().map(it -> it.world().name());
     Optional<String> rank = pane.rank().map(ProcId::toString);
     return switch (action) {
       case SHOW -> world.map(name -> List.of("world", "show", name));
@@ -229,9 +229,9 @@ final class TopView implements FullScreen.View {
 
   private void help() {
     Output help = new Output("keys");
-    help.lines.add("up, down     choose a world");
-    help.lines.add("left, right  choose a rank, those that need attention first");
-    help.lines.add("0-9          type the number of a rank to choose it");
+    help.lines.add("up, down     select a world");
+    help.lines.add("left, right  select a rank, those that need attention first");
+    help.lines.add("0-9          type the number of a rank to select it");
     help.lines.add("");
     for (Action action : Action.values()) {
       String command = command(action).map(TopView::text).orElse("mesh " + action.command + " ...");
@@ -252,7 +252,7 @@ final class TopView implements FullScreen.View {
     lines.addAll(
         output.map(shown -> lines(shown, free, columns)).orElseGet(() -> pane.lines(free)));
     FullScreen.resize(lines, rows - 2);
-    lines.add(new AttributedString(hint.isEmpty() ? pane.choice() : hint, AttributedStyle.BOLD));
+    lines.add(new AttributedString(hint.isEmpty() ? pane.selection() : hint, AttributedStyle.BOLD));
     lines.add(new AttributedString(keys(columns), AttributedStyle.INVERSE));
     return lines;
   }
@@ -260,11 +260,11 @@ final class TopView implements FullScreen.View {
   private AttributedString header() {
     Instant at = pane.overview().at();
     String time = TIME.format(at.atZone(zone));
-    return silence
+    return noReply
         .map(
             reason ->
                 new AttributedString(
-                    "NO ANSWER since " + time + ": " + reason, AttributedStyle.INVERSE))
+                    "NO REPLY since " + time + ": " + reason, AttributedStyle.INVERSE))
         .orElseGet(() -> new AttributedString(time + "  " + pane.overview().summary()));
   }
 
@@ -284,8 +284,8 @@ final class TopView implements FullScreen.View {
   }
 
   private String keys(int columns) {
-    if (question.isPresent()) {
-      return text(question.get()) + "  y yes  n no";
+    if (confirmation.isPresent()) {
+      return text(confirmation.get()) + "  y yes  n no";
     }
     if (output.isPresent()) {
       return "up, down scroll  Esc back";

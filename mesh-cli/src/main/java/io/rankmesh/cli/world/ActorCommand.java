@@ -17,15 +17,12 @@ import picocli.CommandLine.Parameters;
 /** {@code mesh actor}: the commands for an actor on ranks of a world. */
 @Command(
     name = "actor",
-    description = "Starts, stops and shows actors on the ranks of a world.",
+    description = "Spawns, stops and inspects actors on the ranks of a world.",
     subcommands = {ActorCommand.Spawn.class, ActorCommand.Stop.class, ActorCommand.Status.class})
 public final class ActorCommand {
   /** Base class: selects the actor and its ranks. */
-  abstract static class OfActor extends MeshCommand {
-    @Parameters(
-        index = "0",
-        paramLabel = "WORLD",
-        description = {"A world, or ranks of a world:", "train[3], 'train[host=0,gpu=0..8:2]'."})
+  abstract static class ActorSubcommand extends MeshCommand {
+    @Parameters(index = "0", paramLabel = "WORLD", description = Arguments.RANKS)
     private SliceName where;
 
     @Parameters(
@@ -38,7 +35,7 @@ public final class ActorCommand {
     @Option(
         names = "--rank",
         paramLabel = "R",
-        description = "Only this rank of the world. Can be repeated.",
+        description = "Select this rank of the world. Repeatable.",
         converter = Arguments.RankNumber.class)
     private List<Integer> ranks = List.of();
 
@@ -67,8 +64,12 @@ public final class ActorCommand {
       if (!where.isAll()) {
         return name + " on " + where;
       }
-      String chosen = ranks.stream().map(String::valueOf).collect(Collectors.joining(", "));
-      return name + " on " + (chosen.isEmpty() ? "all ranks" : "rank " + chosen) + " of " + where;
+      String selected = ranks.stream().map(String::valueOf).collect(Collectors.joining(", "));
+      return name
+          + " on "
+          + (selected.isEmpty() ? "all ranks" : "rank " + selected)
+          + " of "
+          + where;
     }
   }
 
@@ -76,21 +77,23 @@ public final class ActorCommand {
   @Command(
       name = "spawn",
       description = {
-        "Starts an actor of a registered type on every rank of a world, or on some ranks.",
-        "If it can't start on a rank, the actors that this command has started are stopped."
+        "Spawns an actor on each selected rank.",
+        "If it fails on any rank, the actors that this command spawned are stopped."
       })
-  static final class Spawn extends OfActor {
+  static final class Spawn extends ActorSubcommand {
     @Parameters(
         index = "2",
         paramLabel = "TYPE",
-        description = "Name under which the type is registered with the procs.")
+        description =
+            "Name of a registered actor type, or CLASS#NAME for a type that a class declares,"
+                + " such as com.example.Greeter#greeter.")
     private String type;
 
     @Option(
         names = "--params",
         paramLabel = "JSON",
         defaultValue = "{}",
-        description = "Parameters of the type. Default: ${DEFAULT-VALUE}.",
+        description = "Parameters for the actor. Default: ${DEFAULT-VALUE}.",
         converter = Arguments.Json.class)
     private String params;
 
@@ -102,15 +105,13 @@ public final class ActorCommand {
   }
 
   /** {@code mesh actor stop}. */
-  @Command(
-      name = "stop",
-      description = "Stops an actor on every rank of a world, or on some ranks.")
-  static final class Stop extends OfActor {
+  @Command(name = "stop", description = "Stops an actor on each selected rank.")
+  static final class Stop extends ActorSubcommand {
     @Option(
         names = "--timeout",
         paramLabel = "TIME",
         defaultValue = "5s",
-        description = "Time for the actor to stop. Default: ${DEFAULT-VALUE}.")
+        description = "How long to wait for the actor to stop. Default: ${DEFAULT-VALUE}.")
     private Duration timeout;
 
     @Override
@@ -124,10 +125,11 @@ public final class ActorCommand {
   @Command(
       name = "status",
       description = {
-        "Shows the status of an actor on every rank of a world, or on some ranks.",
-        "Exits with 1 if the actor has failed or is unknown on a rank."
+        "Shows the status of an actor on each selected rank.",
+        "Exits with 1 if, on any rank, the actor has failed or is unknown, or the proc does"
+            + " not reply."
       })
-  static final class Status extends OfActor {
+  static final class Status extends ActorSubcommand {
     @Override
     int run(NamedActor actor, ActorReport report) {
       return print(report.status(Await.value(actor.status())));

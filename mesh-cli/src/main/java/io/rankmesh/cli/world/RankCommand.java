@@ -4,9 +4,10 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.cli.client.Connection;
-import io.rankmesh.cli.client.LateRanks;
 import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RestartProgress;
+import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.topology.SliceName;
 import java.util.List;
@@ -23,10 +24,8 @@ import picocli.CommandLine.Parameters;
     subcommands = {RankCommand.Restart.class, RankCommand.Move.class})
 public final class RankCommand {
   /** Base class: selects the ranks, and prints their progress and their new procs. */
-  abstract static class OfRanks extends MeshCommand {
-    @Parameters(
-        paramLabel = "WORLD",
-        description = {"A world, or ranks of a world:", "train[3], 'train[host=0,gpu=0..8:2]'."})
+  abstract static class RankSubcommand extends MeshCommand {
+    @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
     private SliceName where;
 
     @Override
@@ -41,7 +40,7 @@ public final class RankCommand {
                   this::log,
                   () -> {
                     CompletableFuture<List<ProcInfo>> restarted = restart(mesh, where);
-                    LateRanks.report(mesh, world, restarted, this::log);
+                    PendingRanks.report(mesh, world, restarted, this::log);
                     return restarted;
                   })));
     }
@@ -53,11 +52,11 @@ public final class RankCommand {
   @Command(
       name = "restart",
       description = {
-        "Restarts ranks on their hosts, also those that have ended.",
-        "Their actors stop first. A world that restarts jointly restarts all ranks.",
-        "Completes when the ranks run again."
+        "Restarts ranks on their current hosts, and waits until they run.",
+        "Actors are stopped first. Ranks that have exited are restarted too. In a"
+            + " restart-all world, all ranks restart."
       })
-  static final class Restart extends OfRanks {
+  static final class Restart extends RankSubcommand {
     @Override
     CompletableFuture<List<ProcInfo>> restart(Mesh mesh, SliceName ranks) {
       log("restarting " + ranks);
@@ -69,17 +68,16 @@ public final class RankCommand {
   @Command(
       name = "move",
       description = {
-        "Moves ranks to other hosts, where they are restarted.",
-        "Later restarts also use the new hosts. Completes when the ranks run again."
+        "Restarts ranks on other hosts, and waits until they run.",
+        "Later restarts also use the new hosts."
       })
-  static final class Move extends OfRanks {
+  static final class Move extends RankSubcommand {
     @Option(
         names = "--to",
         paramLabel = "NODE",
-        description = {
-          "Address of the new host, such as 10.0.0.1:25520.",
-          "By default, the mesh selects a host that has room."
-        })
+        description =
+            "Address of the target host, such as 10.0.0.1:25520. Default: any host with"
+                + " capacity.")
     private Optional<String> node = Optional.empty();
 
     @Override

@@ -5,8 +5,8 @@ import io.rankmesh.World;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
-import io.rankmesh.cli.client.LateRanks;
 import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.report.WorldStopReport;
@@ -44,7 +44,9 @@ public final class WorldCommand {
   }
 
   /** {@code mesh world show}. */
-  @Command(name = "show", description = "Shows one world: its hosts, and the health of each rank.")
+  @Command(
+      name = "show",
+      description = "Shows a world's failures, its hosts and the health of each rank.")
   static final class ShowWorld extends MeshCommand {
     @Parameters(paramLabel = "NAME", description = "Name of the world.")
     private WorldId world;
@@ -59,10 +61,10 @@ public final class WorldCommand {
   @Command(
       name = "resize",
       description = {
-        "Adds ranks to a world, or removes its last ones, while the others continue.",
-        "Completes when new ranks run and removed ones have ended. If new ranks do not run, because"
-            + " hosts are missing or a rank fails, the world gets its previous size again.",
-        "Ctrl-C ends the command, not the change."
+        "Adds ranks to a world or removes its last ranks.",
+        "Waits until new ranks run and removed ranks have stopped. If a new rank fails or"
+            + " has no host, the world returns to its previous size. Ctrl-C interrupts the"
+            + " command, not the resize."
       })
   static final class ResizeWorld extends MeshCommand {
     @Parameters(paramLabel = "NAME", description = "Name of the world.")
@@ -83,17 +85,17 @@ public final class WorldCommand {
     @Override
     protected int run(Connection connection) {
       Mesh mesh = connection.attach();
-      Dimension wanted = size.dimensions().get(0);
+      Dimension target = size.dimensions().get(0);
       SnapshotFilter events = SnapshotFilter.world(world);
       RestartProgress.await(
           mesh,
           events,
           this::log,
           () -> {
-            log("changing world " + world + " to " + wanted);
+            log("resizing world " + world + " to " + target);
             CompletableFuture<World> resized =
-                mesh.admin().resize(world, wanted.name(), wanted.size());
-            LateRanks.report(mesh, events, resized, this::log);
+                mesh.admin().resize(world, target.name(), target.size());
+            PendingRanks.report(mesh, events, resized, this::log);
             return resized;
           });
       return print(WorldReport.of(find(mesh, List.of(world)).get(0)));
@@ -104,8 +106,8 @@ public final class WorldCommand {
   @Command(
       name = "stop",
       description = {
-        "Stops worlds and waits until they have ended.",
-        "If one of them does not exist, none is stopped."
+        "Stops worlds and waits until they have terminated.",
+        "If any of them does not exist, none is stopped."
       })
   static final class StopWorlds extends MeshCommand {
     @Parameters(paramLabel = "NAME", arity = "1..*", description = "Names of the worlds.")
@@ -116,7 +118,8 @@ public final class WorldCommand {
         paramLabel = "TIME",
         defaultValue = "5s",
         description =
-            "Time for the actors to stop, after which they are aborted. Default: ${DEFAULT-VALUE}.")
+            "How long actors may take to stop before they are aborted. Default:"
+                + " ${DEFAULT-VALUE}.")
     private Duration timeout;
 
     @Override

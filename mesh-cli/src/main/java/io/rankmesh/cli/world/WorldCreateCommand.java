@@ -31,9 +31,15 @@ import picocli.CommandLine.Parameters;
 /** {@code mesh world create}. */
 @Command(
     name = "create",
+    customSynopsis = "mesh world create [OPTIONS] --shape=SHAPE NAME",
     description = {
-      "Creates a world and waits until it is LIVE. A world that does not become LIVE is stopped.",
-      "Ctrl-C ends the command, not the creation of the world."
+      "Creates a world and waits until it is LIVE.",
+      "A world that does not become LIVE is stopped. Ctrl-C interrupts the command, not"
+          + " the creation."
+    },
+    footer = {
+      "%nExample, a program that runs in the background:",
+      "  mesh world create job --shape slot=4 --exec python3 --arg train.py"
     })
 public final class WorldCreateCommand extends MeshCommand {
   private static final int PROGRESS_STEPS = 4;
@@ -66,16 +72,20 @@ public final class WorldCreateCommand extends MeshCommand {
   @Option(
       names = "--procs",
       paramLabel = "local|jvm",
-      description = "Run procs inside the JVM of their host, or each in its own. Default: local.")
+      description =
+          "Run each proc inside its host's JVM (local) or in its own (jvm). Default: local.")
   private Optional<Procs> procs = Optional.empty();
 
-  @Option(names = "--exec", paramLabel = "PROGRAM", description = "Run this program for each proc.")
+  @Option(
+      names = "--exec",
+      paramLabel = "PROGRAM",
+      description = "Run this external program on each rank.")
   private Optional<String> program = Optional.empty();
 
   @Option(
       names = "--arg",
-      paramLabel = "A",
-      description = "An argument of the program. Can be repeated.")
+      paramLabel = "ARG",
+      description = "One argument for the program. Repeatable.")
   private List<String> arguments = List.of();
 
   @Mixin private ProgramOptions programOptions;
@@ -83,13 +93,13 @@ public final class WorldCreateCommand extends MeshCommand {
   @Option(
       names = "--label",
       paramLabel = "KEY=VALUE",
-      description = "A label of the world. Can be repeated.")
+      description = "Label for the world. Repeatable.")
   private List<Labels> labels = List.of();
 
   @Option(
       names = "--proc-label",
       paramLabel = "KEY=VALUE",
-      description = "A label of each proc. Can be repeated.")
+      description = "Label for each proc. Repeatable.")
   private List<Labels> procLabels = List.of();
 
   @Mixin private RecoveryOptions recovery;
@@ -98,14 +108,14 @@ public final class WorldCreateCommand extends MeshCommand {
       names = "--timeout",
       paramLabel = "TIME",
       description =
-          "Time for the world to become LIVE. Default: no limit while ranks join at least every"
-              + " mesh.client.create-world-timeout (60s).")
+          "How long the world may take to become LIVE. By default, there is no limit as long"
+              + " as ranks keep joining.")
   private Optional<Duration> timeout = Optional.empty();
 
   @Option(names = "--no-wait", description = "Do not wait until the world is LIVE.")
   private boolean noWait;
 
-  /** Number of procs that have joined. Used on the thread of the events only. */
+  /** Number of procs that have joined. Accessed only by the event consumer. */
   private long joined;
 
   @Override
@@ -120,7 +130,7 @@ public final class WorldCreateCommand extends MeshCommand {
     if (program.isEmpty() && !arguments.isEmpty()) {
       throw invalid("--arg requires --exec");
     }
-    if (program.isEmpty() && programOptions.areGiven()) {
+    if (program.isEmpty() && programOptions.isAnySet()) {
       throw invalid("--env, --dir, --file and --ready require --exec");
     }
     recovery.check();
@@ -195,7 +205,7 @@ public final class WorldCreateCommand extends MeshCommand {
     }
   }
 
-  /** Returns whether another quarter of the ranks is complete. */
+  /** Returns whether another quarter of the ranks has joined. */
   static boolean isProgress(long joined, int size) {
     return joined * PROGRESS_STEPS / size > (joined - 1) * PROGRESS_STEPS / size;
   }

@@ -89,12 +89,12 @@ class RankOutputTest {
         };
     add(0, "a");
     output.flush();
-    assertThat(output.whenUnread()).isNotDone();
+    assertThat(output.whenPipeBroken()).isNotDone();
 
     output.add(TRAIN.proc(0), new PrintStream(closed), "b");
     output.flush();
 
-    assertThat(output.whenUnread()).isDone();
+    assertThat(output.whenPipeBroken()).isDone();
   }
 
   @Test

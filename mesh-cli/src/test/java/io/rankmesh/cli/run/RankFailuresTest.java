@@ -51,7 +51,7 @@ class RankFailuresTest {
     assertThat(lines())
         .containsExactly(
             "mesh run: train[1] exited with code 3",
-            "mesh run: 1 other rank continues (--fail-fast ends all at once)");
+            "mesh run: 1 other rank is still running (--fail-fast would stop all ranks)");
   }
 
   @Test
@@ -104,7 +104,7 @@ class RankFailuresTest {
 
     assertThat(lines())
         .containsExactly(
-            "mesh run: train[2] exited with code 7", "mesh run: all ranks were started again");
+            "mesh run: train[2] exited with code 7", "mesh run: all ranks were restarted");
     assertThat(failures.exitCode()).isCompletedWithValue(0);
   }
 

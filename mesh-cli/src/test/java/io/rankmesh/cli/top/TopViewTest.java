@@ -158,7 +158,7 @@ class TopViewTest {
   @DisplayName("ST-6: a change runs only after y, and its output is shown")
   void asksBeforeAChange() {
     press("r");
-    assertThat(choice()).startsWith("choose a rank first");
+    assertThat(choice()).startsWith("select a rank first");
     press("right", "r");
     assertThat(bottom()).isEqualTo("mesh rank restart 'train[2]'  y yes  n no");
     press("n");
@@ -203,11 +203,11 @@ class TopViewTest {
   @Test
   @DisplayName("ST-6: the last state remains on the screen while the mesh does not answer")
   void showsThatTheMeshDoesNotAnswer() {
-    view.showSilence("it is gone");
+    view.showNoReply("it is gone");
     assertThat(lines(ROWS, COLUMNS))
         .contains("  plane  LIVE  4 of 4 ranks alive")
         .first()
-        .isEqualTo("NO ANSWER since 2026-12-24 14:03:11: it is gone");
+        .isEqualTo("NO REPLY since 2026-12-24 14:03:11: it is gone");
     view.show(overview("plane"));
     assertThat(lines(ROWS, COLUMNS)).first().isEqualTo("2026-12-24 14:03:11  1 host");
   }

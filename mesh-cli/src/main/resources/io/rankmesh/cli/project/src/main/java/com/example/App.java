@@ -15,7 +15,7 @@ public final class App {
 
   public static void main(String[] args) {
     int rounds = args.length == 0 ? 10 : Integer.parseInt(args[0]);
-    // Two hosts with two ranks each. Every rank has its own JVM, and is restarted if it is lost.
+    // Two hosts with two ranks each. Each rank has its own JVM, and is restarted if it crashes.
     WorldSpec spec = WorldSpec.named("my-app").shape("host=2,slot=2").jvm().respawn();
     try (Mesh mesh = Mesh.connect()) {
       World world = mesh.createWorld(spec).join();
@@ -33,16 +33,16 @@ public final class App {
             .spawn("sampler", Sampler.TYPE, new Sampler.Params(darts), Ownership.restartOnFailure())
             .join();
     long hits = 0;
-    long answers = 0;
+    long replies = 0;
     for (int round = 1; round <= rounds; round++) {
       Reduced<Long> sum = samplers.ask(Long.class, Sampler.Sample::new).reduce(0L, Long::sum).join();
-      int answered = samplers.size() - sum.failures().size();
+      int replied = samplers.size() - sum.failures().size();
       hits += sum.value();
-      answers += answered;
+      replies += replied;
       System.out.printf(
           "round %d: %d of %d ranks, pi is about %.5f%n",
-          round, answered, samplers.size(), 4.0 * hits / Math.max(1, answers * darts));
+          round, replied, samplers.size(), 4.0 * hits / Math.max(1, replies * darts));
     }
-    return 4.0 * hits / (answers * darts);
+    return 4.0 * hits / (replies * darts);
   }
 }

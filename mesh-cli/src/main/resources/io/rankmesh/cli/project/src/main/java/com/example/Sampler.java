@@ -8,7 +8,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import java.util.SplittableRandom;
 
-/** The actor on each rank: throws darts at a square, and counts those that hit the circle. */
+/** The actor on each rank: throws darts at a square, and counts those inside the circle. */
 final class Sampler {
   static final ActorType<Sample, Params> TYPE =
       ActorType.of("sampler", Sample.class, Params.class, Sampler::create);

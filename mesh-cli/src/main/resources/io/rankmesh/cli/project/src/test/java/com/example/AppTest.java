@@ -7,7 +7,7 @@ import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import org.junit.jupiter.api.Test;
 
-/** Runs the program's ranks in the JVM of the test. */
+/** Runs the program's ranks inside the test's JVM. */
 @MeshTest
 class AppTest {
   @Test
@@ -18,7 +18,7 @@ class AppTest {
   }
 
   @Test
-  void continuesAfterTheFailureOfARank(TestMesh mesh) {
+  void continuesAfterARankFails(TestMesh mesh) {
     World world = mesh.world("slot=4");
     mesh.failNext(world, 3);
 

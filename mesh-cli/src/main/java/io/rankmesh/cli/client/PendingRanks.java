@@ -6,16 +6,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Reports which ranks delay a request. */
-public final class LateRanks {
-  private static final long LATE_MS = 5_000;
+/** Reports the ranks that a slow operation is still waiting for. */
+public final class PendingRanks {
+  private static final long DELAY_MS = 5_000;
 
-  private LateRanks() {}
+  private PendingRanks() {}
 
   /** Logs the ranks that have not started after 5 s, unless the operation has completed. */
   public static void report(
       Mesh mesh, SnapshotFilter worlds, CompletableFuture<?> operation, Consumer<String> log) {
-    CompletableFuture.delayedExecutor(LATE_MS, TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(DELAY_MS, TimeUnit.MILLISECONDS)
         .execute(
             () -> {
               if (!operation.isDone()) {
@@ -30,6 +30,6 @@ public final class LateRanks {
             snapshot ->
                 snapshot.worlds().stream()
                     .flatMap(world -> world.pending().stream())
-                    .forEach(late -> log.accept(late.toString())));
+                    .forEach(pending -> log.accept(pending.toString())));
   }
 }

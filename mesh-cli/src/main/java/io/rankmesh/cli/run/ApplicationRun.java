@@ -28,132 +28,138 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One run of a program on a mesh. Prints the output of its ranks, and ends what the run has started
- * when the program ends or this JVM is interrupted.
+ * One run of a Java application on a mesh. Prints the output of its ranks, and stops everything it
+ * started when the application exits or this JVM is interrupted.
  */
-final class ProgramRun {
+final class ApplicationRun {
   /** A line that a host prints for a proc, such as {@code train[3] | text}. */
-  private static final Pattern OF_PROC = Pattern.compile("([\\w-]+\\[\\d+]) \\| (.*)");
+  private static final Pattern PROC_LINE = Pattern.compile("([\\w-]+\\[\\d+]) \\| (.*)");
 
   /** A line that a node prints about itself when it starts. */
-  private static final Pattern OF_NODE =
+  private static final Pattern STARTUP_LINE =
       Pattern.compile(
           "(host|system) (listens|is up) at akka:.*|" + Pattern.quote(TlsOptions.WARNING));
 
   /** Label of the worlds that a program creates on a running mesh. */
-  private static final String PROGRAM = "program";
+  private static final String PROGRAM_LABEL = "program";
 
-  private static final int LOST = 1;
-  private static final long INTERRUPTED_MS = 20_000;
+  private static final int EXIT_MESH_LOST = 1;
+  private static final long CLEAN_UP_TIMEOUT_MS = 20_000;
 
   private final String command;
   private final Application application;
   private final List<String> arguments;
   private final MeshProcesses processes = new MeshProcesses();
   private final RankOutput output = new RankOutput();
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final CompletableFuture<Void> cleanedUp = new CompletableFuture<>();
 
   /**
-   * @param command the command that runs the program, for messages, such as {@code mesh run}
+   * @param command the prefix of messages, such as {@code mesh run}
    */
-  ProgramRun(String command, Application application, List<String> arguments) {
+  ApplicationRun(String command, Application application, List<String> arguments) {
     this.command = command;
     this.application = application;
     this.arguments = arguments;
   }
 
   /**
-   * Runs the program on a new mesh on this machine, and returns its exit code. Ends it with code 1
-   * if the control plane or the last host is lost.
+   * Runs the program on a new mesh on this machine, and returns its exit code. Terminates it and
+   * returns 1 if the control plane or the last host is lost.
    *
    * @param port port of the control plane
-   * @param mayChangePort whether the control plane gets another port if this one is taken
+   * @param mayChangePort whether to fall back to a free port if this one is in use
    */
   int onNewMesh(int hosts, int port, boolean mayChangePort, TlsOptions tls) throws Exception {
     Config client = tls.applyTo(NodeConfig.detached()).address("127.0.0.1", 0).load();
-    return endAll(
+    return runAndCleanUp(
         () -> {
           ControlPlane system = startSystem(port, hosts, mayChangePort, tls);
           String seed = system.seed();
           CompletableFuture<Void> lost = startHosts(system, hosts, tls);
-          // The control plane is up. A busy machine may need long to answer.
-          List<String> patient = List.of("-Dmesh.client.attach-timeout=1m");
-          Process program = start(List.of(seed), client, patient);
+          // The control plane is up. A busy machine may be slow to reply.
+          List<String> longTimeout = List.of("-Dmesh.client.attach-timeout=1m");
+          Process program = start(List.of(seed), client, longTimeout);
           lost.exceptionally(
               failure -> {
                 program.destroy();
                 return null;
               });
           int code = program.waitFor();
-          return lost.isCompletedExceptionally() ? LOST : code;
+          return lost.isCompletedExceptionally() ? EXIT_MESH_LOST : code;
         });
   }
 
   /**
    * Runs the program on a running mesh, and returns its exit code. Stops the worlds that the
-   * program has left there.
+   * program leaves behind.
    *
    * @param client settings of the client, with the nodes of the mesh
    */
   int onRunningMesh(Config client) throws Exception {
     Labels label =
         Labels.of(
-            PROGRAM,
+            PROGRAM_LABEL,
             application.mainClass().replaceAll(".*[.$]", "") + "-" + ProcessHandle.current().pid());
-    SnapshotFilter ofProgram = new SnapshotFilter(List.of(), label, Labels.none());
+    SnapshotFilter programWorlds = new SnapshotFilter(List.of(), label, Labels.none());
     List<String> seeds = client.getStringList("akka.cluster.seed-nodes");
-    return endAll(
+    return runAndCleanUp(
         () -> {
-          try (Connection connection = new Connection(WorldOutput.PATIENT.withFallback(client))) {
+          try (Connection connection =
+              new Connection(WorldOutput.LONG_TIMEOUTS.withFallback(client))) {
             Mesh mesh = connection.attach();
             try (WorldOutput worlds = new WorldOutput(mesh, connection.settings(), output)) {
-              worlds.print(ofProgram);
+              worlds.print(programWorlds);
               List<String> options = new ArrayList<>();
-              options.add("-Dmesh.client.labels." + PROGRAM + "=" + label.entries().get(PROGRAM));
+              options.add(
+                  "-Dmesh.client.labels."
+                      + PROGRAM_LABEL
+                      + "="
+                      + label.entries().get(PROGRAM_LABEL));
               for (int i = 0; i < application.classPath().size(); i++) {
                 options.add("-Dmesh.client.code." + i + "=" + application.classPath().get(i));
               }
               try {
                 return start(seeds, client, options).waitFor();
               } finally {
-                stopWorlds(mesh, ofProgram); // first, because their output ends only with them
+                stopWorlds(
+                    mesh, programWorlds); // first, because their output streams complete only then
               }
             }
           }
         });
   }
 
-  private void stopWorlds(Mesh mesh, SnapshotFilter ofProgram) {
+  private void stopWorlds(Mesh mesh, SnapshotFilter programWorlds) {
     try {
-      WorldId[] left =
-          Await.value(mesh.snapshot(ofProgram)).worlds().stream()
+      WorldId[] remaining =
+          Await.value(mesh.snapshot(programWorlds)).worlds().stream()
               .map(WorldSnapshot::world)
               .toArray(WorldId[]::new);
-      if (left.length > 0) {
-        Await.value(mesh.stop(left));
+      if (remaining.length > 0) {
+        Await.value(mesh.stop(remaining));
       }
     } catch (MeshException e) {
       log("worlds of the program may still be running: " + e.getMessage());
     }
   }
 
-  /** Runs the action, then ends all processes and prints the rest of their output. */
-  private int endAll(Callable<Integer> run) throws Exception {
+  /** Runs the action, then terminates all processes and prints their remaining output. */
+  private int runAndCleanUp(Callable<Integer> run) throws Exception {
     Thread interrupted = new Thread(this::onInterrupt, "interrupted");
     Runtime.getRuntime().addShutdownHook(interrupted);
     try (output;
         processes) {
       return run.call();
     } finally {
-      ended.complete(null);
+      cleanedUp.complete(null);
       Await.removeHook(interrupted);
     }
   }
 
   private void onInterrupt() {
-    log("interrupted; ending all processes");
+    log("interrupted; stopping all processes");
     processes.close();
-    ended.completeOnTimeout(null, INTERRUPTED_MS, TimeUnit.MILLISECONDS).join();
+    cleanedUp.completeOnTimeout(null, CLEAN_UP_TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
   }
 
   private void log(String text) {
@@ -163,34 +169,36 @@ final class ProgramRun {
   /**
    * A running control plane.
    *
-   * @param end completes when its process has ended
+   * @param exit completes when its process has exited
    */
-  private record ControlPlane(String seed, CompletableFuture<Void> end) {}
+  private record ControlPlane(String seed, CompletableFuture<Void> exit) {}
 
   /**
    * Starts a control plane, and waits until it is up.
    *
-   * @param mayChangePort whether to try again if the port is taken
+   * @param mayChangePort whether to retry on a free port if this one is in use
    */
   private ControlPlane startSystem(int port, int hosts, boolean mayChangePort, TlsOptions tls) {
     String seed = "akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + port;
-    log("starting a control plane at %s and %s hosts".formatted(seed, hosts));
+    log(
+        "starting a control plane at %s and %s %s"
+            .formatted(seed, hosts, hosts == 1 ? "host" : "hosts"));
     List<String> system = new ArrayList<>(List.of("system", "--port", "" + port, "--store", "off"));
     system.addAll(tls.arguments());
     CompletableFuture<Void> up = new CompletableFuture<>();
-    CompletableFuture<Void> end =
+    CompletableFuture<Void> exit =
         processes.start(
             "system", line -> up.complete(null), line -> print("system", line, System.err), system);
     try {
-      Await.value(CompletableFuture.anyOf(up, end));
+      Await.value(CompletableFuture.anyOf(up, exit));
     } catch (RuntimeException e) {
-      boolean wasTaken = e.getMessage().contains("see --bind and --port");
-      if (!mayChangePort || !wasTaken) {
+      boolean wasInUse = e.getMessage().contains("see --bind and --port");
+      if (!mayChangePort || !wasInUse) {
         throw e;
       }
       return startSystem(MeshProcesses.freePort(), hosts, false, tls);
     }
-    return new ControlPlane(seed, end);
+    return new ControlPlane(seed, exit);
   }
 
   /**
@@ -216,8 +224,8 @@ final class ProgramRun {
     }
     CompletableFuture<Void> lost = new CompletableFuture<>();
     all.forEach(this::logFailure);
-    logFailure(system.end());
-    failWith(lost, system.end());
+    logFailure(system.exit());
+    failWith(lost, system.exit());
     failWith(lost, CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)));
     return lost;
   }
@@ -238,17 +246,17 @@ final class ProgramRun {
         });
   }
 
-  /** Prints the output of procs, and that of nodes unless they start or end. */
+  /** Prints the output of procs, and that of nodes except during their startup and shutdown. */
   private void print(String name, String line, PrintStream stream) {
-    Matcher ofProc = OF_PROC.matcher(line);
-    if (ofProc.matches()) {
-      output.add(ProcId.parse(ofProc.group(1)), stream, ofProc.group(2));
-    } else if (!OF_NODE.matcher(line).matches() && !processes.isClosed()) {
+    Matcher procLine = PROC_LINE.matcher(line);
+    if (procLine.matches()) {
+      output.add(ProcId.parse(procLine.group(1)), stream, procLine.group(2));
+    } else if (!STARTUP_LINE.matcher(line).matches() && !processes.isClosed()) {
       stream.println(name + " | " + line);
     }
   }
 
-  /** Starts the program, whose {@code Mesh.connect()} finds the mesh of the seeds. */
+  /** Starts the program so that its {@code Mesh.connect()} attaches to the seeds. */
   private Process start(List<String> seeds, Config client, List<String> options)
       throws IOException {
     List<String> command = new ArrayList<>(options);
