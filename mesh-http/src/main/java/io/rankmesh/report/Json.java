@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * A JSON object. Keeps the order of its keys. An empty Optional becomes null, so that every key is
- * present. The keys are documented in docs/reference/commands.md.
+ * present. The keys are documented in docs/reference/json.md.
  */
 public final class Json {
   @JsonValue private final Map<String, Object> entries = new LinkedHashMap<>();
