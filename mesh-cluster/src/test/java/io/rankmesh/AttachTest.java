@@ -193,7 +193,7 @@ class AttachTest {
   }
 
   @Test
-  @DisplayName("AM-8: an application is attached if one of its contacts answers")
+  @DisplayName("AM-8: an application is attached if one of its contacts replies")
   void attachesIfOneContactAnswers() {
     ActorSystem<Void> client = outside.client("remote");
 
@@ -205,7 +205,7 @@ class AttachTest {
   }
 
   @Test
-  @DisplayName("AM-8: the error lists all contacts and the reason if none of them answers")
+  @DisplayName("AM-8: the error lists all contacts and the reason if none of them replies")
   void namesTheContactsThatDoNotAnswer() {
     ActorSystem<Void> client = outside.client("remote", "mesh.client.attach-timeout = 300ms");
 

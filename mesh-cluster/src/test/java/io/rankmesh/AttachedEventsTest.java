@@ -82,7 +82,7 @@ class AttachedEventsTest {
 
   @Test
   @DisplayName(
-      "AM-8: an exception thrown by the consumer ends the subscription with that exception")
+      "AM-8: an exception thrown by the consumer terminates the subscription with that exception")
   void endsWithTheExceptionOfTheConsumer() {
     CompletableFuture<EventSubscription> subscription =
         attach(outside.client("remote"))
@@ -96,7 +96,7 @@ class AttachedEventsTest {
   }
 
   @Test
-  @DisplayName("AM-8: a subscription fails when the control plane no longer answers")
+  @DisplayName("AM-8: a subscription fails when the control plane no longer replies")
   void failsWhenTheMeshNoLongerAnswers() {
     LocalMesh shortLived = LocalMesh.start();
     ActorSystem<Void> client =

@@ -42,7 +42,7 @@ class DeathWatchTest {
 
   @Test
   @DisplayName(
-      "HA-12: actors on members and procs see the end of an actor whose process was killed")
+      "HA-12: actors on members and procs see the termination of an actor whose process was killed")
   void deathWatchWorksWithoutMembership() {
     TestProbe<Seen> seen = TestProbe.create(Seen.class, local.system());
     refs.get(0).tell(new Lookout.Watch(refs.get(2), seen.getRef()));
@@ -55,7 +55,7 @@ class DeathWatchTest {
   }
 
   @Test
-  @DisplayName("HA-12: an actor in a JVM proc sees the end of an actor on a member")
+  @DisplayName("HA-12: an actor in a JVM proc sees the termination of an actor on a member")
   void aProcWatchesAMember() {
     TestProbe<Seen> seen = TestProbe.create(Seen.class, local.system());
     TestProbe<Message> watched = TestProbe.create(Message.class, local.system());

@@ -35,7 +35,8 @@ class EndWithCreatorTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("SA-3, SA-19: after a takeover, a world ends with its lost creator, others continue")
+  @DisplayName(
+      "SA-3, SA-19: after a takeover, a world stops with its lost creator, others continue")
   void aWorldEndsWithItsLostCreatorAfterATakeover() {
     try (Nodes nodes = new Nodes("mesh.system.subscription-lease = 25s")) {
       ActorSystem<Void> first = nodes.control();

@@ -35,7 +35,7 @@ class LostRanksTest {
 
   @Test
   @DisplayName(
-      "AM-4, SA-22: a reduce combines the remaining answers in rank order when two procs end")
+      "AM-4, SA-22: a reduce combines the remaining replies in rank order when two procs exit")
   void reducesInRankOrderWhileTwoProcsEnd() {
     World world = get(local.mesh().createWorld(WorldSpec.named("prey").shape("slot=4")));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());

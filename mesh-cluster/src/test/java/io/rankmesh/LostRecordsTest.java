@@ -70,7 +70,7 @@ class LostRecordsTest {
 
   @Test
   @DisplayName(
-      "SA-19: a control plane with the store of another mesh ends and leaves all procs alone")
+      "SA-19: a control plane with the store of another mesh exits and leaves all procs alone")
   void theStoreOfAnotherMeshIsRefused(@TempDir Path store) {
     String onDisk = NO_GOSSIP + "\nmesh.store.directory = \"" + store + "\"";
     try (Nodes other = new Nodes(onDisk)) {

@@ -54,7 +54,7 @@ class MeshProgramTest {
   }
 
   @Test
-  @DisplayName("SY-8: a node that is removed before it was up starts again")
+  @DisplayName("SY-8: a node that is removed before it was up restarts")
   void startsAgainIfItIsRemovedBeforeItWasUp() {
     Cluster view = Cluster.get(cluster);
     Mesh mesh = Mesh.get(cluster);
@@ -74,7 +74,7 @@ class MeshProgramTest {
   }
 
   @Test
-  @DisplayName("SY-8: a node that starts again waits until its port is free")
+  @DisplayName("SY-8: a node that restarts waits until its port is free")
   void waitsForItsPort() throws IOException {
     ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     Config config =

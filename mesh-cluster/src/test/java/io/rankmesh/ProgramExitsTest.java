@@ -63,7 +63,7 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("SA-23: a world can be created whose programs end at once")
+  @DisplayName("SA-23: a world can be created whose programs exit immediately")
   void aShortWorldCanBeCreated() {
     assertThat(get(create(programs("short", "true")).exits()).map(ProcExit::code).values())
         .containsOnly(0);
@@ -101,7 +101,7 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("SA-24: after the failure of a rank, all ranks run again and complete")
+  @DisplayName("SA-24: after the failure of a rank, all ranks restart and complete")
   void allRanksAreRestarted() throws IOException {
     String script = awaitFile("go") + "if [ $RANK = 1 ] && mkdir $0/once; then exit 7; fi; exit 0";
     WorldSpec spec = programs("joint", script).restartAll(1, Duration.ofMinutes(5));
@@ -113,7 +113,7 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("SA-23: exits fails when the world is stopped before its programs have ended")
+  @DisplayName("SA-23: exits fails when the world is stopped before its programs have exited")
   void exitsFailsWhenTheWorldIsStopped() {
     World world = create(programs("stopped", "exec sleep 600"));
     CompletableFuture<?> exits = world.exits();
@@ -150,7 +150,7 @@ class ProgramExitsTest {
   }
 
   @Test
-  @DisplayName("HA-8: actors run next to a program, and end with it")
+  @DisplayName("HA-8: actors run next to a program, and stop with it")
   void actorsRunNextToAProgram() throws IOException {
     World world = create(programs("workers", awaitFile("go")));
     var echoes = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));

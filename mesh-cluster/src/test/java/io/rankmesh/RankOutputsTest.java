@@ -53,7 +53,8 @@ class RankOutputsTest {
   }
 
   @Test
-  @DisplayName("HA-14: the output of all ranks is followed over restarts to the end of the world")
+  @DisplayName(
+      "HA-14: the output of all ranks is followed across restarts until the world terminates")
   void followsAllRanksToTheEnd() throws IOException {
     World world =
         create(
@@ -96,7 +97,8 @@ class RankOutputsTest {
   }
 
   @Test
-  @DisplayName("HA-14: the last lines of a slice are read from a running world and an ended one")
+  @DisplayName(
+      "HA-14: the last lines of a slice are read from a running world and a terminated one")
   void readsTheLastLinesOfASlice() {
     World world = create("slice", "echo one; echo two; echo three; exec sleep 600");
     Waiting.until(

@@ -119,7 +119,7 @@ class ResizedWorldsTest {
   }
 
   @Test
-  @DisplayName("SA-28: casts and questions to removed ranks are returned with the reason")
+  @DisplayName("SA-28: casts and asks to removed ranks are returned with the reason")
   void removedRanksAreExplained() {
     World two = create("smaller", 2);
     ActorMesh<Command> mesh = spawn(two);
@@ -201,7 +201,7 @@ class ResizedWorldsTest {
 
   @Test
   @DisplayName(
-      "SA-28: while a world grows, more ranks are refused; a smaller size ends the older request")
+      "SA-28: while a world grows, more ranks are refused; a smaller size supersedes the older request")
   void twoResizesAtOnce() {
     World one = create("contested", 1);
 

@@ -51,7 +51,7 @@ class RestartedContactTest {
   }
 
   @Test
-  @DisplayName("AM-8: an application uses another contact when the first one has ended")
+  @DisplayName("AM-8: an application uses another contact when the first one has terminated")
   void usesAnotherContact() {
     Mesh mesh;
     try (LocalMesh first = start(firstPort)) {

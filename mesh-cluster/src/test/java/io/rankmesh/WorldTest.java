@@ -136,8 +136,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-4: a member that does not answer in time fails, and the failure names the member")
+  @DisplayName("AM-4: a member that does not reply in time fails, and the failure names the member")
   void aMemberThatDoesNotAnswerFails() {
     ActorMesh<Command> mesh = spawn(create("silent", "slot=3"));
     Gathered<Heard> gathered =
@@ -168,7 +167,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-3: a question keeps its place among the casts of the same thread")
+  @DisplayName("AM-3: an ask keeps its place among the casts of the same thread")
   void aQuestionIsInOrderWithCasts() {
     ActorMesh<Command> mesh = spawn(create("order", "slot=2"));
     List<CompletionStage<Gathered<Heard>>> asked = new ArrayList<>();
@@ -182,7 +181,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-4: an exception in the caller's callback fails the question")
+  @DisplayName("AM-4: an exception in the caller's callback fails the ask")
   void aQuestionFailsWithTheCallersCode() {
     ActorMesh<Command> mesh = spawn(create("mine", "slot=2"));
     CompletionStage<?> streamed =
@@ -272,7 +271,7 @@ class WorldTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-16: a running gather ends when its world is stopped")
+  @DisplayName("AM-4, SA-16: a running gather completes when its world is stopped")
   void aRunningGatherEndsWithItsWorld() {
     World world = create("cut", "slot=2");
     CompletionStage<Gathered<Heard>> gathered =

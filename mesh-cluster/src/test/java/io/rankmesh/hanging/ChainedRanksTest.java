@@ -84,7 +84,7 @@ class ChainedRanksTest {
   }
 
   @Test
-  @DisplayName("ST-7: ranks that wait for each other's answers are named as a deadlock")
+  @DisplayName("ST-7: ranks that wait for each other's replies are named as a deadlock")
   void namesADeadlock() {
     WorldId world = new WorldId("cycle");
 

@@ -54,7 +54,7 @@ class StatusMeshTest {
   }
 
   @Test
-  @DisplayName("PA-15: a wait ends when each rank has reached the status")
+  @DisplayName("PA-15: a wait completes when each rank has reached the status")
   void aWaitIsForEveryRank() {
     assertThat(mesh(RUNNING, new Status.Stopped()).isAtLeast(RUNNING)).isTrue();
     assertThat(mesh(RUNNING, new Status.Initializing()).isAtLeast(RUNNING)).isFalse();

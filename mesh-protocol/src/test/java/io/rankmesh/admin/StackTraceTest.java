@@ -54,7 +54,8 @@ class StackTraceTest {
   }
 
   @Test
-  @DisplayName("FA-4: the end of a JVM without memory is found, though it has no stack trace")
+  @DisplayName(
+      "FA-4: the exit of a JVM that ran out of memory is found, though it has no stack trace")
   void findsAJvmWithoutMemory() {
     List<String> output =
         List.of("Terminating due to java.lang.OutOfMemoryError: Java heap space", "");

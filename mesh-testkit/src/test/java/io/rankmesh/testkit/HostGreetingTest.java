@@ -90,7 +90,7 @@ class HostGreetingTest {
   }
 
   @Test
-  @DisplayName("SA-6: an answer that arrives after the removal of its node adds no host")
+  @DisplayName("SA-6: a reply that arrives after the removal of its node adds no host")
   void anAnswerOfARemovedNodeMakesNoHost() {
     plane.create(TRAIN, 1);
     hostIsUp("h");

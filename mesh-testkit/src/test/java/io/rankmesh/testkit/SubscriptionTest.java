@@ -100,7 +100,7 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("SA-18: a subscription ends with its lease, and each repetition renews the lease")
+  @DisplayName("SA-18: a subscription expires with its lease, and each repetition renews the lease")
   void aSubscriptionIsALease() {
     subscribe(SnapshotFilter.all());
     current();
@@ -116,7 +116,7 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("SA-20: a subscription by an ended actor has no effect")
+  @DisplayName("SA-20: a subscription by a terminated actor has no effect")
   void anEndedSubscriberHasNoEffect() {
     ActorRef<WorldEvent> gone = subscriber.ref();
     subscriber.stop();
@@ -128,7 +128,7 @@ class SubscriptionTest {
   }
 
   @Test
-  @DisplayName("SA-3, SA-19: a world runs while its owner renews its subscription, then ends")
+  @DisplayName("SA-3, SA-19: a world runs while its owner renews its subscription, then stops")
   void aWorldEndsWithTheSubscriptionOfItsOwner() {
     subscribe(SnapshotFilter.world(TRAIN));
     plane.create(TRAIN, subscriber.ref());

@@ -68,7 +68,7 @@ class SystemActorTest {
 
   @Test
   @DisplayName(
-      "SA-2: a join is answered with the epoch, and the snapshot contains the data of the proc")
+      "SA-2: the reply to a join has the epoch, and the snapshot contains the data of the proc")
   void aJoinIsAnsweredAndShown() {
     plane.host("h");
     plane.create(TRAIN, 1);
@@ -91,7 +91,7 @@ class SystemActorTest {
   }
 
   @Test
-  @DisplayName("SA-5: the creation of a world is answered, whether it is accepted or refused")
+  @DisplayName("SA-5: the creation of a world gets a reply, whether it is accepted or refused")
   void theCreationOfAWorldIsAnswered() {
     assertThat(plane.create(TRAIN, 2)).isEqualTo(new UpsertWorldReply.Accepted(TRAIN));
     assertThat(plane.create(TRAIN, 3)).isInstanceOf(UpsertWorldReply.Refused.class);
@@ -155,7 +155,7 @@ class SystemActorTest {
   }
 
   @Test
-  @DisplayName("SA-12: the control plane acknowledges the report of an end when it has stored it")
+  @DisplayName("SA-12: the control plane acknowledges the report of an exit when it has stored it")
   void theReportOfAnEndIsAcknowledged() {
     plane.host("h");
     plane.create(TRAIN, 1);
@@ -243,7 +243,7 @@ class SystemActorTest {
   }
 
   @Test
-  @DisplayName("SA-22: a start request is repeated unchanged until its host answers")
+  @DisplayName("SA-22: a start request is repeated unchanged until its host replies")
   void aStartRequestIsRepeated() {
     TestProbe<HostMessage> host = plane.host("h");
     plane.create(TRAIN, 1);

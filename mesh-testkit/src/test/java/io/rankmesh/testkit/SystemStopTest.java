@@ -56,7 +56,7 @@ class SystemStopTest {
   }
 
   @Test
-  @DisplayName("SA-16: a caller that does not wait is answered after all stop requests are sent")
+  @DisplayName("SA-16: a caller that does not wait gets its reply after all stop requests are sent")
   void theCallerIsAnsweredLast() {
     TestPlane other = new TestPlane(KIT);
     other.create(TRAIN, 1);
@@ -87,7 +87,7 @@ class SystemStopTest {
   }
 
   @Test
-  @DisplayName("SA-16: a caller that waits is answered when the proc and the host have answered")
+  @DisplayName("SA-16: a caller that waits gets its reply when the proc and the host have replied")
   void aCallerThatWaitsReceivesTheResult() {
     TestProbe<StopReply> caller = plane.stop(worlds(TRAIN), true);
     procResponsiveness();
@@ -101,7 +101,7 @@ class SystemStopTest {
 
   @Test
   @DisplayName(
-      "SA-16: after the grace period, the world is removed and the result lists missing answers")
+      "SA-16: after the grace period, the world is removed and the result lists missing replies")
   void theGraceEndsIt() {
     TestProbe<StopReply> caller = plane.stop(worlds(TRAIN), true);
     stopWorld();
@@ -115,7 +115,7 @@ class SystemStopTest {
   }
 
   @Test
-  @DisplayName("SA-16: a host answers separately for each world that it stops")
+  @DisplayName("SA-16: a host replies separately for each world that it stops")
   void aHostAnswersForEachWorld() {
     plane.create(EVAL, 1);
     host.expectMessageClass(HostMessage.SpawnProc.class);
@@ -133,7 +133,7 @@ class SystemStopTest {
   }
 
   @Test
-  @DisplayName("SA-17: when all have answered, the system sends its replies and ends once")
+  @DisplayName("SA-17: when all have replied, the system sends its replies and terminates once")
   void theSystemEnds() {
     TestProbe<StopReply> caller = plane.stop(new StopScope.Everything(), true);
     procResponsiveness();
@@ -149,7 +149,7 @@ class SystemStopTest {
   }
 
   @Test
-  @DisplayName("SA-17: the system ends after the grace period, even if answers are missing")
+  @DisplayName("SA-17: the system terminates after the grace period, even if replies are missing")
   void theSystemEndsAfterTheGrace() {
     TestProbe<StopReply> caller = plane.stop(new StopScope.Everything(), true);
     host.expectMessageClass(HostMessage.Stop.class);

@@ -49,7 +49,7 @@ class TakeOverTest {
   }
 
   @Test
-  @DisplayName("SA-19: after a takeover, users are answered when the procs have joined")
+  @DisplayName("SA-19: after a takeover, users get their replies when the procs have joined")
   void usersWaitForTheProcs() {
     TestPlane first = new TestPlane(KIT);
     TestProbe<HostMessage> host = first.host("h");

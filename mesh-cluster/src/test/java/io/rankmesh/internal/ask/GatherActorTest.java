@@ -106,7 +106,7 @@ class GatherActorTest {
 
   @Test
   @DisplayName(
-      "AM-4, PA-23: a member that ends fails immediately, and its cause is looked up later")
+      "AM-4, PA-23: a member that terminates fails immediately, and its cause is looked up later")
   void aMemberThatEndsFailsAtOnce() {
     gather();
     end(0);
@@ -118,7 +118,7 @@ class GatherActorTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-22: when an agent ends, the gather waits for the exit of its proc")
+  @DisplayName("AM-4, SA-22: when an agent terminates, the gather waits for the exit of its proc")
   void anEndedAgentFailsWithTheExitOfItsProc() {
     gatherFromAgents();
     end(0);
@@ -130,7 +130,7 @@ class GatherActorTest {
 
   @Test
   @DisplayName(
-      "AM-4: an ended agent fails without a cause if the exit of its proc is not reported in time")
+      "AM-4: a terminated agent fails without a cause if the exit of its proc is not reported in time")
   void anEndedAgentFailsWithoutAnExit() {
     gatherFromAgents();
     end(0);
@@ -141,7 +141,7 @@ class GatherActorTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-16: answers in transit still count when the world is stopped")
+  @DisplayName("AM-4, SA-16: replies in transit still count when the world is stopped")
   void answersInTransitCountWhenTheWorldIsStopped() {
     gather();
     stopWorld();
@@ -152,7 +152,7 @@ class GatherActorTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-16: members that do not answer fail soon after the world was stopped")
+  @DisplayName("AM-4, SA-16: members that do not reply fail soon after the world was stopped")
   void theOthersFailSoonAfterTheWorldWasStopped() {
     gather();
     stopWorld();
@@ -165,7 +165,8 @@ class GatherActorTest {
   }
 
   @Test
-  @DisplayName("AM-4, SA-16: a gather in an ended world sends no questions and fails immediately")
+  @DisplayName(
+      "AM-4, SA-16: a gather in a terminated world sends no requests and fails immediately")
   void aGatherAfterTheEndFailsAtOnce() {
     endOfWorld.complete(new TerminationCause("was stopped"));
     start("echo", Ask.class);
@@ -187,7 +188,7 @@ class GatherActorTest {
 
   @Test
   @DisplayName(
-      "AM-4, SA-22: the remaining members fail when no member has answered for the idle timeout")
+      "AM-4, SA-22: the remaining members fail when no member has replied for the idle timeout")
   void membersFailAfterTheIdleTimeout() {
     start("echo", Ask.class, HOUR.dividedBy(2));
     answer(1);
@@ -205,7 +206,7 @@ class GatherActorTest {
   }
 
   @Test
-  @DisplayName("AM-4: a question to a rank without a node fails immediately, for that rank only")
+  @DisplayName("AM-4: an ask to a rank without a node fails immediately, for that rank only")
   void aRankWithoutANodeFailsImmediately() {
     members = List.of(new ProbeProc<>(KIT, rank(1).actor("echo", 0), Ask.class));
     ask(group("echo", 1), HOUR);

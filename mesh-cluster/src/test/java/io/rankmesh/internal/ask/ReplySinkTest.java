@@ -14,7 +14,7 @@ class ReplySinkTest {
   private final ReplySink<String, Reduced<String>> sink = ReplySink.reduce(Reducers.concat());
 
   @Test
-  @DisplayName("AM-4: an answer that also arrives in a combined piece counts once")
+  @DisplayName("AM-4: a reply that also arrives in a combined piece counts once")
   void countsARepeatedAnswerOnce() {
     sink.resent(piece(1, 2), "b");
     sink.combined(piece(0, 3), "abc");
@@ -25,7 +25,7 @@ class ReplySinkTest {
   }
 
   @Test
-  @DisplayName("AM-4: answers that only arrive directly are combined in rank order")
+  @DisplayName("AM-4: replies that only arrive directly are combined in rank order")
   void combinesAnswersThatArriveDirectly() {
     sink.combined(piece(4, 5), "e");
     sink.resent(piece(2, 3), "c");

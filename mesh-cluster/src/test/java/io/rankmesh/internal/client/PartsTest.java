@@ -86,7 +86,7 @@ class PartsTest {
   }
 
   @Test
-  @DisplayName("SA-22: a request fails if one part of its answer does not arrive in time")
+  @DisplayName("SA-22: a request fails if one part of its reply does not arrive in time")
   void failsWhenAPartIsMissing() {
     CompletableFuture<SystemSnapshot> snapshot = new CompletableFuture<>();
     kit.spawn(

@@ -61,7 +61,7 @@ class RepeatedRequestsTest {
   }
 
   @Test
-  @DisplayName("SA-19: partial answers of two control planes are not combined")
+  @DisplayName("SA-19: partial replies of two control planes are not combined")
   void partialAnswersAreNotCombined() {
     var snapshot = calls.snapshot(SnapshotFilter.all());
     system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part("before", false));

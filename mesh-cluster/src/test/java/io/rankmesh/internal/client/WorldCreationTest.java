@@ -112,7 +112,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("SA-12: a creation waits for an unreachable proc, and fails when a proc has ended")
+  @DisplayName("SA-12: a creation waits for an unreachable proc, and fails when a proc has exited")
   void onlyALostProcEndsIt() {
     upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
     subscription.subscriber().tell(new WorldEvent.ProcLost(FIRST, new ProcHealth.Expired(false)));
@@ -123,7 +123,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("SA-22: a creation without an answer fails in time and stops no world")
+  @DisplayName("SA-22: a creation without a reply fails in time and stops no world")
   void noAnswerStopsNothing() {
     begin(SPEC.within(Duration.ofMillis(300)));
     TIME.timePasses(Duration.ofMillis(300));
@@ -170,7 +170,7 @@ class WorldCreationTest {
 
   @Test
   @DisplayName(
-      "SA-19: an unanswered request is repeated with its id, and a second answer has no effect")
+      "SA-19: an unanswered request is repeated with its id, and a second reply has no effect")
   void anUnansweredRequestIsRepeated() {
     TIME.timePasses(Duration.ofSeconds(2));
     SystemMessage.UpsertWorld again = next(SystemMessage.UpsertWorld.class, any -> true);
@@ -197,7 +197,7 @@ class WorldCreationTest {
   }
 
   @Test
-  @DisplayName("SA-5: events of an earlier world with the same name do not end the creation")
+  @DisplayName("SA-5: events of an earlier world with the same name do not abort the creation")
   void anEarlierWorldIsAnother() {
     subscription.subscriber().tell(new WorldEvent.Evicted(TRAIN, List.of("no gpus")));
     subscription.subscriber().tell(new WorldEvent.Created(TRAIN, Shape.of(1)));
@@ -209,7 +209,7 @@ class WorldCreationTest {
 
   @Test
   @DisplayName(
-      "SA-14, SA-22: a creation waits for restarted ranks, and its error has the causes of the end")
+      "SA-14, SA-22: a creation waits for restarted ranks, and its error has the causes of the termination")
   void restartedRanksAreAwaited() {
     begin(SPEC.respawn(2, Duration.ofMinutes(1)));
     assertThat(upsert.request().recovery())
@@ -260,7 +260,7 @@ class WorldCreationTest {
 
   @Test
   @DisplayName(
-      "SA-3: the creator of a world that ends with it renews its subscription until the world ends")
+      "SA-3: the creator of a world that stops with it renews its subscription until the world terminates")
   void theCreatorKeepsItsSubscription() {
     begin(SPEC.stopWithCreator());
     String subscriber =

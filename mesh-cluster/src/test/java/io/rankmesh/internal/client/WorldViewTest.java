@@ -92,7 +92,7 @@ class WorldViewTest {
   }
 
   @Test
-  @DisplayName("SA-19: missed creations and ends of worlds are reported")
+  @DisplayName("SA-19: missed creations and terminations of worlds are reported")
   void missedWorldsAreReported() {
     SystemSnapshot none = new SystemSnapshot(List.of(), List.of(), "run", 1, true);
     assertThat(known.apply(none)).containsExactly(new WorldEvent.Stopped(TRAIN));

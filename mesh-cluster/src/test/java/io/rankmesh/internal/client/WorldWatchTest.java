@@ -160,7 +160,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("SA-16: the watch ends with its world and returns the cause")
+  @DisplayName("SA-16: the watch stops with its world and returns the cause")
   void theWatchEndsWithItsWorld() {
     events.tell(stopped());
 
@@ -169,7 +169,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("AM-4: a gather that has ended receives no further losses")
+  @DisplayName("AM-4: a gather that has completed receives no further losses")
   void anEndedGatherReceivesNothing() {
     TestProbe<News> other = listener();
     TestProbe<News> ended = listener();
@@ -263,7 +263,7 @@ class WorldWatchTest {
 
   @Test
   @DisplayName(
-      "SA-19: a world that this client has stopped ended normally when it is no longer known")
+      "SA-19: a world that this client has stopped counts as stopped normally when it is no longer known")
   void aWorldStoppedByThisClientEndsNormally() {
     answer();
     client.stop(TRAIN);
@@ -283,7 +283,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("SA-16: a world that the control plane no longer knows has ended")
+  @DisplayName("SA-16: a world that the control plane no longer knows has terminated")
   void anUnknownWorldHasEnded() {
     events.tell(current(ALIVE));
     events.tell(Events.nothing("run", false));
@@ -297,7 +297,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("SA-1: an unknown world has not ended if the system was restarted")
+  @DisplayName("SA-1: an unknown world has not terminated if the system was restarted")
   void aRestartedSystemMayReportTheWorldLater() {
     events.tell(current(ALIVE));
     events.tell(Events.nothing("another run", true));
@@ -311,7 +311,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("SA-13: the end of an evicted world is reported with its causes")
+  @DisplayName("SA-13: the termination of an evicted world is reported with its causes")
   void theEndOfAnEvictedWorldHasItsCauses() {
     events.tell(new WorldEvent.Evicted(TRAIN, List.of("train[0] is gone", "train[1] too")));
 
@@ -321,7 +321,7 @@ class WorldWatchTest {
   }
 
   @Test
-  @DisplayName("SA-22: the text for a lost proc starts with the proc and how it ended")
+  @DisplayName("SA-22: the text for a lost proc starts with the proc and how it exited")
   void theCauseComesFirst() {
     assertThat(TerminationCause.ofProc(rank(2), KILLED, rank(2)))
         .isEqualTo("proc train[2] was killed by signal 9");

@@ -116,7 +116,7 @@ class MeshSupervisionTest {
   }
 
   @Test
-  @DisplayName("AM-6: a stopped mesh ends normally, even if a member fails during the stop")
+  @DisplayName("AM-6: a stopped mesh terminates normally, even if a member fails during the stop")
   void aStopEndsInOrder() {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_MESH);
     assertThat(mesh.stopping()).isTrue();
@@ -128,7 +128,7 @@ class MeshSupervisionTest {
   }
 
   @Test
-  @DisplayName("AM-6, SA-16: the meshes of a stopped world end normally")
+  @DisplayName("AM-6, SA-16: the meshes of a stopped world terminate normally")
   void aStoppedWorldEndsItsMeshesInOrder() {
     MeshSupervision mesh = mesh(FailurePolicy.FAIL_RANK);
     mesh.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));
@@ -153,7 +153,8 @@ class MeshSupervisionTest {
   }
 
   @Test
-  @DisplayName("AM-7: the end of a world during a stop does not change the result of the mesh")
+  @DisplayName(
+      "AM-7: the termination of a world during a stop does not change the result of the mesh")
   void aWorldThatEndsMeanwhile() {
     MeshSupervision failing = mesh(FailurePolicy.FAIL_MESH);
     failing.changed(List.of(Events.failed(failure(1, "a", "boom", 11))));

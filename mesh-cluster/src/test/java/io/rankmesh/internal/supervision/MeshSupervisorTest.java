@@ -91,7 +91,7 @@ class MeshSupervisorTest {
   }
 
   @Test
-  @DisplayName("AM-6: a stopped mesh ends its supervisor normally, without a failure")
+  @DisplayName("AM-6: a stopped mesh terminates its supervisor normally, without a failure")
   void aStopEndsItInOrder() {
     ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.stopAllOnFailure());
     supervisor.tell(new MeshSupervisor.Stops(() -> mesh.stopped));
@@ -105,7 +105,7 @@ class MeshSupervisorTest {
   }
 
   @Test
-  @DisplayName("AM-6: a mesh is stopped when its owner ends or has already ended")
+  @DisplayName("AM-6: a mesh is stopped when its owner terminates or has already terminated")
   void aMeshEndsWithItsOwner() {
     TestProbe<MeshFailure> owner = KIT.createTestProbe();
     ActorRef<MeshSupervisor.Command> supervisor =
@@ -126,7 +126,7 @@ class MeshSupervisorTest {
   }
 
   @Test
-  @DisplayName("AM-6: the supervisor ends even if the stop of its mesh fails")
+  @DisplayName("AM-6: the supervisor stops even if the stop of its mesh fails")
   void aStopThatFails() {
     ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.stopAllOnFailure());
     mesh.fail(0);
@@ -138,7 +138,7 @@ class MeshSupervisorTest {
   }
 
   @Test
-  @DisplayName("AM-7, SA-16: the supervisor ends normally when its world is stopped")
+  @DisplayName("AM-7, SA-16: the supervisor stops normally when its world is stopped")
   void theSupervisorEndsWithItsWorld() {
     ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.stopAllOnFailure());
     mesh.endOfWorld.complete(TerminationCause.STOPPED);

@@ -48,7 +48,7 @@ class JournalEntryTest {
   }
 
   @Test
-  @DisplayName("SY-5: a torn line and an unknown event are no entries")
+  @DisplayName("SY-5: a torn line and an unknown event are not entries")
   void skipsWhatItCantRead() {
     String line = new JournalEntry(TIME, 7, new WorldEvent.Live(new WorldId("train"))).toJson();
 

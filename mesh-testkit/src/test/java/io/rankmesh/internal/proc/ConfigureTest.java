@@ -204,7 +204,7 @@ class ConfigureTest {
   }
 
   @Test
-  @DisplayName("PA-14: without a supervisor, a failed actor ends the proc with exit code 1")
+  @DisplayName("PA-14: without a supervisor, a failed actor stops the proc with exit code 1")
   void withoutSupervisorAFailureEndsTheProc() {
     configure(9, Map.of(), Optional.empty(), false);
     proc.worker("leaving").tell(new Worker.Leave());

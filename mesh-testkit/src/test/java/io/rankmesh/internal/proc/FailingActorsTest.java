@@ -69,7 +69,8 @@ class FailingActorsTest {
   }
 
   @Test
-  @DisplayName("PA-23: an actor that throws ends alone; its siblings and the agent keep running")
+  @DisplayName(
+      "PA-23: an actor that throws terminates alone; its siblings and the agent keep running")
   void anActorThatThrowsEndsAlone() {
     ActorRef<Worker.Order> first = proc.worker("first");
     ActorRef<Worker.Order> failing = proc.worker("failing");
@@ -93,7 +94,7 @@ class FailingActorsTest {
   }
 
   @ParameterizedTest
-  @DisplayName("PA-23: an actor that throws an Error ends alone, and the JVM keeps running")
+  @DisplayName("PA-23: an actor that throws an Error terminates alone, and the JVM keeps running")
   @MethodSource("errors")
   void anActorThatThrowsAnErrorEndsAlone(Error error) {
     ActorRef<Worker.Order> sibling = proc.worker("sibling");

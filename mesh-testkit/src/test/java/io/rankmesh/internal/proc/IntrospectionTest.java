@@ -94,7 +94,8 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-16, PA-18: the proc lists running and ended actors, and counts the failed ones")
+  @DisplayName(
+      "PA-16, PA-18: the proc lists running and terminated actors, and counts the failed ones")
   void theProcListsItsActors() {
     proc.worker("runs");
     fail("failed");
@@ -124,7 +125,8 @@ class IntrospectionTest {
   }
 
   @Test
-  @DisplayName("PA-18: the proc forgets the oldest ended actor first when it reaches its limit")
+  @DisplayName(
+      "PA-18: the proc forgets the oldest terminated actor first when it reaches its limit")
   void theOldestEndedActorIsForgottenFirst() {
     fail("first");
     fail("second");

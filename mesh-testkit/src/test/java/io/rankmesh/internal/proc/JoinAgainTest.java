@@ -93,7 +93,7 @@ class JoinAgainTest {
   }
 
   @Test
-  @DisplayName("SA-19: a refusal by the new control plane ends the proc")
+  @DisplayName("SA-19: a refusal by the new control plane stops the proc")
   void aRefusalByTheNewControlPlaneEndsTheProc() {
     joined(first, OLD);
     proc.agent.tell(new JoinAgain(NEW));
@@ -105,7 +105,7 @@ class JoinAgainTest {
   }
 
   @Test
-  @DisplayName("SA-19: a refusal by an older control plane does not end the proc")
+  @DisplayName("SA-19: a refusal by an older control plane does not stop the proc")
   void aRefusalByAnOlderControlPlaneIsIgnored() {
     proc.agent.tell(new JoinAgain(NEW));
     Join again = nextJoin();

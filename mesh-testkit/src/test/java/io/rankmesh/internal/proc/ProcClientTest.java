@@ -213,7 +213,7 @@ class ProcClientTest {
   }
 
   @Test
-  @DisplayName("PA-22: a request to an ended proc fails immediately")
+  @DisplayName("PA-22: a request to a terminated proc fails immediately")
   void aRequestToAnEndedProcFails() {
     LocalProc local = proc.local();
     proc.stop(Duration.ofSeconds(1));
@@ -260,7 +260,7 @@ class ProcClientTest {
 
   @Test
   @DisplayName(
-      "PA-22: an actor that was spawned without a type has a unique name and ends with the proc")
+      "PA-22: an actor that was spawned without a type has a unique name and stops with the proc")
   void anActorWithoutTypeEndsWithTheProc() {
     ActorRef<Worker.Order> extra = spawn("extra");
     assertThat(proc.actors()).containsExactly(client.id(), TestProc.actor("extra"));

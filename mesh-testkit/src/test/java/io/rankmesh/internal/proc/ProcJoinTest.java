@@ -81,7 +81,7 @@ class ProcJoinTest {
   }
 
   @Test
-  @DisplayName("HA-6: a proc repeats its Join with doubling pauses until the Join is answered")
+  @DisplayName("HA-6: a proc repeats its Join with exponential backoff until it gets a reply")
   void repeatsItsJoinUntilAnswered() {
     Join first = nextJoin();
     for (int pauseMs : List.of(250, 500, 1000, 1000)) {
@@ -120,7 +120,7 @@ class ProcJoinTest {
   }
 
   @Test
-  @DisplayName("PA-8: a proc whose join is refused ends once, with exit code 1")
+  @DisplayName("PA-8: a proc whose join is refused exits once, with exit code 1")
   void endsWithExitCodeOneWhenItsJoinIsRefused() {
     join(REFUSED);
 
@@ -129,7 +129,7 @@ class ProcJoinTest {
   }
 
   @Test
-  @DisplayName("SA-16: a stop request is answered even if the join is refused meanwhile")
+  @DisplayName("SA-16: a stop request gets a reply even if the join is refused meanwhile")
   void answersAStopAlthoughItsJoinIsRefused() {
     proc.wedgedWorker("wedged");
     var caller = proc.stop(Duration.ofSeconds(5));

@@ -111,7 +111,7 @@ class ProcMessagesTest {
   }
 
   @Test
-  @DisplayName("PA-13: each message is handled, and only stop requests end the proc")
+  @DisplayName("PA-13: each message is handled, and only stop requests terminate the proc")
   void everyMessageIsHandled() {
     for (ProcMessage message : all()) {
       try (TestProc fresh = new TestProc(kit)) {
@@ -132,7 +132,7 @@ class ProcMessagesTest {
 
   @Test
   @DisplayName(
-      "PA-13: a reply to an ended caller becomes a dead letter, and the agent keeps running")
+      "PA-13: a reply to a terminated caller becomes a dead letter, and the agent keeps running")
   void aReplyToAnEndedCallerBecomesADeadLetter() {
     TestProbe<ResourceState> gone = kit.createTestProbe(ResourceState.class);
     gone.stop();

@@ -68,7 +68,7 @@ class ProcStopTest {
   }
 
   @Test
-  @DisplayName("SA-16: a stop returns the stopped actors in order, then the proc ends")
+  @DisplayName("SA-16: a stop returns the stopped actors in order, then the proc exits")
   void actorsAreStoppedAndListed() {
     var b = proc.worker("b");
     var a = proc.worker("a");
@@ -118,7 +118,7 @@ class ProcStopTest {
   }
 
   @Test
-  @DisplayName("PA-8: a proc ends even if one of its actors stays blocked")
+  @DisplayName("PA-8: a proc exits even if one of its actors stays blocked")
   void theProcEndsDespiteABlockedActor() {
     proc.wedgedWorker("wedged");
 
@@ -129,7 +129,7 @@ class ProcStopTest {
   }
 
   @Test
-  @DisplayName("SA-16: all callers are answered when the timeout of the first one has expired")
+  @DisplayName("SA-16: all callers get a reply when the timeout of the first one has expired")
   void allCallersAreAnsweredAfterTheFirstTimeout() {
     proc.wedgedWorker("wedged");
     TestProbe<ProcStopResult> first = proc.stop(TWO_SECONDS);
@@ -189,7 +189,7 @@ class ProcStopTest {
 
   @Test
   @DisplayName(
-      "PA-8: StopAll waits up to stop-actor-timeout, then answers callers that also stop the proc")
+      "PA-8: StopAll waits up to stop-actor-timeout, then replies to callers that also stop the proc")
   void stopAllWaitsUpToItsTimeout() {
     proc.wedgedWorker("wedged");
     proc.agent.tell(new ResourceMessage.StopAll("the test says so"));
@@ -205,7 +205,7 @@ class ProcStopTest {
   }
 
   @Test
-  @DisplayName("PA-5: callers that wait for an actor are answered when its proc ends first")
+  @DisplayName("PA-5: callers that wait for an actor get a reply when its proc exits first")
   void callersAreAnsweredWhenTheProcEnds() {
     Duration hour = Duration.ofHours(1);
     proc.stubbornWorker("wedged");

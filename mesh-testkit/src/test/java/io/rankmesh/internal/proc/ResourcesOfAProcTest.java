@@ -88,7 +88,7 @@ class ResourcesOfAProcTest {
   }
 
   @Test
-  @DisplayName("PA-7, PA-12: the name of an ended resource stays in use")
+  @DisplayName("PA-7, PA-12: the name of a terminated resource stays in use")
   void theNameOfAnEndedResourceStaysInUse() {
     resources.create(NAME, "worker");
     resources.awaitStatus(NAME, new Status.Running());
@@ -149,7 +149,7 @@ class ResourcesOfAProcTest {
   }
 
   @Test
-  @DisplayName("PA-6: a create on a proc that is stopping is answered with Failed")
+  @DisplayName("PA-6: a create on a proc that is stopping gets the reply Failed")
   void aCreateWhileTheProcIsStoppingIsAnswered() {
     proc.wedgedWorker("wedged");
     proc.stop(Duration.ofSeconds(5));
@@ -160,7 +160,7 @@ class ResourcesOfAProcTest {
 
   @Test
   @DisplayName(
-      "PA-7: a stopped resource is Stopping until its actor has ended, then permanently Stopped")
+      "PA-7: a stopped resource is Stopping until its actor has terminated, then permanently Stopped")
   void aStopIsStoppingThenStopped() {
     resources.create(NAME, "worker");
     TestProbe<ResourceState> stream = resources.stream(NAME);

@@ -177,7 +177,7 @@ class ResourcesOverTimeTest {
   }
 
   @Test
-  @DisplayName("PA-24: an ended subscriber is removed, and the others stay subscribed")
+  @DisplayName("PA-24: a terminated subscriber is removed, and the others stay subscribed")
   void anEndedSubscriberIsRemoved() {
     // It stops first, so that the agent's watch reports the termination before the next request.
     ActorRef<ResourceState> gone = kit.spawn(Behaviors.empty());

@@ -103,7 +103,7 @@ class StopActorTest {
   }
 
   @Test
-  @DisplayName("PA-5: stopping an ended actor returns NotFound")
+  @DisplayName("PA-5: stopping a terminated actor returns NotFound")
   void anEndedActorIsNotFound() {
     proc.worker("trainer");
     proc.stopActor(TRAINER, SECOND).expectMessage(new Success(TRAINER));
@@ -154,7 +154,7 @@ class StopActorTest {
 
   @Test
   @DisplayName(
-      "PA-5: each caller receives one answer: Timeout after its own timeout and the grace period")
+      "PA-5: each caller receives one reply: Timeout after its own timeout and the grace period")
   void eachCallerGetsItsOwnAnswer() {
     proc.stubbornWorker("trainer");
     TestProbe<StopActorResult> hasty = proc.stopActor(TRAINER, SECOND);
@@ -179,7 +179,7 @@ class StopActorTest {
   }
 
   @Test
-  @DisplayName("PA-5: one caller that stops two actors gets an answer for each")
+  @DisplayName("PA-5: one caller that stops two actors gets a reply for each")
   void oneCallerThatStopsTwoActorsGetsAnAnswerForEach() {
     proc.stubbornWorker("trainer");
     proc.stubbornWorker("logger");
@@ -197,7 +197,7 @@ class StopActorTest {
 
   @Test
   @DisplayName(
-      "PA-5: the end of one actor does not cancel the timeout of another one with the same caller")
+      "PA-5: the termination of one actor does not cancel the timeout of another one with the same caller")
   void theEndOfOneActorKeepsTheTimeoutOfAnother() {
     TestProbe<StopActorResult> caller = proc.probe(StopActorResult.class);
     proc.stubbornWorker("trainer");
@@ -213,7 +213,7 @@ class StopActorTest {
   }
 
   @Test
-  @DisplayName("PA-5: a repeated stop request is answered twice")
+  @DisplayName("PA-5: a repeated stop request gets two replies")
   void aRepeatedRequestIsAnsweredTwice() {
     TestProbe<StopActorResult> caller = proc.probe(StopActorResult.class);
     proc.stubbornWorker("trainer");
