@@ -88,8 +88,8 @@ class AttachTest {
 
   @Test
   @DisplayName(
-      "AM-8, AM-4: an attached application receives the failure of an ended member "
-          + "immediately, with its cause")
+      "AM-8, AM-4: an attached application receives the failure of a terminated"
+          + " member immediately, with its cause")
   void anEndedMemberFailsWithItsCause() {
     World world = get(attach(outside.client("remote")).createWorld(WorldSpec.named("throws")));
     ActorMesh<Echo.Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));

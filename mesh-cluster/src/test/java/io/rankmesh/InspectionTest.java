@@ -92,8 +92,8 @@ class InspectionTest {
 
   @Test
   @DisplayName(
-      "PA-16, SA-22: an inspection contains all answers, lists silent procs and sends no "
-          + "requests to lost ones")
+      "PA-16, SA-22: an inspection contains all replies, lists silent procs and"
+          + " sends no requests to lost ones")
   void containsAllAnswers() {
     var inspection = new Inspector(client).inspect(SnapshotFilter.all()).toCompletableFuture();
     SystemSnapshot snapshot =

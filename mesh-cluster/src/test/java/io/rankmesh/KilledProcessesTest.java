@@ -32,8 +32,8 @@ class KilledProcessesTest {
 
   @Test
   @DisplayName(
-      "AM-4, SA-22: a reduce combines the remaining answers in order when two processes are "
-          + "killed")
+      "AM-4, SA-22: a reduce combines the remaining replies in order when two"
+          + " processes are killed")
   void aReduceContinuesWithoutKilledProcesses() {
     World world = create(WorldSpec.named("prey").shape("slot=4"));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());

@@ -60,8 +60,8 @@ class LostRanksTest {
 
   @Test
   @DisplayName(
-      "AM-4, PA-18: a reduce combines the remaining answers in rank order when two of many "
-          + "actors fail")
+      "AM-4, PA-18: a reduce combines the remaining replies in rank order when"
+          + " two of many actors fail")
   void reducesInRankOrderWhileTwoActorsFail() {
     World world = get(local.mesh().createWorld(WorldSpec.named("many").shape("slot=100")));
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());

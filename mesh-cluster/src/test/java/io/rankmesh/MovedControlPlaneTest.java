@@ -42,8 +42,8 @@ class MovedControlPlaneTest {
 
   @Test
   @DisplayName(
-      "SA-19: after a takeover, calls are answered and events continue without duplicates or "
-          + "losses")
+      "SA-19: after a takeover, calls get replies and events continue without"
+          + " duplicates or losses")
   void callsAndEventsContinueAfterATakeover() {
     Mesh mesh = Mesh.get(client);
     World world = get(mesh.createWorld(WorldSpec.named("moved").shape("slot=2")));

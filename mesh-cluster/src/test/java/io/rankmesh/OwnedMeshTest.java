@@ -85,8 +85,8 @@ class OwnedMeshTest {
   @Test
   @Tag("faults")
   @DisplayName(
-      "AM-6, PA-12: when the process of its owner ends, a mesh stops, and other actors keep "
-          + "running")
+      "AM-6, PA-12: when the process of its owner exits, a mesh stops, and other"
+          + " actors keep running")
   void theMeshOfAnEndedOwnerStops() {
     World world = get(Mesh.get(node).createWorld(WorldSpec.named("widow").shape("slot=2")));
     get(world.spawn("other", Echo.TYPE, new Echo.Params(-1)));

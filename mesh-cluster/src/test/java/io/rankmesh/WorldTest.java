@@ -80,8 +80,8 @@ class WorldTest {
 
   @Test
   @DisplayName(
-      "AM-1, HA-4: the error for a proc that ends during its start contains the exit code and "
-          + "stderr")
+      "AM-1, HA-4: the error for a proc that exits during its start contains the"
+          + " exit code and stderr")
   void reportsAProcThatEndsDuringItsStart() {
     WorldSpec spec = WorldSpec.named("dies").jvm("-XX:+NoSuchOption");
     assertThatThrownBy(() -> get(local.mesh().createWorld(spec)))
@@ -252,8 +252,8 @@ class WorldTest {
 
   @Test
   @DisplayName(
-      "AM-4, SA-16: in a stopped world, a gather sends no questions, and each failure contains "
-          + "the reason")
+      "AM-4, SA-16: in a stopped world, a gather sends no requests, and each"
+          + " failure contains the reason")
   void aGatherInAStoppedWorldFails() {
     World world = create("over", "slot=2");
     ActorMesh<Command> mesh = spawn(world);

@@ -187,7 +187,7 @@ class HangingRanksTest {
   }
 
   @Test
-  @DisplayName("ST-1: a rank without actors comes with the end of its last one")
+  @DisplayName("ST-1: a rank without actors reports how its last actor terminated")
   void tellsHowTheLastActorHasEnded() {
     WorldSpec spec = WorldSpec.named("ended").shape("slot=2");
     ActorMesh<Command> actors = ask(spec, Way.NOT_AT_ALL, "");

@@ -53,7 +53,7 @@ class RankSetTest {
   void invalidRunsAreRefused() {
     assertThatThrownBy(() -> new RankSet(List.of(0, 3, 0, 2))).hasMessageContaining("run 2");
     assertThatThrownBy(() -> new RankSet(List.of(-1, 3))).hasMessageContaining("run 0");
-    assertThatThrownBy(() -> new RankSet(List.of(1))).hasMessageContaining("odd");
+    assertThatThrownBy(() -> new RankSet(List.of(1))).hasMessageContaining("even length");
     assertThatThrownBy(() -> new RankSet(List.of(1, Integer.MAX_VALUE)))
         .isInstanceOf(IllegalArgumentException.class);
   }

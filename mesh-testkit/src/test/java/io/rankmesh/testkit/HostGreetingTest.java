@@ -46,8 +46,8 @@ class HostGreetingTest {
 
   @Test
   @DisplayName(
-      "SA-6: a new host receives an Announce request immediately, then repeatedly until it "
-          + "answers")
+      "SA-6: a new host receives an Announce request immediately, then repeatedly"
+          + " until it replies")
   void repeatsTheRequestUntilItIsAnswered() {
     hostIsUp("h");
     HostMessage.Announce first = greeting();

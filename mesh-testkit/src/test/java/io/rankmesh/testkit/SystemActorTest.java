@@ -277,8 +277,8 @@ class SystemActorTest {
 
   @Test
   @DisplayName(
-      "RT-2, RT-3: an address request is answered at its reply address; the agent receives "
-          + "later changes")
+      "RT-2, RT-3: an address request gets its reply at its replyTo; the agent"
+          + " receives later changes")
   void theAgentReceivesLaterAddresses() {
     ProcId other = TRAIN.proc(1);
     TestProbe<ProcMessage> asker = plane.proc(PROC, "n0");

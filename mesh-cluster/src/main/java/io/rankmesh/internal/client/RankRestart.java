@@ -160,7 +160,7 @@ public final class RankRestart {
         new MeshException(
             ("%s[%s]: it is unknown whether the restart is complete, because the control plane has"
                     + " not responded since %s. The next control plane completes a restart that has"
-                    + " begun. Check `mesh ps %s` before you try again")
+                    + " begun. Before you try again, check `mesh ps %s`")
                 .formatted(
                     world,
                     requested,

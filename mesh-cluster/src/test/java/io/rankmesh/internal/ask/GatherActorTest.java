@@ -113,7 +113,7 @@ class GatherActorTest {
     answer(1);
     passTimeUntilSettled();
 
-    assertThat(failures()).containsExactly("train[0].echo[0]: has ended");
+    assertThat(failures()).containsExactly("train[0].echo[0]: has terminated");
     assertThat(Waiting.get(settled)).containsOnlyKeys(0);
   }
 
@@ -137,7 +137,7 @@ class GatherActorTest {
     answer(1);
 
     passTimeUntilSettled();
-    assertThat(failures()).containsExactly("train[0].proc_agent[0]: has ended");
+    assertThat(failures()).containsExactly("train[0].proc_agent[0]: has terminated");
   }
 
   @Test
@@ -292,7 +292,7 @@ class GatherActorTest {
     watch.stop();
   }
 
-  /** Advances the clock until the gather has ended, because casts and gathers use timers. */
+  /** Advances the clock until the gather has completed, because casts and gathers use timers. */
   private void passTimeUntilSettled() {
     watch.awaitAssert(
         Waiting.LIMIT,

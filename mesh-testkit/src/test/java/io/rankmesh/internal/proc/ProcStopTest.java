@@ -233,8 +233,8 @@ class ProcStopTest {
 
   @Test
   @DisplayName(
-      "PA-8: a proc ends with exit code 1 if an actor cannot be stopped, and the reply names "
-          + "the actor")
+      "PA-8: a proc exits with exit code 1 if an actor cannot be stopped, and the"
+          + " reply names the actor")
   void anActorThatCannotBeInterruptedIsNamed() {
     proc.stubbornWorker("wedged");
     TestProbe<ProcStopResult> caller = proc.stop(TWO_SECONDS);

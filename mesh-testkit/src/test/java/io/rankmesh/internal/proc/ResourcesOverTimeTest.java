@@ -110,8 +110,8 @@ class ResourcesOverTimeTest {
 
   @Test
   @DisplayName(
-      "PA-15: a wait is answered when its status is reached, even if the resource is created "
-          + "later")
+      "PA-15: a wait gets a reply when its status is reached, even if the"
+          + " resource is created later")
   void aWaitIsAnsweredWhenItsStatusIsReached() {
     TestProbe<RankStatus> running = resources.await(NAME, new Status.Running());
     TestProbe<RankStatus> stopped = resources.await(NAME, new Status.Stopped());

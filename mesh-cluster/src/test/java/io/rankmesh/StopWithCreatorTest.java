@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Worlds that end with the application outside the cluster that has created them. */
-class EndWithCreatorTest {
+class StopWithCreatorTest {
   @AutoClose private final Outside outside = new Outside();
 
   @Test
