@@ -85,7 +85,7 @@ class ActorTypesTest {
         .withMessage(
             "two actor types are named twin: one for java.lang.Long, registered by the program"
                 + " itself, and one for java.lang.Integer, registered by the program itself;"
-                + " rename one for them");
+                + " rename one of them");
   }
 
   @Test
