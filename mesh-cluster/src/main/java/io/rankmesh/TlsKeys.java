@@ -3,7 +3,7 @@ package io.rankmesh;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
-import io.rankmesh.internal.process.PrivateDirectory;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;

@@ -50,6 +50,7 @@ class ArchitectureTest {
               "internal.proc..",
               "internal.host..",
               "internal.code..",
+              "internal.os",
               "internal.process.."),
           "system",
           packages("rootcause", "internal.controlplane.."),
@@ -125,7 +126,7 @@ class ArchitectureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "io.rankmesh.internal.process..")
+  @ValueSource(strings = {"io.rankmesh.internal.process..", "io.rankmesh.internal.os"})
   void keepsAkkaOutOfPlainPackages(String pure) {
     noClasses()
         .that()

@@ -1,6 +1,6 @@
 package io.rankmesh.benchmarks.links;
 
-import io.rankmesh.internal.process.JvmCommand;
+import io.rankmesh.internal.process.environment.JvmCommand;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

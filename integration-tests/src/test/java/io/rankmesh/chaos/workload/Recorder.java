@@ -13,7 +13,7 @@ import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.fact.InstanceId;
 import io.rankmesh.chaos.fact.MessageId;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.process.ProcEnvironment;
+import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ProcId;

@@ -5,7 +5,6 @@ import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.internal.process.ManifestClassPath;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.code;
 
 import com.typesafe.config.Config;
-import io.rankmesh.internal.process.PrivateDirectory;
+import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.protocol.settings.Settings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.code;
 
 import io.rankmesh.admin.CodeJar;
-import io.rankmesh.internal.process.PrivateDirectory;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.host;
 
 import com.typesafe.config.Config;
-import io.rankmesh.internal.process.JvmCommand;
+import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.rankmesh.internal.host;
 
 import io.rankmesh.admin.ProcLog;
 import io.rankmesh.internal.host.core.Child;
-import io.rankmesh.internal.process.OutputLog;
-import io.rankmesh.internal.process.OutputLog.Line;
+import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.process.output.OutputLog.Line;
 import io.rankmesh.protocol.host.HostMessage.HostLog;
 import io.rankmesh.protocol.host.HostMessage.LogPosition;
 import io.rankmesh.protocol.host.HostMessage.ReadLog;

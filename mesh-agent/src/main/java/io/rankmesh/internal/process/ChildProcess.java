@@ -5,6 +5,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.internal.os.OomKills;
+import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,6 +3,7 @@ package io.rankmesh.internal.process;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rankmesh.internal.process.environment.ProcEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.rankmesh.internal.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rankmesh.internal.process.environment.ProcEnvironment;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,11 @@
 package io.rankmesh.internal.process;
 
+import io.rankmesh.internal.os.OomKills;
+import io.rankmesh.internal.process.environment.JvmCommand;
+import io.rankmesh.internal.process.output.OutputForwarder;
+import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.process.output.OutputReader;
+import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.topology.ProcId;
 import java.io.File;
 import java.io.IOException;

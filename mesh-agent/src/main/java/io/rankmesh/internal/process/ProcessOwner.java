@@ -1,5 +1,6 @@
 package io.rankmesh.internal.process;
 
+import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.topology.ProcId;
 
 /** The proc that a process belongs to. A spare process gets its proc later. Thread-safe. */

@@ -4,6 +4,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
+import io.rankmesh.internal.process.environment.ProcEnvironment;
+import io.rankmesh.internal.process.environment.ProgramEnvironment;
+import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.topology.ProcId;
 import java.io.File;
 import java.io.IOException;

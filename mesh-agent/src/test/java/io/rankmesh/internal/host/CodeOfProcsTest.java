@@ -12,7 +12,7 @@ import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
-import io.rankmesh.internal.process.OutputSink;
+import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.testing.ManualScheduler;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
-import io.rankmesh.internal.process.OutputSink;
+import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.topology.ProcId;

@@ -6,7 +6,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.internal.process.OutputSink;
+import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.testing.TestKits;

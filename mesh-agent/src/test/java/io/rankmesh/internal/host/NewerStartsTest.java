@@ -12,7 +12,7 @@ import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.internal.process.ProcessState;
+import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.system.HostReport.ProcExited;

@@ -3,7 +3,7 @@ package io.rankmesh.internal.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcLog;
-import io.rankmesh.internal.process.OutputLog;
+import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.protocol.host.HostMessage.HostLog;
 import io.rankmesh.protocol.host.HostMessage.LogPosition;
 import io.rankmesh.protocol.host.HostMessage.ReadLogs;

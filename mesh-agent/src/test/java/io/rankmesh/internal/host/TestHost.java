@@ -15,7 +15,7 @@ import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.process.OutputSink;
+import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;

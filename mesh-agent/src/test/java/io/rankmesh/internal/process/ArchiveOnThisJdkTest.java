@@ -3,6 +3,7 @@ package io.rankmesh.internal.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.internal.process.environment.JvmCommand;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;

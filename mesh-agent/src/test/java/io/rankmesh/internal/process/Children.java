@@ -3,6 +3,9 @@ package io.rankmesh.internal.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.internal.process.environment.JvmCommand;
+import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
@@ -18,9 +21,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** Starts children for a test, keeps their output, and leaves none running. */
-final class Children implements AutoCloseable {
+public final class Children implements AutoCloseable {
   private static final int STDERR_LINES = 50;
-  static final ProcId PROC = ProcId.parse("train[3]");
+  public static final ProcId PROC = ProcId.parse("train[3]");
 
   private final BlockingQueue<String> stdout = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> stderr = new LinkedBlockingQueue<>();
@@ -28,7 +31,7 @@ final class Children implements AutoCloseable {
   private final ProcLauncher keeping = patient(this::keep);
   private final Set<ProcLauncher> launchers = new HashSet<>();
 
-  ChildProcess sh(String script) throws IOException {
+  public ChildProcess sh(String script) throws IOException {
     return launch(Map.of(), "sh", "-c", script);
   }
 
@@ -41,7 +44,8 @@ final class Children implements AutoCloseable {
     return child;
   }
 
-  ChildProcess launch(Map<String, String> environment, String... command) throws IOException {
+  public ChildProcess launch(Map<String, String> environment, String... command)
+      throws IOException {
     return launch(keeping, environment, command);
   }
 
@@ -59,11 +63,11 @@ final class Children implements AutoCloseable {
   }
 
   /** Returns the next line that a child has printed to stdout. */
-  String nextLine() {
+  public String nextLine() {
     return Waiting.present("line of a child", () -> Optional.ofNullable(stdout.poll()));
   }
 
-  List<String> stdout() {
+  public List<String> stdout() {
     return List.copyOf(stdout);
   }
 
@@ -93,7 +97,7 @@ final class Children implements AutoCloseable {
   }
 
   /** Waits for the end of a child. Returns its exit without the time. */
-  static ProcExit exitOf(ChildProcess child) {
+  public static ProcExit exitOf(ChildProcess child) {
     return Waiting.get("end of " + child, child.exit()).untimed();
   }
 

@@ -2,6 +2,7 @@ package io.rankmesh.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.diagnosis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rankmesh.internal.process.PrivateDirectory;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.launch;
 
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.FormerCluster;
-import io.rankmesh.internal.process.PrivateDirectory;
+import io.rankmesh.internal.os.PrivateDirectory;
 import io.rankmesh.internal.store.StoreDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -34,7 +34,7 @@ import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.SteadyClock;
-import io.rankmesh.internal.process.OutputSink;
+import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.settings.UnknownSettings;
 import io.rankmesh.protocol.system.SystemMessage;

@@ -2,7 +2,7 @@ package io.rankmesh.internal.store;
 
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.membership.MeshVersion;
-import io.rankmesh.internal.process.PrivateDirectory;
+import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

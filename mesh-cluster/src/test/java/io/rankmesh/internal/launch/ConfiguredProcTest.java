@@ -10,7 +10,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
-import io.rankmesh.internal.process.ProcEnvironment;
+import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.MeshAgentMessage;

@@ -1,9 +1,10 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.output;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.process.OutputSink.Stream;
+import io.rankmesh.internal.process.Children;
+import io.rankmesh.internal.process.output.OutputSink.Stream;
 import io.rankmesh.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

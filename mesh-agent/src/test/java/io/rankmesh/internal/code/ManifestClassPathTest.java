@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.output;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

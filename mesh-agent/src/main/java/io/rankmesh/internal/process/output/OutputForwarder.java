@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.output;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * for a limited time. Then lines are dropped until the sink accepts lines again, and their number
  * is reported.
  */
-final class OutputForwarder {
+public final class OutputForwarder {
   static final int MAX_WAITING_LINES = 2048;
   private static final long IDLE_THREAD_MS = 1000;
 
@@ -32,7 +32,7 @@ final class OutputForwarder {
   /**
    * @param patience maximum time that a line waits for a blocked sink before it is dropped
    */
-  OutputForwarder(OutputSink sink, Duration patience) {
+  public OutputForwarder(OutputSink sink, Duration patience) {
     this.sink = sink;
     this.patience = patience;
     this.writer =
@@ -41,7 +41,7 @@ final class OutputForwarder {
     writer.allowCoreThreadTimeOut(true);
   }
 
-  void line(ProcId proc, OutputSink.Stream stream, String text) {
+  public void line(ProcId proc, OutputSink.Stream stream, String text) {
     long droppedBefore = dropped.getAndSet(0);
     Runnable writing =
         () -> {
@@ -57,7 +57,7 @@ final class OutputForwarder {
   }
 
   /** Returns a future that completes when all earlier lines have been delivered or dropped. */
-  CompletableFuture<Void> flush() {
+  public CompletableFuture<Void> flush() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (!isTaken(() -> done.complete(null))) {
       done.complete(null);

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.environment;
 
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.topology.Rank;

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.environment;
 
 import java.io.File;
 import java.io.IOException;
@@ -109,7 +109,7 @@ public record JvmCommand(
    * Starts a process. If it is a JVM and one of its arguments is too long for the system, such as a
    * class path with a thousand jars, the JVM reads its arguments from a temporary file.
    */
-  static Process start(ProcessBuilder builder) throws IOException {
+  public static Process start(ProcessBuilder builder) throws IOException {
     List<String> command = builder.command();
     if (!command.get(0).endsWith("/bin/java")
         || command.stream().noneMatch(JvmCommand::isTooLong)) {

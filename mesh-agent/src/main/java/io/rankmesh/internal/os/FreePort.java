@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.os;
 
 import java.io.IOException;
 import java.net.ServerSocket;

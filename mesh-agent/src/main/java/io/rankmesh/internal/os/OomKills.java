@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.os;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +10,7 @@ import java.util.List;
  * cgroup including its descendants, or else for the whole machine. Each kill accounts for the death
  * of one process. Thread-safe.
  */
-final class OomKills {
+public final class OomKills {
   private static final String COUNT = "oom_kill ";
 
   private final Path counter;
@@ -24,7 +24,7 @@ final class OomKills {
   }
 
   /** Uses the counter of this JVM's cgroup, to which its children belong. */
-  static OomKills ofThisCgroup() {
+  public static OomKills ofThisCgroup() {
     Path ofCgroup =
         lines(Path.of("/proc/self/cgroup")).stream()
             .filter(line -> line.startsWith("0::/"))
@@ -36,7 +36,7 @@ final class OomKills {
   }
 
   /** Returns the number of kills so far; 0 if the kernel does not count them. */
-  long count() {
+  public long count() {
     return lines(counter).stream()
         .filter(line -> line.startsWith(COUNT))
         .mapToLong(line -> Long.parseLong(line.substring(COUNT.length()).trim()))
@@ -48,7 +48,7 @@ final class OomKills {
    *
    * @param before the number of kills when the process was started
    */
-  synchronized boolean explains(long before) {
+  public synchronized boolean explains(long before) {
     explained = Math.max(explained, before);
     boolean isKill = count() > explained;
     explained += isKill ? 1 : 0;

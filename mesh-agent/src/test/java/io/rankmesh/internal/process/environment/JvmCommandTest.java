@@ -1,9 +1,10 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
+import io.rankmesh.internal.process.Children;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

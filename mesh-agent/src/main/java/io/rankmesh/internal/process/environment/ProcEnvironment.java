@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.environment;
 
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.ProcId;

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.output;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ public final class OutputLog {
   }
 
   /** Creates a log for the last lines of stderr, which are part of the report of an exit. */
-  static OutputLog stderrTail(int maxLines) {
+  public static OutputLog stderrTail(int maxLines) {
     return new OutputLog(maxLines, MAX_TAIL_CHARS, new AtomicLong());
   }
 
@@ -109,7 +109,7 @@ public final class OutputLog {
   }
 
   /** Returns whether no line has ever been added. */
-  synchronized boolean isUnused() {
+  public synchronized boolean isUnused() {
     return next == 0;
   }
 
@@ -119,7 +119,7 @@ public final class OutputLog {
   }
 
   /** Returns all lines that are still available, oldest first. */
-  synchronized List<String> lines() {
+  public synchronized List<String> lines() {
     return lines.stream().map(Line::text).toList();
   }
 

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.output;
 
 import io.rankmesh.topology.ProcId;
 import java.io.PrintStream;

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.output;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * moment, and a progress bar every few seconds. Malformed UTF-8 is replaced. The consumer of the
  * lines must not throw exceptions.
  */
-final class OutputReader {
+public final class OutputReader {
   static final int MAX_LINE_BYTES = 4096;
 
   /**
@@ -58,7 +58,7 @@ final class OutputReader {
    * Starts a thread that reads the output. The returned future completes at the end of the stream,
    * after the last line.
    */
-  static CompletableFuture<Void> start(
+  public static CompletableFuture<Void> start(
       String threadName, InputStream output, Consumer<String> lines) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     OutputReader reader =

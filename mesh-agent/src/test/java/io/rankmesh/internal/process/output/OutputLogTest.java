@@ -1,8 +1,8 @@
-package io.rankmesh.internal.process;
+package io.rankmesh.internal.process.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.process.OutputLog.Part;
+import io.rankmesh.internal.process.output.OutputLog.Part;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,0 +1,6 @@
+/**
+ * What a host passes to a child process: its command line, its environment variables and its
+ * configuration file. The child reads them with the same classes. This package does not depend on
+ * Akka.
+ */
+package io.rankmesh.internal.process.environment;
