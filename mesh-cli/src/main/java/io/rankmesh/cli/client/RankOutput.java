@@ -57,7 +57,7 @@ public final class RankOutput implements AutoCloseable {
   }
 
   /**
-   * @param later runs a task after the buffering delay
+   * @param delayed runs a task after the buffering delay
    */
   RankOutput(Executor delayed, boolean isAligned) {
     this.delayed = delayed;

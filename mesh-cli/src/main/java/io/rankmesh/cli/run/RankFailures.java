@@ -56,7 +56,7 @@ final class RankFailures {
   }
 
   /**
-   * @param later runs a task after other ranks have had time to fail as well
+   * @param delayed runs a task after other ranks have had time to fail as well
    */
   RankFailures(WorldSpec spec, boolean failFast, RankOutput output, Executor delayed) {
     this.spec = spec;

@@ -80,7 +80,7 @@ public final class Inspector {
 
   /**
    * Inspects only these ranks, and the hosts that run one of them or have not replied. Fails with
-   * {@link MeshException} if the world has no such ranks.
+   * {@link io.rankmesh.MeshException} if the world has no such ranks.
    */
   public CompletableFuture<Inspection> inspect(SliceName where) {
     return client
@@ -151,7 +151,7 @@ public final class Inspector {
 
   /**
    * Returns what these ranks are doing. Asks the hosts, which do not depend on replies from actors.
-   * Fails with {@link MeshException} if the world or the ranks do not exist.
+   * Fails with {@link io.rankmesh.MeshException} if the world or the ranks do not exist.
    */
   public CompletableFuture<WorldStacks> stacks(SliceName where) {
     return new WorldLookup(client)
