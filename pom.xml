@@ -218,11 +218,6 @@
           <version>3.8.0</version>
         </plugin>
         <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.3</version>
-        </plugin>
-        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
@@ -240,8 +235,6 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile,-serial</arg>
             <arg>-Werror</arg>
-            <!-- Otherwise, each JVM generates code at its start for the first texts that are put together. -->
-            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
       </plugin>

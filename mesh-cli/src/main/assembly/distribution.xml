@@ -7,38 +7,18 @@
     <format>tar.gz</format>
   </formats>
   <baseDirectory>mesh-${project.version}</baseDirectory>
-  <files>
-    <file>
-      <source>${project.basedir}/../mesh</source>
-      <outputDirectory>bin</outputDirectory>
-      <fileMode>0755</fileMode>
-    </file>
-    <file>
-      <source>${project.basedir}/../LICENSE</source>
-    </file>
-  </files>
   <fileSets>
     <fileSet>
       <directory>${project.build.directory}/dist</directory>
       <outputDirectory/>
-      <includes>
-        <include>mesh.jar</include>
-        <include>lib/**/*.jar</include>
-        <include>examples/*.jar</include>
-      </includes>
+      <excludes>
+        <exclude>bin/**</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
-      <directory>src/main/distribution</directory>
-      <outputDirectory/>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}/../examples</directory>
-      <outputDirectory>examples</outputDirectory>
-      <includes>
-        <include>README.md</include>
-        <include>src/main/**</include>
-        <include>torch/*.py</include>
-      </includes>
+      <directory>${project.build.directory}/dist/bin</directory>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
     </fileSet>
   </fileSets>
 </assembly>
