@@ -287,6 +287,14 @@
                     <exclude>org.lz4:*</exclude>
                   </excludes>
                 </bannedDependencies>
+                <bannedDependencies>
+                  <message>The mesh does not use LMDB, or its JNR and ASM; exclude org.lmdbjava:lmdbjava</message>
+                  <excludes>
+                    <exclude>org.lmdbjava:*</exclude>
+                    <exclude>com.github.jnr:*</exclude>
+                    <exclude>org.ow2.asm:*</exclude>
+                  </excludes>
+                </bannedDependencies>
                 <requirePluginVersions>
                   <unCheckedPluginList>org.apache.maven.plugins:maven-site-plugin</unCheckedPluginList>
                 </requirePluginVersions>

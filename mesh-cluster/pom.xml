@@ -22,9 +22,16 @@
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-system</artifactId>
     </dependency>
+    <!-- The mesh has its own disk store. LMDB would bring JNR and an old ASM, which can shadow an application's. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.lmdbjava</groupId>
+          <artifactId>lmdbjava</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -33,6 +40,12 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-distributed-data_${scala.binary.version}</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.lmdbjava</groupId>
+          <artifactId>lmdbjava</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Akka requires older versions of these. Maven prefers the versions of the nearest POM, so users of
          this module get the tested ones only if they are listed here. -->

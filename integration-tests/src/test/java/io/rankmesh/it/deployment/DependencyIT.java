@@ -75,21 +75,21 @@ class DependencyIT {
   }
 
   @Test
-  void aProjectGetsTheMaintainedLz4() throws Exception {
-    hasOnlyTheMaintainedLz4(dependencies(MESH));
+  void aProjectGetsTheMaintainedLz4AndNoUnusedLibraries() throws Exception {
+    assertThat(classPath(dependencies(MESH)))
+        .contains("/at/yawk/lz4/")
+        .doesNotContain("lz4-java-1.8", "/org/lmdbjava/", "/com/github/jnr/", "/org/ow2/asm/");
   }
 
   @Test
   void meshBomReplacesTheLz4OfAkkasSerializer() throws Exception {
     String serializer = dependency("com.typesafe.akka", "akka-serialization-jackson_2.13", "2.8.5");
-    hasOnlyTheMaintainedLz4(
-        bom("io.rankmesh", "mesh-bom", "@VERSION@") + dependencies(serializer + MESH));
+    String pom = bom("io.rankmesh", "mesh-bom", "@VERSION@") + dependencies(serializer + MESH);
+    assertThat(classPath(pom)).contains("/at/yawk/lz4/").doesNotContain("lz4-java-1.8");
   }
 
-  private void hasOnlyTheMaintainedLz4(String pom) throws Exception {
-    assertThat(new ConsumerProject(directory, "", pom).classPath())
-        .contains("/at/yawk/lz4/")
-        .doesNotContain("lz4-java-1.8");
+  private String classPath(String pom) throws Exception {
+    return new ConsumerProject(directory, "", pom).classPath();
   }
 
   private void runs(String parent, String rest) throws Exception {
