@@ -14,6 +14,7 @@
   <description>Measures startup, recovery, messaging and the control plane; compiled by every build, run by scripts/benchmark.</description>
 
   <properties>
+    <mesh.module>io.rankmesh.benchmarks</mesh.module>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -14,6 +14,7 @@
   <description>Example programs for mesh run. They use only the public API.</description>
 
   <properties>
+    <mesh.module>io.rankmesh.examples</mesh.module>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

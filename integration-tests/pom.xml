@@ -14,6 +14,7 @@
   <description>Tests with several JVMs, of the packaged programs, and of the architecture.</description>
 
   <properties>
+    <mesh.module>io.rankmesh.it</mesh.module>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The programs as `package` of mesh-cli leaves them, and the script that starts them. -->
     <mesh.dist>${project.basedir}/../mesh-cli/target/dist</mesh.dist>

@@ -13,6 +13,10 @@
   <name>Rankmesh :: Agent</name>
   <description>What runs on hosts and procs: HostAgent, ProcAgent, actor types.</description>
 
+  <properties>
+    <mesh.module>io.rankmesh.agent</mesh.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>

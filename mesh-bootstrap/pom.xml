@@ -13,6 +13,10 @@
   <name>Rankmesh :: Bootstrap</name>
   <description>Akka Management and its Cluster Bootstrap for applications that embed a mesh, with a health check.</description>
 
+  <properties>
+    <mesh.module>io.rankmesh.bootstrap</mesh.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>

@@ -13,6 +13,10 @@
   <name>Rankmesh :: Command line</name>
   <description>The mesh command and its distribution.</description>
 
+  <properties>
+    <mesh.module>io.rankmesh.cli</mesh.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>

@@ -13,6 +13,10 @@
   <name>Rankmesh :: Cluster</name>
   <description>Akka Cluster, Artery, the singleton, bootstrap, the user's API and the entry point of procs.</description>
 
+  <properties>
+    <mesh.module>io.rankmesh.cluster</mesh.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>

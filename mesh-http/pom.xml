@@ -13,6 +13,10 @@
   <name>Rankmesh :: HTTP</name>
   <description>An Akka HTTP route, a Micrometer binder, and reports on the state of a mesh as text and JSON.</description>
 
+  <properties>
+    <mesh.module>io.rankmesh.http</mesh.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>

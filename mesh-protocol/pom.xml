@@ -13,6 +13,10 @@
   <name>Rankmesh :: Protocol</name>
   <description>Names, shapes, value meshes and every message. No behaviour, no I/O.</description>
 
+  <properties>
+    <mesh.module>io.rankmesh.protocol</mesh.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -74,6 +78,13 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <archive>
+                <manifestEntries>
+                  <Automatic-Module-Name>io.rankmesh.testing</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
+            </configuration>
           </execution>
         </executions>
       </plugin>

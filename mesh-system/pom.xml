@@ -13,6 +13,10 @@
   <name>Rankmesh :: System</name>
   <description>The control plane: worlds, supervision, address book, SystemActor.</description>
 
+  <properties>
+    <mesh.module>io.rankmesh.system</mesh.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>

@@ -13,6 +13,10 @@
   <name>Rankmesh :: TestKit</name>
   <description>A mesh for tests, whose ranks can fail on request, and fixtures for Akka's TestKit.</description>
 
+  <properties>
+    <mesh.module>io.rankmesh.testkit</mesh.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>
