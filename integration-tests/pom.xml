@@ -16,9 +16,8 @@
   <properties>
     <mesh.module>io.rankmesh.it</mesh.module>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The programs as `package` of mesh-cli leaves them, and the script that starts them. -->
+    <!-- The unpacked distribution, as `package` of mesh-cli leaves it. -->
     <mesh.dist>${project.basedir}/../mesh-cli/target/dist</mesh.dist>
-    <mesh.script>${project.basedir}/../mesh</mesh.script>
     <mesh.timeouts>${project.build.testOutputDirectory}/timeouts.conf</mesh.timeouts>
   </properties>
 
@@ -108,7 +107,6 @@
           <systemPropertyVariables>
             <mesh.test.patience>${mesh.test.patience}</mesh.test.patience>
             <mesh.dist>${mesh.dist}</mesh.dist>
-            <mesh.script>${mesh.script}</mesh.script>
             <mesh.scratch>${project.build.directory}/programs</mesh.scratch>
             <mesh.testClasses>${project.build.testOutputDirectory}</mesh.testClasses>
             <mesh.checkout>${project.basedir}/..</mesh.checkout>

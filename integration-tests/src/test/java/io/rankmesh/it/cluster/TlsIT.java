@@ -153,7 +153,7 @@ class TlsIT {
             "JAVA_TOOL_OPTIONS",
             "-Dmesh.tls=/missing -Dakka.remote.artery.transport=tcp");
     String keys = "--tls=" + TlsKeys.temporary().directory();
-    String text = Distribution.script().toString();
+    String text = Distribution.launcher().toString();
 
     try (Program demo =
         Program.meshWith(environment, "demo", keys, "--hosts=1", "--slots=1", text)) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** The packaged programs, and the commands that run them with the JVM of the tests. */
 public final class Distribution {
-  /** JVM options for a fast start, as in the script. */
+  /** JVM options for a fast start, as in the launcher. */
   private static final List<String> OPTIONS =
       List.of(
           "-XX:+UseSerialGC",
@@ -38,9 +38,14 @@ public final class Distribution {
     return directory().resolve("examples/mesh-examples.jar");
   }
 
-  /** The script {@code mesh} of this checkout. */
-  public static Path script() {
-    return property("mesh.script");
+  /** The script {@code bin/mesh}. */
+  public static Path launcher() {
+    return directory().resolve("bin/mesh");
+  }
+
+  /** The script {@code ./mesh} of this checkout. */
+  public static Path wrapper() {
+    return property("mesh.checkout").resolve("mesh");
   }
 
   /** The JDK that runs the tests. */

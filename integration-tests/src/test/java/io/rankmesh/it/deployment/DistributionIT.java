@@ -1,0 +1,143 @@
+package io.rankmesh.it.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.it.program.Distribution;
+import io.rankmesh.it.program.Program;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The unpacked {@code mesh-VERSION.tar.gz}. */
+class DistributionIT {
+  private static final String VERSION = System.getProperty("mesh.version");
+
+  @TempDir static Path directory;
+  private static Path home;
+
+  @BeforeAll
+  static void unpack() throws IOException {
+    Path parent = Files.createDirectory(directory.resolve("a path with spaces"));
+    Path tar = Distribution.directory().resolveSibling("mesh-" + VERSION + ".tar.gz");
+    List<String> command = List.of("tar", "-xzf", tar.toString(), "-C", parent.toString());
+    try (Program unpacking = Program.start(directory, Map.of(), command)) {
+      assertThat(unpacking.awaitExit()).isZero();
+    }
+    home = parent.resolve("mesh-" + VERSION);
+  }
+
+  @Test
+  void everyThirdPartyJarIsIdenticalToThePublishedOne() throws IOException {
+    Map<Path, List<Path>> published =
+        jars(Path.of(System.getProperty("mesh.repository"))).stream()
+            .collect(Collectors.groupingBy(Path::getFileName));
+
+    assertThat(jars(home))
+        .filteredOn(jar -> !isOurs(jar))
+        .isNotEmpty()
+        .allSatisfy(
+            jar ->
+                assertThat(published.get(jar.getFileName()))
+                    .anySatisfy(
+                        original -> assertThat(Files.mismatch(jar, original)).isEqualTo(-1)));
+  }
+
+  @Test
+  void libHasExactlyTheJarsOnTheClassPath() throws IOException {
+    try (JarFile main = new JarFile(home.resolve("mesh.jar").toFile());
+        Stream<Path> lib = Files.list(home.resolve("lib"))) {
+      String classPath =
+          main.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+
+      assertThat(lib.filter(Files::isRegularFile).map(jar -> home.relativize(jar).toString()))
+          .containsExactlyInAnyOrder(classPath.split(" "));
+    }
+  }
+
+  /** Finding a module fails if its jar declares a service provider that it does not contain. */
+  @Test
+  void ourJarsAreNamedModulesWithoutSplitPackages() throws IOException {
+    List<Path> ours = new ArrayList<>(jars(home).stream().filter(DistributionIT::isOurs).toList());
+    ours.add(
+        Path.of(System.getProperty("mesh.checkout"))
+            .resolve("mesh-testkit/target/mesh-testkit-" + VERSION + ".jar"));
+
+    List<ModuleDescriptor> modules =
+        ModuleFinder.of(ours.toArray(Path[]::new)).findAll().stream()
+            .map(ModuleReference::descriptor)
+            .toList();
+
+    assertThat(modules)
+        .hasSameSizeAs(ours)
+        .allSatisfy(module -> assertThat(module.name()).startsWith("io.rankmesh."));
+    assertThat(modules.stream().flatMap(module -> module.packages().stream()))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  @Tag("faults")
+  void runsWithAnArchiveInTheCacheAndWithoutChangingItsFiles() throws IOException {
+    List<Path> files = files(home);
+    String mesh = home.resolve("bin/mesh").toString();
+    Map<String, String> environment =
+        Map.of(
+            "JAVA_HOME", Distribution.javaHome().toString(),
+            "XDG_CACHE_HOME", directory.resolve("cache").toString());
+
+    try (Program first = Program.start(home, environment, List.of(mesh, "version"))) {
+      assertThat(first.awaitExit()).isZero();
+      assertThat(first.stderr().lines()).singleElement().asString().contains("class data archive");
+    }
+    String demo =
+        "JDK_JAVA_OPTIONS=-Xlog:class+load:file=$XDG_CACHE_HOME/classes-%p.log \"$0\" demo --slots=1 README.md";
+    try (Program second = Program.start(home, environment, List.of("sh", "-c", demo, mesh))) {
+      assertThat(second.awaitExit()).isZero();
+      assertThat(second.stdout().lines()).last().asString().startsWith("RESULT words=");
+    }
+
+    assertThat(files(home)).isEqualTo(files);
+    assertThat(classesLoadedByProcs())
+        .filteredOn(line -> line.contains(" akka.remote.artery.Association source: "))
+        .isNotEmpty()
+        .allMatch(line -> line.contains("shared objects file"));
+  }
+
+  private static List<String> classesLoadedByProcs() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (Path file : files(directory.resolve("cache"))) {
+      if (file.getFileName().toString().startsWith("classes-")
+          && Files.readString(file).contains(".ProcMain source: ")) {
+        lines.addAll(Files.readAllLines(file));
+      }
+    }
+    return lines;
+  }
+
+  private static boolean isOurs(Path jar) {
+    return jar.getFileName().toString().startsWith("mesh");
+  }
+
+  private static List<Path> jars(Path root) throws IOException {
+    return files(root).stream().filter(file -> file.toString().endsWith(".jar")).toList();
+  }
+
+  private static List<Path> files(Path root) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files.sorted().toList();
+    }
+  }
+}
