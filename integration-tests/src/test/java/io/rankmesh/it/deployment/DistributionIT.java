@@ -110,21 +110,17 @@ class DistributionIT {
     }
 
     assertThat(files(home)).isEqualTo(files);
-    assertThat(classesLoadedByProcs())
-        .filteredOn(line -> line.contains(" akka.remote.artery.Association source: "))
-        .isNotEmpty()
-        .allMatch(line -> line.contains("shared objects file"));
+    // "top" is the created archive; the base is the JDK's own.
+    assertThat(classLoadingLogs())
+        .as("the command, the control plane, two hosts and two procs")
+        .hasSizeGreaterThanOrEqualTo(6)
+        .allSatisfy(log -> assertThat(log).content().contains("shared objects file (top)"));
   }
 
-  private static List<String> classesLoadedByProcs() throws IOException {
-    List<String> lines = new ArrayList<>();
-    for (Path file : files(directory.resolve("cache"))) {
-      if (file.getFileName().toString().startsWith("classes-")
-          && Files.readString(file).contains(".ProcMain source: ")) {
-        lines.addAll(Files.readAllLines(file));
-      }
-    }
-    return lines;
+  private static List<Path> classLoadingLogs() throws IOException {
+    return files(directory.resolve("cache")).stream()
+        .filter(file -> file.getFileName().toString().startsWith("classes-"))
+        .toList();
   }
 
   private static boolean isOurs(Path jar) {
