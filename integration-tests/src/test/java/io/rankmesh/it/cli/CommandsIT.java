@@ -68,7 +68,7 @@ class CommandsIT {
             "mesh world create: world train: it already exists; stop it first, or choose another"
                 + " name");
     mesh.run("world", "stop", "train", "plane")
-        .fails("mesh world stop: world plane: unknown; the worlds are train");
+        .fails("mesh world stop: world plane: there is no such world; existing worlds: train");
 
     Ran stopped = mesh.run("world", "stop", "train", "--json");
     assertThat(stopped.succeeds().json().get("stopped")).hasSize(1);
@@ -93,7 +93,7 @@ class CommandsIT {
 
     mesh.run("world", "stop", "red", "blue").succeeds();
     mesh.run("world", "show", "red")
-        .fails("mesh world show: world red: unknown; there are no worlds");
+        .fails("mesh world show: world red: there is no such world; no worlds exist");
   }
 
   @Test
@@ -245,7 +245,8 @@ class CommandsIT {
         .asString()
         .startsWith("train[1]");
 
-    mesh.run("ps", "plane").fails("mesh ps: world plane: unknown; the worlds are train");
+    mesh.run("ps", "plane")
+        .fails("mesh ps: world plane: there is no such world; existing worlds: train");
     mesh.run("world", "stop", "train").succeeds();
   }
 

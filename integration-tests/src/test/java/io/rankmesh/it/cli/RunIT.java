@@ -68,7 +68,7 @@ class RunIT {
       assertThat(program.awaitExit()).isEqualTo(Signal.INT.exitCode());
       assertThat(program.left()).isEmpty();
       mesh.run("world", "show", "hello")
-          .fails("mesh world show: world hello: unknown; there are no worlds");
+          .fails("mesh world show: world hello: there is no such world; no worlds exist");
     }
   }
 

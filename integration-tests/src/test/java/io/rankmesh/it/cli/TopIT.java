@@ -110,7 +110,8 @@ class TopIT {
     assertThat(mesh.run("top").succeeds().stdout()).contains("train  LIVE  2 of 2 ranks alive");
     assertThat(mesh.run("top", "train", "--json").succeeds().json().at("/worlds/0/name").asText())
         .isEqualTo("train");
-    mesh.run("top", "plane").fails("mesh top: world plane: unknown; the worlds are train");
+    mesh.run("top", "plane")
+        .fails("mesh top: world plane: there is no such world; existing worlds: train");
   }
 
   @Test

@@ -133,10 +133,9 @@ public abstract class MeshCommand implements Callable<Integer> {
                 .map(world -> world.world().name())
                 .collect(Collectors.joining(", "));
         throw new MeshException(
-            "world %s: unknown; %s"
+            "world %s: there is no such world; %s"
                 .formatted(
-                    name,
-                    existing.isEmpty() ? "there are no worlds" : "the worlds are " + existing));
+                    name, existing.isEmpty() ? "no worlds exist" : "existing worlds: " + existing));
       }
     }
     return found;

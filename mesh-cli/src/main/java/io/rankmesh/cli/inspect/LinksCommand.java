@@ -45,7 +45,8 @@ public final class LinksCommand extends MeshCommand {
     for (String node : nodes) {
       if (!links.addresses().contains(node)) {
         String existing = String.join(", ", links.addresses());
-        throw new MeshException("node " + node + ": unknown; the nodes are " + existing);
+        throw new MeshException(
+            "node " + node + ": there is no such node; existing nodes: " + existing);
       }
     }
     return print(LinksReport.of(nodes.isEmpty() ? links : links.of(nodes)));
