@@ -24,9 +24,9 @@ class CommandLineTest {
     Ran help = MainInThisJvm.run("--help").succeeds();
 
     assertThat(String.join(" ", help.stdout()).replaceAll("\\s+", " "))
-        .contains("system Runs a control plane node until the mesh stops it.")
-        .contains("host Runs a host, which starts procs, until the mesh stops it.")
-        .contains("demo Counts the words of text files on a mesh of JVMs on this machine.")
+        .contains("system Runs a control plane node.")
+        .contains("host Runs a host, which starts and supervises procs.")
+        .contains("demo Runs the word count example on a new mesh on this machine.")
         .contains("version Prints the versions of the mesh, Akka and Java.")
         .doesNotContain("warm-up");
   }
