@@ -23,6 +23,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * Keeps actors in step with the manual time of an {@link ActorTestKit}.
@@ -140,16 +141,15 @@ final class Lockstep {
 
     Configurator(Dispatchers dispatchers) {
       super(dispatchers.defaultDispatcherConfig(), dispatchers.prerequisites());
-      MessageDispatcher defaults = dispatchers.defaultGlobalDispatcher();
       executor = new SingleThread(prerequisites().threadFactory());
       dispatcher =
           new Dispatcher(
               this,
               DISPATCHER,
-              defaults.throughput(),
-              defaults.throughputDeadlineTime(),
+              config().getInt("throughput"),
+              DurationConverters.toScala(config().getDuration("throughput-deadline-time")),
               (id, threads) -> () -> executor,
-              defaults.shutdownTimeout());
+              DurationConverters.toScala(config().getDuration("shutdown-timeout")));
     }
 
     @Override

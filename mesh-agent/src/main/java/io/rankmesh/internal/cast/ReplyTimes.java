@@ -2,6 +2,7 @@ package io.rankmesh.internal.cast;
 
 import akka.actor.ActorPath;
 import io.rankmesh.admin.AskProgress;
+import io.rankmesh.protocol.wire.ActorUids;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -31,7 +32,7 @@ record ReplyTimes(
 
   AskProgress progress(boolean isOpen, long now) {
     return new AskProgress(
-        caller.toStringWithoutAddress() + "#" + caller.uid(),
+        caller.toStringWithoutAddress() + "#" + ActorUids.of(caller),
         actor,
         message.getSimpleName(),
         asked,

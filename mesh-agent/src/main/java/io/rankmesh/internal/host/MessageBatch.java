@@ -12,6 +12,7 @@ import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinLocal;
+import io.rankmesh.protocol.wire.ActorUids;
 import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
@@ -100,7 +101,8 @@ final class MessageBatch {
     joins.forEach(
         join ->
             uids.put(
-                new ProcStart(join.proc(), join.incarnation().start()), join.agent().path().uid()));
+                new ProcStart(join.proc(), join.incarnation().start()),
+                ActorUids.of(join.agent().path())));
     List<SystemMessage> messages = new ArrayList<>();
     for (ProcStarts all : ProcStarts.of(uids.keySet())) {
       for (List<ProcStart> part :

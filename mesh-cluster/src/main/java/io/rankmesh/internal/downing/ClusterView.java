@@ -1,13 +1,10 @@
 package io.rankmesh.internal.downing;
 
-import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.Reachability;
 import akka.cluster.UniqueAddress;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * A snapshot of Akka's cluster state, with nodes named as in the {@link Roster}.
@@ -27,7 +23,7 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
 
   static ClusterView of(CurrentClusterState state) {
     List<Member> all = StreamSupport.stream(state.getMembers().spliterator(), false).toList();
-    List<Member> admitted = all.stream().filter(ClusterView::hasBeenUp).toList();
+    List<Member> admitted = all.stream().filter(ClusterInternals::hasBeenUp).toList();
     long voters = admitted.stream().filter(ClusterView::isVoter).count();
     List<Roster.Node> nodes = new ArrayList<>();
     Map<String, Member> members = new HashMap<>();
@@ -50,7 +46,7 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
 
   /** No quorum can down a sole voter. If it is down, it has exited. */
   private static Roster.Status status(Member member, long voters) {
-    if (!hasBeenUp(member)) {
+    if (!ClusterInternals.hasBeenUp(member)) {
       return Roster.Status.JOINING;
     }
     if (member.status() == MemberStatus.down()) {
@@ -62,20 +58,8 @@ record ClusterView(Roster roster, Map<String, Member> members, Set<String> unrea
     return member.status() == MemberStatus.leaving() ? Roster.Status.LEAVING : Roster.Status.UP;
   }
 
-  private static boolean hasBeenUp(Member member) {
-    return member.upNumber() != Integer.MAX_VALUE;
-  }
-
   static boolean isVoter(Member member) {
     return member.hasRole(MeshRoles.SYSTEM);
-  }
-
-  /** Returns which node can't reach which. Akka exposes this only in its internal view. */
-  static List<Loss> losses(Cluster cluster) {
-    return CollectionConverters.asJava(cluster.readView().reachability().records()).stream()
-        .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))
-        .map(record -> new Loss(name(record.observer()), name(record.subject())))
-        .toList();
   }
 
   static String name(Member member) {

@@ -105,7 +105,7 @@ final class DowningActor extends AbstractActorWithTimers {
         || cluster.selfMember().status() == MemberStatus.exiting()) {
       return;
     }
-    List<Loss> losses = new ArrayList<>(ClusterView.losses(cluster));
+    List<Loss> losses = new ArrayList<>(ClusterInternals.losses(cluster));
     losses.addAll(leases.losses());
     Set<String> exited = exited(view);
     DowningStrategy.Verdict verdict =

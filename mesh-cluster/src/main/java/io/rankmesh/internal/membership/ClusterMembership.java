@@ -16,6 +16,7 @@ import io.rankmesh.protocol.host.ClusterNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.StreamSupport;
 
 /** The control plane's view of Akka Cluster. */
@@ -26,7 +27,7 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
     ActorRef<Object> feed =
         system.systemActorOf(
             MembershipFeed.create(subscriber, storedHosts),
-            "mesh-membership-" + subscriber.path().uid(),
+            "mesh-membership-" + UUID.randomUUID(),
             Props.empty());
     cluster.subscribe(
         Adapter.toClassic(feed),

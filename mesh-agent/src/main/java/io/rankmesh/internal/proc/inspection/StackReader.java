@@ -1,11 +1,8 @@
 package io.rankmesh.internal.proc.inspection;
 
-import akka.actor.ActorCell;
-import akka.actor.ActorRefWithCell;
-import akka.actor.Cell;
-import akka.actor.typed.ActorRef;
+import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.internal.adapter.ActorRefAdapter;
+import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.Activity.State;
 import io.rankmesh.admin.AskProgress;
@@ -13,6 +10,7 @@ import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.lifecycle.ActorCells;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard.Observation;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
@@ -145,7 +143,7 @@ public final class StackReader {
 
   private RankActivity activity(Seen seen) {
     Observation observed = seen.observed();
-    int messages = cell(seen.actor().ref()).map(Cell::numberOfMessages).orElse(0);
+    int messages = ActorCells.mailboxSize(Adapter.toClassic(seen.actor().ref()));
     Duration time = Duration.ofNanos(Math.max(0, now - observed.since()));
     String name = seen.actor().id().name();
     String message = observed.message().map(Class::getSimpleName).orElse("");
@@ -197,12 +195,6 @@ public final class StackReader {
             newestFirst.stream().takeWhile(question -> !question.missing().isEmpty()))
         .filter(question -> question.missing().contains(rank))
         .findFirst();
-  }
-
-  private static Optional<Cell> cell(ActorRef<?> actor) {
-    return ActorRefAdapter.toClassic(actor) instanceof ActorRefWithCell reference
-        ? Optional.of(reference.underlying())
-        : Optional.empty();
   }
 
   private static State state(ThreadInfo thread) {
@@ -331,28 +323,23 @@ public final class StackReader {
   private static Map<String, RankSet> busyChildren(List<Seen> parents) {
     Map<String, RankSet> busy = new TreeMap<>();
     for (Seen seen : parents) {
-      cell(seen.actor().ref())
-          .ifPresent(cell -> addChildren(cell, seen.actor().id().name(), seen.rank(), busy));
+      addChildren(
+          Adapter.toClassic(seen.actor().ref()), seen.actor().id().name(), seen.rank(), busy);
     }
     return busy;
   }
 
-  private static void addChildren(Cell parent, String name, int rank, Map<String, RankSet> busy) {
-    if (!(parent instanceof ActorCell actor)) {
-      return;
-    }
-    for (akka.actor.ActorRef child : actor.getChildren()) {
-      if (child instanceof ActorRefWithCell reference
-          && reference.underlying() instanceof ActorCell cell) {
-        String path = name + "/" + child.path().name();
-        if (cell.currentMessage() != null) {
-          busy.merge(
-              path,
-              RankSet.range(rank, rank + 1),
-              (some, one) -> RankSet.of(IntStream.concat(some.stream(), one.stream())));
-        }
-        addChildren(cell, path, rank, busy);
+  private static void addChildren(
+      ActorRef parent, String name, int rank, Map<String, RankSet> busy) {
+    for (ActorRef child : ActorCells.children(parent)) {
+      String path = name + "/" + child.path().name();
+      if (ActorCells.isBusy(child)) {
+        busy.merge(
+            path,
+            RankSet.range(rank, rank + 1),
+            (some, one) -> RankSet.of(IntStream.concat(some.stream(), one.stream())));
       }
+      addChildren(child, path, rank, busy);
     }
   }
 }

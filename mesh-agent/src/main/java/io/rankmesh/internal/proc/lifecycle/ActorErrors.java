@@ -1,7 +1,7 @@
 package io.rankmesh.internal.proc.lifecycle;
 
-import akka.actor.ActorCell;
-import akka.dispatch.Mailbox;
+import akka.actor.ActorRef;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,13 +87,17 @@ final class ActorErrors {
    * The error is then handled as usual.
    */
   static boolean ended(Runnable task, Error error) {
-    ActorCell actor = task instanceof Mailbox mailbox ? mailbox.actor() : null;
-    String path = actor == null ? "" : actor.self().path().toStringWithoutAddress();
-    boolean isUsers = USERS.matcher(path).matches();
-    if (isUsers) {
-      actor.stop();
-      LOG.error("{}: failed and was stopped", path, error);
-    }
-    return isUsers;
+    Optional<ActorRef> actor =
+        ActorCells.runBy(task).filter(ref -> USERS.matcher(path(ref)).matches());
+    actor.ifPresent(
+        failed -> {
+          ActorCells.stop(failed);
+          LOG.error("{}: failed and was stopped", path(failed), error);
+        });
+    return actor.isPresent();
+  }
+
+  private static String path(ActorRef actor) {
+    return actor.path().toStringWithoutAddress();
   }
 }

@@ -1,0 +1,86 @@
+package io.rankmesh.it;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.resolvers.SelectedClassResolverFromClasspath;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Akka's internal API may change in any release, so only a few small adapters use it. Review them
+ * when you upgrade Akka, and also {@code TlsTermination}, which relies on the names of Artery's
+ * actors.
+ */
+class AkkaInternalsTest {
+  private static final Set<String> ADAPTERS =
+      Set.of(
+          // Mailbox size, children and current message of an actor that may be blocked.
+          "io.rankmesh.internal.proc.lifecycle.ActorCells",
+          // PriorityMessage, which puts heartbeats on Artery's control stream.
+          "io.rankmesh.internal.host.HostAgent$Heartbeat",
+          // The reachability table and the up number of a member.
+          "io.rankmesh.internal.downing.ClusterInternals",
+          // The address of the node that a PhiAccrualFailureDetector monitors.
+          "io.rankmesh.internal.downing.ProbingFailureDetector");
+
+  private static final JavaClasses MAIN =
+      ArchConfiguration.withThreadLocalScope(AkkaInternalsTest::importWithAkka);
+
+  /** Also reads the classes of Akka that are used, for their members and annotations. */
+  private static JavaClasses importWithAkka(ArchConfiguration configuration) {
+    configuration.setResolveMissingDependenciesFromClassPath(true);
+    configuration.setClassResolver(SelectedClassResolverFromClasspath.class);
+    configuration.setClassResolverArguments("akka");
+    return new ClassFileImporter()
+        .withImportOption(new ImportOption.DoNotIncludeTests())
+        .withImportOption(location -> !location.contains("-tests.jar"))
+        .importPackages("io.rankmesh");
+  }
+
+  @Test
+  void onlyTheAdaptersUseInternalApi() {
+    noClasses()
+        .that(DescribedPredicate.describe("are not adapters", type -> !isAdapter(type)))
+        .should(
+            new ArchCondition<JavaClass>("use Akka's internal API") {
+              @Override
+              public void check(JavaClass type, ConditionEvents events) {
+                internalUses(type)
+                    .forEach(use -> events.add(SimpleConditionEvent.satisfied(type, use)));
+              }
+            })
+        .check(MAIN);
+  }
+
+  @Test
+  void everyAdapterStillNeedsInternalApi() {
+    assertThat(ADAPTERS).allSatisfy(name -> assertThat(internalUses(MAIN.get(name))).isNotEmpty());
+  }
+
+  private static boolean isAdapter(JavaClass type) {
+    return ADAPTERS.contains(type.getName());
+  }
+
+  private static Stream<String> internalUses(JavaClass type) {
+    return Stream.concat(
+        type.getDirectDependenciesFromSelf().stream()
+            .filter(use -> AkkaVisibility.isInternal(use.getTargetClass().getBaseComponentType()))
+            .map(use -> use.getDescription()),
+        type.getAccessesFromSelf().stream()
+            .filter(
+                use ->
+                    use.getTarget().resolveMember().filter(AkkaVisibility::isInternal).isPresent())
+            .map(use -> use.getDescription()));
+  }
+}
