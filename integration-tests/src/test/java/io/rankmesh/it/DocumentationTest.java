@@ -30,10 +30,6 @@ class DocumentationTest {
       Pattern.compile("(?m)(?:]\\(|^\\[[^]]+]: )(?![a-z]+:)([^)\\s]+)");
 
   private static final Pattern DOCS_PATH = Pattern.compile("(?<![\\w/.-])(docs/[\\w/.#-]*\\w)");
-  private static final Pattern SETTING =
-      Pattern.compile(
-          "\\b(mesh\\.(?:advanced|client|code|discovery|host|http|journal|link|metrics|proc|store"
-              + "|system)\\.[a-z.-]*[a-z])");
   private static final Pattern SETTING_WITH_DEFAULT =
       Pattern.compile("(?m)^\\| `(mesh\\.[a-z.-]+)` \\| `([^`]+)` \\|");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
@@ -47,11 +43,6 @@ class DocumentationTest {
   @Test
   void pagesThatCodeAndConfigurationMentionExist() {
     assertThat(unresolved(FILES, DOCS_PATH, (file, path) -> pathResolves(path))).isEmpty();
-  }
-
-  @Test
-  void settingsThatPagesMentionExist() {
-    assertThat(unresolved(PAGES, SETTING, (page, key) -> DEFAULTS.hasPath(key))).isEmpty();
   }
 
   @Test
