@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that what the documentation refers to exists, and that references to it resolve. */
+/** References in and to the documentation resolve, and the defaults that it lists are true. */
 class DocumentationTest {
   private static final Path CHECKOUT = Path.of("..");
   private static final Set<String> SKIPPED = Set.of(".git", ".idea", "target");
