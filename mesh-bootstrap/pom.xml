@@ -11,7 +11,7 @@
 
   <artifactId>mesh-bootstrap</artifactId>
   <name>Rankmesh :: Bootstrap</name>
-  <description>Akka Management and its Cluster Bootstrap for applications that embed a mesh, with a health check.</description>
+  <description>Forms a cluster without seeds, with Akka Management's Cluster Bootstrap. Includes a readiness check.</description>
 
   <properties>
     <mesh.module>io.rankmesh.bootstrap</mesh.module>
@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>
-      <artifactId>mesh-http</artifactId>
+      <artifactId>mesh-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>com.lightbend.akka.management</groupId>

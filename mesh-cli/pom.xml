@@ -34,11 +34,16 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- Only to find nodes in Kubernetes: ClassPath.addKubernetes. -->
+    <!-- For the option discover. -->
+    <dependency>
+      <groupId>io.rankmesh</groupId>
+      <artifactId>mesh-bootstrap</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>com.lightbend.akka.discovery</groupId>
       <artifactId>akka-discovery-kubernetes-api_${scala.binary.version}</artifactId>
-      <scope>provided</scope>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.rankmesh</groupId>
@@ -151,17 +156,6 @@
               <includeArtifactIds>mesh-examples</includeArtifactIds>
               <stripVersion>true</stripVersion>
               <outputDirectory>${project.build.directory}/dist/examples</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>kubernetes</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>provided</includeScope>
-              <outputDirectory>${project.build.directory}/dist/lib/kubernetes</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -141,9 +141,10 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>Users of mesh-cluster must not inherit Akka HTTP or Micrometer; they belong in mesh-http</message>
+                  <message>Users of mesh-cluster must not inherit Akka HTTP, Akka Management or Micrometer; they belong in mesh-http or mesh-bootstrap</message>
                   <excludes>
                     <exclude>com.typesafe.akka:akka-http*</exclude>
+                    <exclude>com.lightbend.akka.management:*</exclude>
                     <exclude>io.micrometer:*</exclude>
                   </excludes>
                 </bannedDependencies>

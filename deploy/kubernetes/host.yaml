@@ -23,7 +23,7 @@ spec:
         fsGroup: 10001
         seccompProfile: {type: RuntimeDefault}
       containers:
-        - name: mesh # has no probes, because a host ends when the mesh has lost it
+        - name: mesh # has no probes, because a host exits when it is removed from the cluster
           image: rankmesh
           args:
             - host

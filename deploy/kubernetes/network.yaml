@@ -9,6 +9,7 @@ spec:
   selector: {app: mesh-system}
   ports:
     - {name: mesh, port: 25520}
+    - {name: management, port: 26520}
     - {name: http, port: 8080}
 ---
 apiVersion: v1

@@ -5,8 +5,8 @@ metadata:
 spec:
   replicas: 3
   serviceName: mesh-system
-  podManagementPolicy: Parallel # the first node becomes ready only with the second
-  minReadySeconds: 15 # an update restarts one node at a time, and gives it time to take part
+  podManagementPolicy: Parallel # no node is ready until all three run
+  minReadySeconds: 15 # an update restarts one node at a time, and gives it time to catch up
   selector:
     matchLabels: {app: mesh-system}
   template:
@@ -46,6 +46,7 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
           ports:
             - {name: mesh, containerPort: 25520}
+            - {name: management, containerPort: 26520} # Cluster Bootstrap
             - {name: http, containerPort: 8080}
           startupProbe:
             httpGet: {path: /alive, port: http}

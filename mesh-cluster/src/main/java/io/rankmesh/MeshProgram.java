@@ -5,7 +5,6 @@ import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
@@ -13,16 +12,12 @@ import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.ClusterEntry;
 import io.rankmesh.internal.launch.NodeEnd;
-import io.rankmesh.internal.membership.SeedDiagnosis;
 import io.rankmesh.internal.process.ParentWatch;
 import java.net.BindException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -53,26 +48,17 @@ public final class MeshProgram {
   private static final String SEEDS = "akka.cluster.seed-nodes";
   private static final int FAILED = 1;
 
-  // Delays of the reports of a node that has not joined yet. A node that starts at the same time as
-  // its seed usually joins before the first report.
-  private static final Duration FIRST_REPORT = Duration.ofMillis(500);
-  private static final Duration SECOND_REPORT = Duration.ofSeconds(30);
-  private static final Duration LATER_REPORTS = Duration.ofMinutes(5);
-
-  /** How long a node that starts again waits until its last ActorSystem has released the port. */
+  /** How long a restarting node waits until its last ActorSystem has released the port. */
   private static final Duration PORT_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration PORT_INTERVAL = Duration.ofMillis(100);
-
-  private static final String ADMISSION =
-      "its cluster, which has not admitted it yet; most control plane nodes must be running";
 
   private MeshProgram() {}
 
   /**
    * Runs a node and blocks until it has ended: because the mesh was stopped, because the cluster
    * removed the node, or because this process received SIGTERM or SIGINT. A node that is removed
-   * before it was up starts again.
+   * before it was up restarts.
    *
    * <p>Prints the address of the node to stdout when the node is up, and the reason of an
    * unexpected end to stderr. A node without seeds creates a new cluster, unless it {@linkplain
@@ -94,8 +80,8 @@ public final class MeshProgram {
    * Runs a node as {@link #run(String, Config)} does, with additional parts.
    *
    * @param parts starts them when the mesh has started on this node and before it joins the
-   *     cluster, each time that the node starts again in this JVM. They end with the ActorSystem.
-   *     An exception ends the node.
+   *     cluster, each time that the node restarts in this JVM. They stop with the ActorSystem. An
+   *     exception terminates the node.
    */
   public static int run(String name, Config config, Consumer<ActorSystem<?>> parts) {
     if (System.getenv(END_WITH_PARENT) != null) {
@@ -111,7 +97,7 @@ public final class MeshProgram {
   }
 
   /**
-   * Returns the exit code; empty if the node must be started again in this JVM.
+   * Returns the exit code; empty if the node must restart in this JVM.
    *
    * @param portTimeout how long to wait for a port that is in use
    */
@@ -127,18 +113,8 @@ public final class MeshProgram {
     ActorSystem<SelfUp> system =
         start(name, announcer, systemName(config), entry.config(), Instant.now().plus(portTimeout));
     NodeEnd end = NodeEnd.of(system, NodeEnd.phaseTimeout(system));
-    Mesh mesh = mesh(system, parts);
+    Mesh mesh = mesh(system, parts.andThen(started -> join(name, system, entry, end)));
     warnIfInit(name, config);
-    Cluster.get(system).subscriptions().tell(Subscribe.create(system, SelfUp.class));
-    String source = config.getString(NodeConfig.DISCOVERY);
-    if (source.equals(NodeConfig.OFF)) {
-      end.joins(entry.seeds());
-      reportJoining(name, system, entry);
-    } else {
-      System.out.println(name + " listens at " + mesh.address() + ", looks for " + source);
-      AddressSource.parse(source).addresses(system).thenAccept(end::joins);
-    }
-    entry.start(system, name);
     CompletableFuture<Done> restart = entry.whenRestart();
     restart.thenRun(system::terminate);
     mesh.whenTerminated().thenRun(system::terminate);
@@ -150,15 +126,16 @@ public final class MeshProgram {
     }
     CompletableFuture<Done> ended = mesh.whenTerminated();
     boolean requested = ended.isDone() && !ended.isCompletedExceptionally();
-    if (!requested && !interrupted.get() && !wasUp.get() && end.isRemoved()) {
-      System.err.println(name + ": starts again, because " + end.why());
+    boolean mayRetry = end.isRemoved() || entry.discovers() && end.isJoinUnsuccessful();
+    if (!requested && !interrupted.get() && !wasUp.get() && mayRetry) {
+      System.err.println(name + ": restarting, because " + end.why());
       return OptionalInt.empty();
     }
     if (requested) {
       entry.forgetMembers();
     }
     if (!requested && !interrupted.get()) {
-      System.err.println(name + " at " + mesh.address() + ": " + end.why() + "; start it again");
+      System.err.println(name + " at " + mesh.address() + ": " + end.why() + "; restart it");
     }
     int code = requested ? 0 : FAILED;
     if (!interrupted.get() && !end.isComplete()) {
@@ -239,43 +216,18 @@ public final class MeshProgram {
         });
   }
 
-  private static void reportJoining(String name, ActorSystem<?> system, ClusterEntry entry) {
-    List<String> seeds = entry.seeds();
-    if (seeds.isEmpty()) {
-      return;
+  private static void join(
+      String name, ActorSystem<SelfUp> system, ClusterEntry entry, NodeEnd end) {
+    Cluster.get(system).subscriptions().tell(Subscribe.create(system, SelfUp.class));
+    String listens = name + " listens at " + system.address();
+    if (entry.discovers()) {
+      String source = system.settings().config().getString(NodeConfig.DISCOVERY);
+      System.out.println(listens + ", looks for " + source);
+      AddressSource.parse(source).addresses(system).thenAccept(end::joins);
+    } else if (!entry.seeds().isEmpty()) {
+      System.out.println(listens + ", joins " + String.join(", ", entry.seeds()));
+      end.joins(entry.seeds());
     }
-    String address = Cluster.get(system).selfMember().address().toString();
-    System.out.println(name + " listens at " + address + ", joins " + String.join(", ", seeds));
-    if (!entry.usesFinder()) {
-      boolean isFirstSeed = seeds.get(0).equals(address);
-      reportWaiting(name, system, seeds, isFirstSeed ? SECOND_REPORT : FIRST_REPORT);
-    }
-  }
-
-  /** Reports after a delay why the node has not joined, and then less often. */
-  private static void reportWaiting(
-      String name, ActorSystem<?> system, List<String> seeds, Duration delay) {
-    Executor later = CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS);
-    Cluster cluster = Cluster.get(system);
-    String own = cluster.selfMember().address().toString();
-    List<String> others = seeds.stream().filter(seed -> !seed.equals(own)).toList();
-    later.execute(
-        () -> {
-          if (isWaiting(cluster)) {
-            boolean isFirst = delay.equals(FIRST_REPORT);
-            SeedDiagnosis.of(system, others)
-                .thenAccept(
-                    reason -> {
-                      if (isWaiting(cluster) && (reason.isPresent() || !isFirst)) {
-                        System.err.println(name + ": waits for " + reason.orElse(ADMISSION));
-                      }
-                    });
-            reportWaiting(name, system, seeds, isFirst ? SECOND_REPORT : LATER_REPORTS);
-          }
-        });
-  }
-
-  private static boolean isWaiting(Cluster cluster) {
-    return !cluster.isTerminated() && cluster.selfMember().status() == MemberStatus.removed();
+    entry.start(system, name);
   }
 }

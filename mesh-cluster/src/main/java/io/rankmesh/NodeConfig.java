@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.DiscoverySettings;
-import io.rankmesh.internal.discovery.FounderElection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,7 +110,8 @@ public final class NodeConfig {
 
   /**
    * Makes the node find the mesh without seeds. The source lists the addresses of the control plane
-   * nodes.
+   * nodes. {@link MeshProgram} then runs Akka's Cluster Bootstrap, which needs {@code
+   * mesh-bootstrap} on the class path.
    *
    * @param source {@code dns:NAME} for the addresses of a DNS name, {@code config:NAME} for a
    *     service under {@code akka.discovery.config.services}, or {@code kubernetes:SELECTOR} for
@@ -176,7 +176,10 @@ public final class NodeConfig {
     chosen =
         chosen.withFallback(ConfigFactory.parseMap(Map.of(DiscoverySettings.NODES, nodes(known))));
     if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {
-      chosen = chosen.withFallback(DISCOVERED);
+      chosen =
+          chosen
+              .withFallback(DISCOVERED)
+              .withFallback(ConfigFactory.parseResources("mesh-bootstrap.conf"));
     }
     Config all =
         chosen
@@ -222,7 +225,7 @@ public final class NodeConfig {
         : ConfigFactory.parseMap(
             Map.of(
                 "akka.cluster.role." + MeshRoles.SYSTEM + ".min-nr-of-members",
-                FounderElection.majority(nodes)));
+                DiscoverySettings.majority(nodes)));
   }
 
   private static Config program(Config known) {

@@ -50,12 +50,20 @@ class MeshBootstrapTest {
     WorldSpec spec = WorldSpec.named("prices").shape("host=3,slot=1");
     World world = get(Mesh.get(nodes.get(0)).createWorld(spec));
     assertThat(world.procs()).hasSize(3);
-    URI ready = URI.create("http://127.0.0.1:" + ports.get(2) + "/ready");
-    assertThat(
-            HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(ready).build(), HttpResponse.BodyHandlers.ofString())
-                .statusCode())
-        .isEqualTo(200);
+    assertThat(status("GET", "/ready")).isEqualTo(200);
+    assertThat(status("POST", "/bootstrap/seed-nodes")).isEqualTo(405);
+    assertThat(status("DELETE", "/cluster/members/" + nodes.get(0).address().hostPort()))
+        .isEqualTo(404);
+  }
+
+  private int status(String method, String path) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + path))
+            .method(method, HttpRequest.BodyPublishers.noBody())
+            .build();
+    return HttpClient.newHttpClient()
+        .send(request, HttpResponse.BodyHandlers.discarding())
+        .statusCode();
   }
 
   private static long upMembers(ActorSystem<Void> node) {

@@ -145,7 +145,7 @@ class CommandsIT {
     try (Program host = Program.mesh("host", "--seed", otherName)) {
       host.stderr()
           .awaitLine(
-              "host: waits for %s, whose node has a different address; use %s"
+              "host: waiting for %s, whose node has a different address; use %s"
                   .formatted(otherName, mesh.seed()));
       assertThat(host.stdout().lines()).singleElement().asString().contains("joins " + otherName);
     }

@@ -45,17 +45,25 @@ class LostMajorityIT {
   }
 
   @Test
-  @DisplayName("SA-25, SY-8: two of three nodes bring a mesh back, and one only if it is forced to")
+  @DisplayName("SA-25, SY-8: all three nodes bring a mesh back, and fewer only if one is forced to")
   void recoversFromTheLossOfAMajority() {
     seeds = List.of(0, 1, 2);
-    start(0).stderr().awaitLine("waits for 1 more of 3 control plane nodes; no reply from");
+    start(0).stderr().awaitLine("all control plane nodes (3) to create one; no reply from");
     start(1);
+    start(2);
+    seeds.forEach(node -> RunningMesh.addressOf("system", running.get(node)));
     createWorld();
     crash();
 
-    assertThat(start(1).stderr().awaitLine("waits for 1 more of 3"))
+    assertThat(start(0).stderr().awaitLine("all control plane nodes (3)"))
         .contains("--force-new-cluster");
+    start(1);
     start(2);
+    assertHasWorld(2);
+    crash();
+
+    start(1);
+    start(2, "--force-new-cluster");
     assertHasWorld(2);
     crash();
 
@@ -80,7 +88,7 @@ class LostMajorityIT {
     crash();
     Files.copy(members(0), Files.createDirectory(directory.resolve("stale")).resolve("members"));
 
-    startWithStore(0, "stale").stderr().awaitLine("waits for a majority of its former control");
+    startWithStore(0, "stale").stderr().awaitLine("waiting for a majority of its former control");
     start(1);
     assertHasWorld(0);
   }

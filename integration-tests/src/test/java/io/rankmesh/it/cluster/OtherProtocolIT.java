@@ -56,9 +56,8 @@ class OtherProtocolIT {
       assertThat(node.awaitExit()).isEqualTo(1);
       String address = node.stdout().awaitLine(kind + " listens at ").replaceAll(".* at |,.*", "");
       assertThat(node.stderr().lines())
-          .filteredOn(line -> !line.contains(": waits for "))
-          .containsExactly(
-              kind + " at " + address + ": " + refusal(mesh.seed()) + "; start it again");
+          .filteredOn(line -> !line.contains(": waiting for "))
+          .containsExactly(kind + " at " + address + ": " + refusal(mesh.seed()) + "; restart it");
     }
     assertThat(mesh.run("tree").succeeds().stdout()).isEqualTo(before);
     assertThat(mesh.host().stderr().lines()).isEqualTo(log);

@@ -75,7 +75,7 @@ class PartitionsIT {
     assertThat(s1.awaitExit()).isOne();
     assertThat(h1.awaitExit()).isOne();
     Program restarted = system("s1", seeds);
-    restarted.stderr().awaitLine("waits for");
+    restarted.stderr().awaitLine("system: waiting for");
     run("s2", "world", "create", "ledger", "--shape=slot=1", "--procs=local");
     assertThat(restarted.stdout().text()).doesNotContain(" is up at ");
 

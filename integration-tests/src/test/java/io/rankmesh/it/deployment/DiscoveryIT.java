@@ -43,10 +43,13 @@ class DiscoveryIT {
 
   @TempDir private Path directory;
   private final int port = ReservedPorts.next();
+  private final int managementPort = ReservedPorts.next();
   private final int dnsPort = ReservedPorts.next();
   private final Map<String, Program> nodes = new HashMap<>();
   private Program dns;
   private Path settings;
+  private int systems = SYSTEMS.size();
+  private String source = "dns:" + NAME + ":" + port;
 
   @BeforeEach
   void startNameServer() throws IOException {
@@ -75,8 +78,12 @@ class DiscoveryIT {
     settings =
         Files.writeString(
             directory.resolve("mesh.conf"),
-            "akka.io.dns.async-dns { nameservers = [\"127.0.0.1:%d\"], search-domains = [] }\n"
-                .formatted(dnsPort));
+            """
+            akka.io.dns.async-dns { nameservers = ["127.0.0.1:%d"], search-domains = [] }
+            akka.discovery.config.services.sole.endpoints = [{ host = %s }]
+            mesh.discovery.management-port-offset = %d
+            """
+                .formatted(dnsPort, SYSTEMS.get(0), managementPort - port));
   }
 
   @AfterEach
@@ -90,17 +97,13 @@ class DiscoveryIT {
   private void start(String name, String address, String... more) {
     List<String> arguments =
         new ArrayList<>(List.of(name, "--bind", address, "--port", Integer.toString(port)));
-    arguments.addAll(List.of("--config", settings.toString(), "--discover", source()));
+    arguments.addAll(List.of("--config", settings.toString(), "--discover", source));
     arguments.addAll(List.of(more));
     nodes.put(address, Program.mesh(arguments.toArray(String[]::new)));
   }
 
   private void startSystem(String address) {
-    start("system", address, "--store=" + directory.resolve(address));
-  }
-
-  private String source() {
-    return "dns:" + NAME + ":" + port;
+    start("system", address, "--store=" + directory.resolve(address), "--nodes=" + systems);
   }
 
   private void awaitUp(String address) {
@@ -112,7 +115,7 @@ class DiscoveryIT {
     return MainInThisJvm.run(
         Stream.concat(
                 Stream.of(command),
-                Stream.of("--config", settings.toString(), "--discover", source()))
+                Stream.of("--config", settings.toString(), "--discover", source))
             .toArray(String[]::new));
   }
 
@@ -146,15 +149,16 @@ class DiscoveryIT {
   void reportsForWhomItWaits() {
     startSystem(SYSTEMS.get(1));
     Program second = nodes.get(SYSTEMS.get(1));
-    assertThat(second.stderr().awaitLine("system: waits for "))
-        .contains("system: waits for 1 more of 3 control plane nodes; " + source() + " lists ")
+    assertThat(second.stderr().awaitLine("system: waiting for "))
+        .contains("all control plane nodes (3) to create one; " + source + " lists ")
         .contains("akka://mesh@127.0.0.41:" + port, "where nothing listens yet");
     start("host", HOSTS.get(0));
-    assertThat(nodes.get(HOSTS.get(0)).stderr().awaitLine("host: waits for "))
-        .contains("host: waits for the control plane; " + source() + " lists ");
+    assertThat(nodes.get(HOSTS.get(0)).stderr().awaitLine("host: waiting for "))
+        .contains("host: waiting for the control plane; " + source + " lists ");
 
+    startSystem(SYSTEMS.get(0));
     startSystem(SYSTEMS.get(2));
-    List.of(SYSTEMS.get(1), SYSTEMS.get(2), HOSTS.get(0)).forEach(this::awaitUp);
+    nodes.keySet().forEach(this::awaitUp);
     run("world", "create", "w", "--shape=slot=1", "--recovery=respawn").succeeds();
 
     second.send(Signal.KILL);
@@ -168,6 +172,29 @@ class DiscoveryIT {
                             "akka://mesh@" + SYSTEMS.get(1) + ":" + port, "world", "show", "w")
                         .stdout())
                 .contains("world w is LIVE"));
+  }
+
+  @Test
+  @DisplayName("SA-25: a restarted sole node rejoins its host, which is not a contact point")
+  void aSoleNodeReturnsToItsHost() {
+    source = "config:sole:" + port;
+    systems = 1;
+    startSystem(SYSTEMS.get(0));
+    start("host", HOSTS.get(0));
+    nodes.keySet().forEach(this::awaitUp);
+    run("world", "create", "w", "--shape=slot=1", "--recovery=respawn").succeeds();
+
+    Program first = nodes.get(SYSTEMS.get(0));
+    first.send(Signal.KILL);
+    first.awaitExit();
+    first.close();
+    startSystem(SYSTEMS.get(0));
+
+    awaitUp(SYSTEMS.get(0));
+    Waiting.untilAsserted(
+        () -> assertThat(run("world", "show", "w").stdout()).contains("world w is LIVE"));
+    run("shutdown").succeeds();
+    assertThat(nodes.values()).allSatisfy(node -> assertThat(node.awaitExit()).isZero());
   }
 
   @Test

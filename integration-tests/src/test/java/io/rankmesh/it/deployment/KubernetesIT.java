@@ -44,6 +44,7 @@ class KubernetesIT {
 
   @TempDir private Path directory;
   private final String port = Integer.toString(ReservedPorts.next());
+  private final int offset = ReservedPorts.next() - Integer.parseInt(port);
 
   @Test
   @DisplayName("SY-8: nodes find each other by the labels of their pods")
@@ -130,13 +131,14 @@ class KubernetesIT {
           api-token-path = "%s"
           pod-namespace-path = "%s"
         }
+        mesh.discovery.management-port-offset = %d
         """
-            .formatted(directory, token, namespace));
+            .formatted(directory, token, namespace, offset));
   }
 
   @Test
-  @DisplayName("SY-8: with the settings of the manifests, any two control plane pods form a mesh")
-  void anyTwoPodsFormAMesh() throws Exception {
+  @DisplayName("SY-8: with the settings of the manifests, the control plane pods form a mesh")
+  void thePodsFormAMesh() throws Exception {
     Path names =
         Files.writeString(
             directory.resolve("hosts"),
@@ -145,17 +147,18 @@ class KubernetesIT {
         Map.of(
             "JAVA_TOOL_OPTIONS",
             "-Djdk.net.hosts.file=" + names + " -Dsun.net.inetaddr.negative.ttl=0");
-    try (Program first = pod(variables, "system", 1, "--store=off");
-        Program second = pod(variables, "system", 2, "--store=off")) {
-      for (Program system : List.of(first, second)) {
-        system
-            .stderr()
-            .awaitLine("system: waits for 1 more of 3 control plane nodes; config:mesh:");
+    try (Program first = pod(variables, "system", 0, "--store=off");
+        Program second = pod(variables, "system", 1, "--store=off");
+        Program third = pod(variables, "system", 2, "--store=off")) {
+      List<Program> systems = List.of(first, second, third);
+      systems.forEach(node -> node.stderr().awaitLine("nodes (3) to create one; config:mesh:"));
+      for (int number = 0; number < systems.size(); number++) {
+        addName(names, "system", number); // Kubernetes knows the name of a pod only when it runs
       }
-      addName(names, "system", 1); // Kubernetes knows the name of a pod only when it runs
-      addName(names, "system", 2);
-      first.stdout().awaitLine("system is up at akka://mesh@mesh-system-1.mesh-system:" + port);
-      second.stdout().awaitLine("system is up at akka://mesh@mesh-system-2.mesh-system:" + port);
+      for (int number = 0; number < systems.size(); number++) {
+        String node = "akka://mesh@mesh-system-%d.mesh-system:%s".formatted(number, port);
+        systems.get(number).stdout().awaitLine("system is up at " + node);
+      }
       addName(names, "host", 0);
       try (Program host = pod(variables, "host", 0)) {
         host.stdout().awaitLine("host is up at akka://mesh@mesh-host-0.mesh-host:" + port);
@@ -171,10 +174,12 @@ class KubernetesIT {
             """
             include required(file("%s/deploy/kubernetes/mesh.conf"))
             akka.remote.artery.bind.hostname = "%s"
+            mesh.discovery.management-port-offset = %d
             """
                 .formatted(
                     Path.of(System.getProperty("mesh.checkout")).toRealPath(),
-                    address(name, number)));
+                    address(name, number),
+                    offset));
     List<String> arguments = new ArrayList<>(List.of(name, "--config=" + settings));
     arguments.add("--bind=mesh-%s-%d.mesh-%s".formatted(name, number, name));
     arguments.addAll(List.of("--port=" + port, "--discover=config:mesh:" + port));

@@ -75,21 +75,6 @@ public final class ClassPath {
     System.setProperty(PROPERTY, with(files));
   }
 
-  /**
-   * Adds the libraries for Kubernetes to the class path of this JVM. They are in a directory of
-   * their own, because no other program needs them.
-   *
-   * @throws IllegalArgumentException if this program does not run from a distribution
-   */
-  public static void addKubernetes() {
-    URL[] urls =
-        jarsIn(distribution().resolve("lib/kubernetes")).stream()
-            .map(ClassPath::url)
-            .toArray(URL[]::new);
-    Thread thread = Thread.currentThread();
-    thread.setContextClassLoader(new URLClassLoader(urls, thread.getContextClassLoader()));
-  }
-
   /** Returns the directory that contains {@code mesh.jar}. */
   static Path distribution() {
     try {

@@ -59,6 +59,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
     level(logback, "ROOT", System.getProperty("mesh.log", "WARN"));
     level(logback, "akka", System.getProperty("mesh.log.akka", "ERROR"));
     level(logback, "akka.io.TcpListener", "OFF"); // the programs report a port that is in use
+    level(logback, "akka.management", System.getProperty("mesh.log.akka", "OFF")); // failed probes
     level(logback, "io.rankmesh.progress", "INFO");
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }

@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
       "Runs a control plane node.",
       "Without --seed or --discover, the node creates a new cluster. For a control plane"
           + " that survives the loss of a node, run three, each with the same --discover or"
-          + " with all three addresses as seeds."
+          + " with all three addresses as seeds. With --discover, the node also listens at its"
+          + " port plus 1000, for Akka's Cluster Bootstrap."
     },
     exitCodeList = {
       "0:The mesh stopped the node.",
@@ -50,7 +51,7 @@ public final class SystemCommand extends NodeCommand {
       names = "--nodes",
       paramLabel = "N",
       description = {
-        "Number of control plane nodes of the mesh. It works while more than half of them run."
+        "Number of control plane nodes. A new cluster needs all of them, a running one a majority."
             + " Default: 3 with --discover, the number of seeds if this node is one of them, else 1."
       },
       converter = Arguments.Count.class)

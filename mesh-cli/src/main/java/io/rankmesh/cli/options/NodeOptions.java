@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
-import io.rankmesh.cli.application.ClassPath;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -114,9 +113,6 @@ public final class NodeOptions {
         others.source.orElse(settings.hasPath(DISCOVERY) ? settings.getString(DISCOVERY) : OFF);
     if (seeds.isEmpty() && !found.equals(OFF)) {
       node.discover(found);
-      if (found.startsWith("kubernetes:")) {
-        ClassPath.addKubernetes();
-      }
     } else {
       node.seeds(seeds.isEmpty() ? seedsOf(settings) : seeds);
     }

@@ -1,76 +1,117 @@
 package io.rankmesh.internal.discovery;
 
 import io.rankmesh.internal.downing.ProcessProbe.Answer;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Decides whether a restarted control plane node returns to the members that it knew, waits for
- * them, or gives them up and takes part in the {@link FounderElection}.
+ * Decides which former members a restarted control plane node must contact before it may create a
+ * cluster. Not thread-safe.
  */
-public final class ClusterReturn {
+final class ClusterReturn {
   /**
-   * Factor for the time that a node at an open port has to admit this node. Afterwards, the port
-   * belongs to another program.
+   * Factor for the time that a member with an open port has to admit this node. After that, the
+   * port is taken to belong to another program.
    */
   private static final int ADMISSION = 5;
 
-  private final long silenceNs;
+  private final FormerCluster former;
   private final List<String> leaseHolders;
-  private final long graceNs;
+  private final DiscoverySettings settings;
   private final Map<String, Answer> before = new HashMap<>();
-  private final Map<String, Long> since = new HashMap<>();
+  private final Map<String, Long> sinceNs = new HashMap<>();
 
-  /** What to do now. */
-  public sealed interface Step {
-    /** Join one of these nodes. */
-    record Join(List<String> members) implements Step {}
-
-    /** These nodes may be running, although their machines do not answer. */
-    record Wait(List<String> silent) implements Step {}
-
-    /** No known node needs to be waited for. */
-    record Create() implements Step {}
-  }
+  /**
+   * The former members that may still be in a cluster.
+   *
+   * @param waitingReason why the node can't expect a reply from them soon
+   */
+  record Survivors(List<String> nodes, Optional<String> waitingReason) {}
 
   /**
    * Creates the decision for one start of the node.
    *
-   * @param silence how long to wait for a member whose machine is silent
    * @param leaseHolders hosts that may be waiting for this node, with ranks that a new cluster
-   *     would start a second time; their answer must be REFUSED only if they have certainly exited
-   * @param grace how long these hosts keep their leases without a control plane
+   *     would start a second time
    */
-  public ClusterReturn(Duration silence, List<String> leaseHolders, Duration grace) {
-    this.silenceNs = silence.toNanos();
+  ClusterReturn(FormerCluster former, List<String> leaseHolders, DiscoverySettings settings) {
+    this.former = former;
     this.leaseHolders = leaseHolders;
-    this.graceNs = grace.toNanos();
+    this.settings = settings;
   }
 
-  /** Returns the next step, given the current answer of each known member's machine. */
-  public Step next(Map<String, Answer> answers, long nowNs) {
-    Map<String, Answer> running = new TreeMap<>();
-    answers.forEach(
-        (node, answer) -> {
-          if (answer != before.put(node, answer)) {
-            since.put(node, nowNs);
-          }
-          long limitNs = answer == Answer.OPEN ? ADMISSION * silenceNs : silenceNs;
-          if (leaseHolders.contains(node)) {
-            limitNs = Math.max(limitNs, graceNs);
-          }
-          if (answer != Answer.REFUSED && nowNs - since.get(node) < limitNs) {
-            running.put(node, answer);
-          }
-        });
-    List<String> open =
-        running.keySet().stream().filter(node -> running.get(node) == Answer.OPEN).toList();
-    if (!open.isEmpty()) {
-      return new Step.Join(open);
+  /** Returns the nodes whose ports must be probed. */
+  List<String> members() {
+    return former.with(leaseHolders).members();
+  }
+
+  /**
+   * Returns the current survivors.
+   *
+   * @param ports the state of each member's port
+   * @param hasExited whether a member has certainly exited; a refused connection does not prove
+   *     that
+   */
+  Survivors survivors(Map<String, Answer> ports, Predicate<String> hasExited, long nowNs) {
+    List<String> open = new ArrayList<>();
+    List<String> silent = new ArrayList<>();
+    new TreeMap<>(ports)
+        .forEach(
+            (node, port) -> {
+              Answer answer = interpret(node, port, hasExited);
+              if (mayRun(node, answer, nowNs)) {
+                (answer == Answer.OPEN ? open : silent).add(node);
+              }
+            });
+    List<String> missing = former.missing(open, settings.nodes());
+    return new Survivors(
+        Stream.of(open, silent, missing).flatMap(List::stream).distinct().sorted().toList(),
+        waitingReason(silent, missing));
+  }
+
+  private Answer interpret(String node, Answer port, Predicate<String> hasExited) {
+    if (port != Answer.OPEN && before.get(node) == Answer.REFUSED) {
+      return Answer.REFUSED; // a probe has no answer while it connects again
     }
-    return running.isEmpty() ? new Step.Create() : new Step.Wait(List.copyOf(running.keySet()));
+    boolean mayHoldLease =
+        port == Answer.REFUSED && leaseHolders.contains(node) && !hasExited.test(node);
+    return mayHoldLease ? Answer.NONE : port;
+  }
+
+  private boolean mayRun(String node, Answer answer, long nowNs) {
+    if (answer != before.put(node, answer)) {
+      sinceNs.put(node, nowNs);
+    }
+    long limitNs = settings.silence().toNanos() * (answer == Answer.OPEN ? ADMISSION : 1);
+    if (leaseHolders.contains(node)) {
+      limitNs = Math.max(limitNs, settings.grace().toNanos());
+    }
+    return answer != Answer.REFUSED && nowNs - sinceNs.get(node) < limitNs;
+  }
+
+  private Optional<String> waitingReason(List<String> silent, List<String> missing) {
+    List<String> hosts = silent.stream().filter(leaseHolders::contains).toList();
+    if (!hosts.isEmpty()) {
+      return Optional.of(
+          ("waiting up to %d s for the unreachable hosts %s, whose ranks may still be running. If they"
+                  + " have stopped, restart this node with --force-new-cluster")
+              .formatted(settings.grace().toSeconds(), String.join(", ", hosts)));
+    }
+    if (!missing.isEmpty()) {
+      return Optional.of(
+          "waiting for a majority of its former control plane nodes; no reply from %s. Start them. %s"
+              .formatted(String.join(", ", missing), WaitingReason.RECOVERY));
+    }
+    return silent.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "waiting for the unreachable nodes %s, which may still be running"
+                .formatted(String.join(", ", silent)));
   }
 }

@@ -13,15 +13,16 @@ import java.util.Optional;
  *
  * @param source lists the control plane nodes; empty if the seeds do
  * @param nodes number of control plane nodes of the complete mesh
- * @param answer how long to wait for the answer of a listed node
- * @param silence how long to wait for a former member whose machine is silent
+ * @param managementPortOffset distance from the Artery port of a node to its management port
+ * @param silence how long to wait for a former member that is unreachable, and for a majority to
+ *     join a new cluster
  * @param grace how long hosts keep their leases without a control plane
  */
 public record DiscoverySettings(
     Optional<AddressSource> source,
     List<String> seeds,
     int nodes,
-    Duration answer,
+    int managementPortOffset,
     Duration silence,
     Duration grace) {
   public static final String SEEDS = "akka.cluster.seed-nodes";
@@ -31,6 +32,7 @@ public record DiscoverySettings(
   private static final String HOSTNAME = "akka.remote.artery.canonical.hostname";
   private static final String PORT = "akka.remote.artery.canonical.port";
   private static final int MOST_NODES = 99;
+  private static final int LAST_PORT = 65_535;
 
   /**
    * Reads the settings.
@@ -45,7 +47,7 @@ public record DiscoverySettings(
             .map(AddressSource::parse),
         config.getStringList(SEEDS),
         nodes(config),
-        settings.positiveDuration("answer-timeout"),
+        settings.integer("management-port-offset", -LAST_PORT, LAST_PORT),
         silence(config),
         config.getDuration("mesh.host.control-plane-grace"));
   }
@@ -53,6 +55,26 @@ public record DiscoverySettings(
   /** Returns the number of control plane nodes of the complete mesh. */
   public static int nodes(Config config) {
     return Settings.at(config, "mesh").integer("control-plane-nodes", 1, MOST_NODES);
+  }
+
+  /** Returns the smallest majority of this number of control plane nodes. */
+  public static int majority(int nodes) {
+    return nodes / 2 + 1;
+  }
+
+  /**
+   * Returns the management port of the control plane node with this Artery port.
+   *
+   * @throws IllegalArgumentException if the offset yields no other valid port
+   */
+  public int managementPort(int arteryPort) {
+    int port = arteryPort + managementPortOffset;
+    if (port < 1 || port > LAST_PORT || port == arteryPort) {
+      throw new IllegalArgumentException(
+          "mesh.discovery.management-port-offset: %d plus %d must be another port in 1..%d"
+              .formatted(arteryPort, managementPortOffset, LAST_PORT));
+    }
+    return port;
   }
 
   /** Returns the index of the node in its own seeds, as {@link List#indexOf} does. */

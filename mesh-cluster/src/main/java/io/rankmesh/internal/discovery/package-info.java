@@ -1,8 +1,6 @@
 /**
- * How the nodes of a mesh find each other and enter one cluster: without seed nodes, and after a
- * restart.
- *
- * <p>{@link io.rankmesh.internal.discovery.FounderElection} and {@link
- * io.rankmesh.internal.discovery.ClusterReturn} decide and are plain Java.
+ * How the mesh's own programs enter a cluster (docs/adr/0023). Akka's seed node process and Cluster
+ * Bootstrap do the joining. This package selects the nodes that they contact, and reports why a
+ * node waits. Code that needs Akka Management belongs in mesh-bootstrap.
  */
 package io.rankmesh.internal.discovery;

@@ -7,17 +7,19 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.discovery.ClusterFinder;
+import io.rankmesh.internal.discovery.Bootstrapper;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.discovery.FormerCluster;
-import io.rankmesh.internal.discovery.FounderElection;
-import io.rankmesh.internal.membership.SeedDiagnosis;
+import io.rankmesh.internal.discovery.JoinReporter;
+import io.rankmesh.internal.discovery.NewClusterWatch;
+import io.rankmesh.internal.discovery.SeedJoiner;
 import io.rankmesh.internal.store.StoreDirectory;
 import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.store.StoredData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node enters a cluster. Akka's first seed creates a cluster if the others are silent, also
- * during a partition. So the control plane nodes of a standalone mesh use the {@link
- * ClusterFinder}, as do all nodes with discovery. Other nodes join their seeds.
+ * How one of the mesh's own programs enters a cluster (docs/adr/0023): with Cluster Bootstrap if it
+ * has a discovery source, and otherwise with Akka's seed node process. A control plane node runs
+ * that process through the {@link SeedJoiner}, so that it creates no cluster during a partition.
  */
 public final class ClusterEntry {
   private static final String FORCE = "mesh.force-new-cluster";
@@ -41,8 +43,8 @@ public final class ClusterEntry {
   private final Optional<LastMembers> file;
   private final FormerCluster former;
   private final boolean isNew;
-  private final boolean joinsOthers;
-  private final boolean usesFinder;
+  private final boolean isGuarded;
+  private final Optional<Bootstrapper> bootstrapper;
   private final CompletableFuture<Done> restart = new CompletableFuture<>();
 
   /**
@@ -60,12 +62,8 @@ public final class ClusterEntry {
     this.file = store.map(LastMembers::in);
     this.former = file.filter(its -> !isForced).map(LastMembers::read).orElse(FormerCluster.NONE);
     this.isNew = store.filter(StoreDirectory::exists).isEmpty();
-    this.joinsOthers = !settings.seeds().isEmpty() && DiscoverySettings.seedIndex(config) < 0;
-    boolean isVoter =
-        isControlPlane
-            && DiscoverySettings.isStandalone(config)
-            && (settings.nodes() > 1 || !isNew || !former.members().isEmpty());
-    this.usesFinder = !isForced && (isVoter || settings.source().isPresent());
+    this.isGuarded = isControlPlane && !isForced && DiscoverySettings.isStandalone(config);
+    this.bootstrapper = settings.source().map(source -> Bootstrapper.load());
   }
 
   /** Returns the configuration for a restart in this JVM, which must not force another cluster. */
@@ -75,9 +73,12 @@ public final class ClusterEntry {
 
   /** Returns the configuration to start the node with. */
   public Config config() {
-    return config.withValue(
-        DiscoverySettings.SEEDS,
-        ConfigValueFactory.fromIterable(usesFinder && !joinsOthers ? List.of() : seeds()));
+    List<String> seeds = isGuarded || discovers() ? List.of() : seeds();
+    Config node = config.withValue(DiscoverySettings.SEEDS, ConfigValueFactory.fromIterable(seeds));
+    if (usesSeedJoiner() && (discovers() || isCreator())) {
+      node = SeedJoiner.WITHOUT_TIMEOUT.withFallback(node);
+    }
+    return discovers() ? bootstrapper.get().configure(node, usesSeedJoiner()) : node;
   }
 
   /** Returns the nodes that this node tries to join: its seeds, and the members that it knew. */
@@ -87,14 +88,14 @@ public final class ClusterEntry {
         : Stream.concat(settings.seeds().stream(), former.members().stream()).distinct().toList();
   }
 
-  /** Returns whether the {@link ClusterFinder} enters the cluster, and reports why it waits. */
-  public boolean usesFinder() {
-    return usesFinder;
+  /** Returns whether the node uses Cluster Bootstrap instead of seeds. */
+  public boolean discovers() {
+    return bootstrapper.isPresent();
   }
 
   /**
-   * Completes when the node must be started again, to join hosts that wait for a control plane. A
-   * member of one cluster can't join another.
+   * Completes when the node must restart, to join hosts that wait for a control plane. A member of
+   * one cluster can't join another.
    */
   public CompletableFuture<Done> whenRestart() {
     return restart;
@@ -102,7 +103,7 @@ public final class ClusterEntry {
 
   /**
    * Deletes the state of the system that this node has just created, so that the node can continue
-   * the system of the hosts that wait for it. Call this method after the node has ended.
+   * the system of the hosts that wait for it. Call this method after the node has terminated.
    *
    * @throws IllegalStateException if a file can't be deleted
    */
@@ -120,7 +121,7 @@ public final class ClusterEntry {
   /**
    * Forgets the other members, because the mesh was stopped. Hosts that run again at their
    * addresses wait for this node, so it must not wait for them. Call this method after the node has
-   * ended.
+   * terminated.
    */
   public void forgetMembers() {
     try {
@@ -136,42 +137,46 @@ public final class ClusterEntry {
   }
 
   /**
-   * Enters a cluster, unless Akka does that, and stores its members from then on. Blocks until the
-   * store has been read.
+   * Starts to join a cluster, and stores its members from then on. Blocks until the store has been
+   * read and the management port is bound.
    *
    * @param name name of the node in its log, such as {@code host}
    */
   public void start(ActorSystem<?> system, String name) {
     file.ifPresent(its -> MemberRecorder.start(system, its, former, restart));
-    if (usesFinder) {
-      ClusterFinder.start(
-          system,
-          name,
-          settings,
-          voters(),
-          leaseHolders(system),
-          nodes -> SeedDiagnosis.of(system, nodes),
-          restart);
-      return;
+    JoinReporter.start(system, name, settings, !former.members().isEmpty());
+    if (isGuarded && settings.nodes() > 1 && (discovers() || !seeds().isEmpty())) {
+      NewClusterWatch.start(system, name, settings);
     }
-    ClusterFinder.answer(system);
     if (isForced) {
       LOG.warn(
-          "{}: creates a new cluster, which works when {} of {} control plane nodes have joined it"
+          "{}: creating a new cluster, which works when {} of {} control plane nodes have joined it"
               + " (--nodes). Remove --force-new-cluster before the next start",
           name,
-          FounderElection.majority(settings.nodes()),
+          DiscoverySettings.majority(settings.nodes()),
           settings.nodes());
     }
-    if (seeds().isEmpty()) {
+    if (usesSeedJoiner()) {
+      SeedJoiner.Seeds seeds = new SeedJoiner.Seeds(settings.seeds(), !discovers() && isCreator());
+      SeedJoiner.start(system, name, seeds, former, leaseHolders(system));
+    } else if (isForced || !discovers() && seeds().isEmpty()) {
       Cluster cluster = Cluster.get(system);
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     }
+    bootstrapper.ifPresent(bootstrap -> bootstrap.start(system));
   }
 
-  /** A node that was told to join others never creates a cluster alone. */
-  private FormerCluster voters() {
-    return joinsOthers && isSole() ? new FormerCluster(settings.seeds(), former.others()) : former;
+  /** Cluster Bootstrap needs no help on a node that has never been a member. */
+  private boolean usesSeedJoiner() {
+    boolean isReturning = !isNew || !former.members().isEmpty();
+    return isGuarded && (isReturning || !discovers());
+  }
+
+  /** As in Cluster Bootstrap, the lowest address creates the cluster, whatever the seeds' order. */
+  private boolean isCreator() {
+    List<String> seeds = settings.seeds();
+    return seeds.isEmpty()
+        || DiscoverySettings.seedIndex(config) == seeds.indexOf(Collections.min(seeds));
   }
 
   private boolean isSole() {

@@ -104,7 +104,7 @@ final class MemberRecorder {
     if (!isPresent() || !write(written.orElse(former).with(List.of(node.address())))) {
       return Behaviors.same();
     }
-    LOG.warn("system: joins {}, which waits for it", node.address());
+    LOG.warn("system: restarting to join {}, which is waiting for this node", node.address());
     restart.complete(Done.getInstance());
     return Behaviors.stopped();
   }
@@ -118,7 +118,8 @@ final class MemberRecorder {
                 Collectors.partitioningBy(
                     member -> member.hasRole(MeshRoles.SYSTEM),
                     Collectors.mapping(MemberRecorder::address, Collectors.toList())));
-    if (missing.isEmpty() && isPresent()) {
+    boolean hasMajority = byRole.get(true).size() + 1 >= DiscoverySettings.majority(nodes);
+    if (missing.isEmpty() && isPresent() && hasMajority) {
       former = FormerCluster.NONE;
       write(new FormerCluster(byRole.get(true), byRole.get(false)));
     }

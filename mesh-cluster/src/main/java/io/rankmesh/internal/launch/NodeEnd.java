@@ -127,6 +127,14 @@ public final class NodeEnd {
             .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()));
   }
 
+  /** Returns whether the node has terminated because it could not join its seed nodes in time. */
+  public boolean isJoinUnsuccessful() {
+    return isComplete()
+        && shutdown
+            .getShutdownReason()
+            .equals(Optional.of(CoordinatedShutdown.clusterJoinUnsuccessfulReason()));
+  }
+
   /** Returns why a node is terminating although the mesh did not request it. */
   public String why() {
     Optional<CoordinatedShutdown.Reason> reason = shutdown.getShutdownReason();

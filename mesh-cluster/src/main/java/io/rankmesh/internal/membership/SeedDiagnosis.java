@@ -80,27 +80,46 @@ public final class SeedDiagnosis {
    * Returns why these nodes do not respond, with the remedy: {@code akka://mesh@10.0.0.1:25520,
    * where nothing listens yet; ...}. Empty if one of them responds. Takes about 9 seconds at most.
    *
-   * @param seeds addresses of nodes; at least one
+   * @param seeds addresses of nodes
    */
   public static CompletableFuture<Optional<String>> of(ActorSystem<?> system, List<String> seeds) {
+    return reasons(system, seeds)
+        .thenApply(
+            reasons -> reasons.keySet().containsAll(seeds) ? text(reasons) : Optional.empty());
+  }
+
+  /** Like {@link #of}, for nodes that must all reply. Empty if all of them do. */
+  public static CompletableFuture<Optional<String>> ofEach(
+      ActorSystem<?> system, List<String> seeds) {
+    return reasons(system, seeds).thenApply(SeedDiagnosis::text);
+  }
+
+  /** Returns the reason of each seed that does not reply. */
+  private static CompletableFuture<Map<String, String>> reasons(
+      ActorSystem<?> system, List<String> seeds) {
     SeedDiagnosis diagnosis = new SeedDiagnosis(system);
-    Map<String, CompletableFuture<Optional<String>>> reasons = new LinkedHashMap<>();
+    Map<String, CompletableFuture<Optional<String>>> pending = new LinkedHashMap<>();
     for (String seed : seeds) {
-      reasons.put(seed, diagnosis.reason(AddressFromURIString.parse(seed)));
+      pending.put(seed, diagnosis.reason(AddressFromURIString.parse(seed)));
     }
-    return CompletableFuture.allOf(reasons.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> text(reasons));
+    return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            all -> {
+              Map<String, String> reasons = new LinkedHashMap<>();
+              pending.forEach(
+                  (seed, reason) -> reason.join().ifPresent(text -> reasons.put(seed, text)));
+              return reasons;
+            });
   }
 
   /** Groups the seeds by reason. */
-  private static Optional<String> text(Map<String, CompletableFuture<Optional<String>>> reasons) {
-    if (reasons.values().stream().anyMatch(reason -> reason.join().isEmpty())) {
+  private static Optional<String> text(Map<String, String> reasons) {
+    if (reasons.isEmpty()) {
       return Optional.empty();
     }
     Map<String, String> seeds = new LinkedHashMap<>();
     reasons.forEach(
-        (seed, reason) ->
-            seeds.merge(reason.join().get(), seed, (one, other) -> one + " or " + other));
+        (seed, reason) -> seeds.merge(reason, seed, (one, other) -> one + " or " + other));
     return Optional.of(
         seeds.entrySet().stream()
             .map(entry -> entry.getValue() + ", " + entry.getKey())

@@ -1,0 +1,37 @@
+package io.rankmesh.bootstrap;
+
+import akka.actor.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.topology.WorldId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * A readiness check for Akka Management: whether the control plane replies to this node. It is
+ * registered by this module's {@code reference.conf}, and limited by {@code
+ * akka.management.health-checks.check-timeout}. Thread-safe.
+ */
+public final class MeshReady implements Supplier<CompletionStage<Boolean>> {
+  /** Matches no world, which gives the shortest reply. */
+  private static final SnapshotFilter NOTHING = SnapshotFilter.world(WorldId.SYSTEM);
+
+  private final Mesh mesh;
+  private CompletableFuture<Boolean> latest = CompletableFuture.completedFuture(false);
+
+  /** Creates the check of a node. Akka Management calls this constructor. */
+  public MeshReady(ActorSystem system) {
+    this.mesh = Mesh.get(Adapter.toTyped(system));
+  }
+
+  /** Returns the result, which never fails. Concurrent callers share one request. */
+  @Override
+  public synchronized CompletionStage<Boolean> get() {
+    if (latest.isDone()) {
+      latest = mesh.snapshot(NOTHING).handle((reply, failure) -> failure == null);
+    }
+    return latest.copy();
+  }
+}

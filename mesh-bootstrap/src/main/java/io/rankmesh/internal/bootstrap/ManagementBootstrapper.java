@@ -1,0 +1,124 @@
+package io.rankmesh.internal.bootstrap;
+
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.Cluster;
+import akka.http.javadsl.ConnectionContext;
+import akka.http.javadsl.Http;
+import akka.http.javadsl.HttpsConnectionContext;
+import akka.management.cluster.bootstrap.ClusterBootstrap;
+import akka.management.javadsl.AkkaManagement;
+import akka.management.javadsl.ManagementRouteProviderSettings;
+import akka.remote.artery.tcp.SSLEngineProvider;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.discovery.Bootstrapper;
+import io.rankmesh.internal.discovery.DiscoverySettings;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/**
+ * Runs Cluster Bootstrap with Akka Management. Only control plane nodes are contact points, so only
+ * they bind the management port. It serves nothing but the list of seed nodes, with the TLS
+ * settings of Artery.
+ */
+public final class ManagementBootstrapper implements Bootstrapper {
+  private static final String ARTERY_PORT = "akka.remote.artery.canonical.port";
+  private static final String ROUTES = "akka.management.http.routes";
+  private static final String BOOTSTRAP = "akka.management.cluster.bootstrap";
+
+  @Override
+  public Config configure(Config config, boolean isReturning) {
+    Map<String, Object> settings = new HashMap<>();
+    settings.put(BOOTSTRAP + ".new-cluster-enabled", isContactPoint(config));
+    if (isContactPoint(config)) {
+      int port = DiscoverySettings.from(config).managementPort(config.getInt(ARTERY_PORT));
+      settings.put("akka.management.http.port", port);
+    }
+    if (isReturning) {
+      settings.put(BOOTSTRAP + ".join-decider.class", ReturningJoinDecider.class.getName());
+    }
+    // Any library on the class path can register routes, such as those that down members.
+    Map<String, String> routes =
+        Map.of("cluster-bootstrap", config.getString(ROUTES + ".cluster-bootstrap"));
+    return ConfigFactory.parseMap(settings)
+        .withFallback(config)
+        .withValue(ROUTES, ConfigValueFactory.fromMap(routes));
+  }
+
+  @Override
+  public void start(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    Function<ManagementRouteProviderSettings, ManagementRouteProviderSettings> transport =
+        config.getString("akka.remote.artery.transport").equals("tls-tcp")
+            ? useTls(system)
+            : Function.identity();
+    AkkaManagement management = AkkaManagement.get(system);
+    if (isContactPoint(config)) {
+      bind(management, transport);
+    } else {
+      management.getRoutes(transport); // initializes Cluster Bootstrap without a server
+    }
+    ClusterBootstrap.get(system).start();
+  }
+
+  /** A node on a random port can't be listed. */
+  private static boolean isContactPoint(Config config) {
+    return config.getStringList("akka.cluster.roles").contains(MeshRoles.SYSTEM)
+        && config.getInt(ARTERY_PORT) != 0;
+  }
+
+  private static void bind(
+      AkkaManagement management,
+      Function<ManagementRouteProviderSettings, ManagementRouteProviderSettings> transport) {
+    try {
+      management.start(transport).toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw new IllegalStateException(
+          "the management port %d (the node's port plus mesh.discovery.management-port-offset) can't be bound: %s"
+              .formatted(
+                  management.settings().getHttpEffectiveBindPort(), e.getCause().getMessage()),
+          e);
+    }
+  }
+
+  /**
+   * Makes the probes use Artery's keys, and returns the same for the server. Cluster Bootstrap
+   * probes with the default context of Akka HTTP, which is restored before user actors can run.
+   */
+  private static Function<ManagementRouteProviderSettings, ManagementRouteProviderSettings> useTls(
+      ActorSystem<?> system) {
+    SSLEngineProvider engines = sslEngineProvider(system);
+    Http http = Http.get(system);
+    HttpsConnectionContext standard = http.defaultClientHttpsContext();
+    http.setDefaultClientHttpsContext(
+        ConnectionContext.httpsClient(engines::createClientSSLEngine));
+    Cluster.get(system)
+        .registerOnMemberUp((Runnable) () -> http.setDefaultClientHttpsContext(standard));
+
+    String host = system.address().getHost().orElseThrow();
+    int port = system.address().getPort().orElseThrow();
+    HttpsConnectionContext server =
+        ConnectionContext.httpsServer(() -> engines.createServerSSLEngine(host, port));
+    return settings -> settings.withHttpsConnectionContext(server);
+  }
+
+  /** Creates the provider as Artery does, which has already loaded the same class. */
+  private static SSLEngineProvider sslEngineProvider(ActorSystem<?> system) {
+    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
+    String name =
+        system.settings().config().getString("akka.remote.artery.ssl.ssl-engine-provider");
+    try {
+      return Class.forName(name, true, classic.dynamicAccess().classLoader())
+          .asSubclass(SSLEngineProvider.class)
+          .getConstructor(akka.actor.ActorSystem.class)
+          .newInstance(classic);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("the SSL engine provider " + name + " can't be created", e);
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package io.rankmesh.internal.discovery;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.internal.membership.SeedDiagnosis;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs why a node is not up yet, whenever the reason changes. */
+public final class JoinReporter {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinReporter.class);
+
+  /** A diagnosis opens connections, and many hosts may be waiting, so the interval grows. */
+  private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(1);
+
+  private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(20);
+  private static final int BACKOFF = 3;
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final Cluster cluster;
+  private final String name;
+  private final DiscoverySettings settings;
+  private final WaitingReason reason;
+  private Duration interval = FIRST_DIAGNOSIS;
+  private Optional<String> reported = Optional.empty();
+
+  private sealed interface Command {}
+
+  private record Diagnosed(Optional<String> fault) implements Command {}
+
+  private enum Tick implements Command {
+    DIAGNOSE
+  }
+
+  private JoinReporter(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      String name,
+      WaitingReason reason) {
+    this.context = context;
+    this.timers = timers;
+    this.cluster = Cluster.get(context.getSystem());
+    this.name = name;
+    this.settings = reason.settings();
+    this.reason = reason;
+  }
+
+  /**
+   * Starts the actor, which stops when the node is up.
+   *
+   * @param name name of the node in its log, such as {@code host}
+   * @param isRestarted whether the node was a member of a cluster before
+   */
+  public static void start(
+      ActorSystem<?> system, String name, DiscoverySettings settings, boolean isRestarted) {
+    Member self = Cluster.get(system).selfMember();
+    boolean isControlPlane =
+        self.hasRole(MeshRoles.SYSTEM)
+            && DiscoverySettings.isStandalone(system.settings().config());
+    WaitingReason reason =
+        new WaitingReason(self.address().toString(), isControlPlane, isRestarted, settings);
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(
+                    timers -> new JoinReporter(context, timers, name, reason).running()));
+    system.systemActorOf(behavior, "mesh-join-reporter", Props.empty());
+  }
+
+  private Behavior<Command> running() {
+    timers.startSingleTimer(Tick.DIAGNOSE, interval);
+    return Behaviors.receive(Command.class)
+        .onMessage(Command.class, command -> !isWaiting(), command -> Behaviors.stopped())
+        .onMessageEquals(Tick.DIAGNOSE, this::onDiagnose)
+        .onMessage(Diagnosed.class, this::onDiagnosed)
+        .build();
+  }
+
+  private Behavior<Command> onDiagnose() {
+    context.pipeToSelf(
+        isMember() ? CompletableFuture.completedFuture(Optional.empty()) : findFault(),
+        (Optional<String> fault, Throwable failure) ->
+            new Diagnosed(
+                failure == null
+                    ? fault
+                    : Optional.of(reason.lookupFailed(AddressSource.reason(failure)))));
+    return Behaviors.same();
+  }
+
+  private CompletableFuture<Optional<String>> findFault() {
+    ActorSystem<?> system = context.getSystem();
+    return settings
+        .source()
+        .map(source -> source.addresses(system))
+        .orElseGet(() -> CompletableFuture.completedFuture(settings.seeds()))
+        .thenCompose(
+            listed -> silence(system, listed).thenApply(silence -> reason.fault(listed, silence)));
+  }
+
+  private CompletableFuture<Optional<String>> silence(ActorSystem<?> system, List<String> listed) {
+    List<String> others = listed.stream().filter(node -> !node.equals(reason.self())).toList();
+    return reason.needsAllNodes()
+        ? SeedDiagnosis.ofEach(system, others)
+        : SeedDiagnosis.of(system, others);
+  }
+
+  /** Without an evident fault, a short wait is normal and not reported. */
+  private Behavior<Command> onDiagnosed(Diagnosed diagnosed) {
+    Optional<String> current = diagnosed.fault().filter(fault -> !isMember());
+    if (current.isEmpty() && interval.equals(LONGEST_INTERVAL)) {
+      current = Optional.of(isMember() ? reason.notAdmitted() : reason.noCluster());
+    }
+    if (current.isPresent() && !current.equals(reported)) {
+      reported = current;
+      LOG.warn("{}: {}", name, current.get());
+    }
+    interval = Collections.min(List.of(interval.multipliedBy(BACKOFF), LONGEST_INTERVAL));
+    timers.startSingleTimer(Tick.DIAGNOSE, interval);
+    return Behaviors.same();
+  }
+
+  private boolean isMember() {
+    return cluster.selfMember().status() != MemberStatus.removed();
+  }
+
+  private boolean isWaiting() {
+    MemberStatus status = cluster.selfMember().status();
+    return !cluster.isTerminated()
+        && (!isMember() || status == MemberStatus.joining() || status == MemberStatus.weaklyUp());
+  }
+}

@@ -1,0 +1,103 @@
+package io.rankmesh.internal.discovery;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
+import io.rankmesh.MeshRoles;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Downs a cluster that this control plane node has created if no majority of the control plane
+ * nodes joins it in time. They may have joined surviving members that this node did not know. Such
+ * a cluster has never stored anything or started a rank, so its members can restart and join again.
+ */
+public final class NewClusterWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(NewClusterWatch.class);
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  private final Cluster cluster;
+  private final String name;
+  private final DiscoverySettings settings;
+
+  private enum Tick {
+    CHECK,
+    DEADLINE
+  }
+
+  private NewClusterWatch(Cluster cluster, String name, DiscoverySettings settings) {
+    this.cluster = cluster;
+    this.name = name;
+    this.settings = settings;
+  }
+
+  /**
+   * Starts the actor. Call this method before the node joins.
+   *
+   * @param name name of the node in its log, such as {@code system}
+   */
+  public static void start(ActorSystem<?> system, String name, DiscoverySettings settings) {
+    NewClusterWatch watch = new NewClusterWatch(Cluster.get(system), name, settings);
+    system.systemActorOf(
+        Behaviors.withTimers(watch::joining), "mesh-new-cluster-watch", Props.empty());
+  }
+
+  private Behavior<Tick> joining(TimerScheduler<Tick> timers) {
+    timers.startTimerWithFixedDelay(Tick.CHECK, INTERVAL);
+    return Behaviors.receiveMessage(
+        check -> {
+          List<Member> members = members();
+          if (members.isEmpty()) {
+            return Behaviors.same();
+          }
+          return isCreator(members) ? awaitingMajority(timers) : Behaviors.stopped();
+        });
+  }
+
+  private Behavior<Tick> awaitingMajority(TimerScheduler<Tick> timers) {
+    timers.startSingleTimer(Tick.DEADLINE, settings.silence());
+    return Behaviors.receive(Tick.class)
+        .onMessage(Tick.class, tick -> hasMajority(), tick -> Behaviors.stopped())
+        .onMessageEquals(Tick.CHECK, Behaviors::same)
+        .onMessageEquals(Tick.DEADLINE, this::onDeadline)
+        .build();
+  }
+
+  private Behavior<Tick> onDeadline() {
+    LOG.warn(
+        "{}: abandoning the new cluster, because no majority of the {} control plane nodes has joined"
+            + " it within {} s",
+        name,
+        settings.nodes(),
+        settings.silence().toSeconds());
+    members().forEach(member -> cluster.manager().tell(new Down(member.address())));
+    return Behaviors.stopped();
+  }
+
+  /** A cluster that existed before has members that are up, or its own creator. */
+  private boolean isCreator(List<Member> members) {
+    return members.stream()
+        .filter(member -> !member.address().equals(cluster.selfMember().address()))
+        .allMatch(
+            member ->
+                member.status() == MemberStatus.joining() && !member.hasRole(MeshRoles.SYSTEM));
+  }
+
+  private boolean hasMajority() {
+    long joined = members().stream().filter(member -> member.hasRole(MeshRoles.SYSTEM)).count();
+    return joined >= DiscoverySettings.majority(settings.nodes());
+  }
+
+  private List<Member> members() {
+    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false).toList();
+  }
+}
