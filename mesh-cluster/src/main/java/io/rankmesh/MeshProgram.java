@@ -40,8 +40,8 @@ import java.util.function.Consumer;
  */
 public final class MeshProgram {
   /**
-   * Environment variable that makes the node end with its parent process, however the parent ends.
-   * The parent sets it to any value, and keeps the standard input of the node open.
+   * Environment variable that makes the node exit with its parent process, even a killed one. The
+   * parent sets it to any value, and keeps the standard input of the node open.
    */
   public static final String END_WITH_PARENT = "MESH_END_WITH_PARENT";
 
@@ -56,15 +56,15 @@ public final class MeshProgram {
   private MeshProgram() {}
 
   /**
-   * Runs a node and blocks until it has ended: because the mesh was stopped, because the cluster
-   * removed the node, or because this process received SIGTERM or SIGINT. A node that is removed
-   * before it was up restarts.
+   * Runs a node and blocks until it has terminated: because the mesh was stopped, because the
+   * cluster removed the node, or because this process received SIGTERM or SIGINT. A node that is
+   * removed before it was up restarts.
    *
    * <p>Prints the address of the node to stdout when the node is up, and the reason of an
-   * unexpected end to stderr. A node without seeds creates a new cluster, unless it {@linkplain
-   * NodeConfig#discover finds} the other nodes. With seeds, the node has the name of their
-   * ActorSystem, so it can join the cluster of an application. Ends the JVM if actors do not stop
-   * in time.
+   * unexpected termination to stderr. A node without seeds creates a new cluster, unless it
+   * {@linkplain NodeConfig#discover finds} the other nodes. With seeds, the node has the name of
+   * their ActorSystem, so it can join the cluster of an application. Halts the JVM if actors do not
+   * stop in time.
    *
    * @param name name of the node in its output, such as {@code host}
    * @param config a complete configuration from {@link NodeConfig}
@@ -139,7 +139,7 @@ public final class MeshProgram {
     }
     int code = requested ? 0 : FAILED;
     if (!interrupted.get() && !end.isComplete()) {
-      System.err.println(name + ": ends although actors of its procs have not stopped");
+      System.err.println(name + ": exiting although actors of its procs have not stopped");
       Runtime.getRuntime().halt(code);
     }
     return OptionalInt.of(code);
@@ -181,7 +181,7 @@ public final class MeshProgram {
         && config.getStringList("akka.cluster.roles").contains(MeshRoles.HOST)) {
       System.err.println(
           name
-              + ": ended processes may remain as zombies, because this JVM is process 1; start it with"
+              + ": exited processes may remain as zombies, because this JVM is process 1; start it with"
               + " the script `mesh`, or the container with an init process (docker run --init)");
     }
   }
