@@ -47,8 +47,8 @@ groups:
             `mesh world show {{ $labels.world }}` shows what they are waiting for. If they are waiting for a host, start another `mesh host`,
             or stop a world that is not needed. If they are starting, read their output with `mesh logs {{ $labels.world }}`.
 
-      - alert: MeshNodesSilent
-        expr: max(mesh_nodes_silent) > 0
+      - alert: MeshNodesUnresponsive
+        expr: max(mesh_nodes_unresponsive) > 0
         for: 2m
         labels:
           severity: warning

@@ -12,7 +12,7 @@ tests:
       - {series: 'mesh_world_ranks{instance="a",world="train",state="PENDING"}', values: '1x3 0x20'}
       - {series: 'mesh_world_ranks{instance="a",world="eval",state="PENDING"}', values: '2x20'}
       - {series: 'mesh_rank_restarts_total{instance="a",world="train"}', values: '0+1x15 15x20'}
-      - {series: 'mesh_nodes_silent{instance="a"}', values: '0 1 0 0 0 1x10'}
+      - {series: 'mesh_nodes_unresponsive{instance="a"}', values: '0 1 0 0 0 1x10'}
     promql_expr_test:
       - expr: count by (alertname, world) (ALERTS{alertstate="firing"})
         eval_time: 2m
@@ -22,7 +22,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="MeshRanksPending", world="eval"}', value: 1}
           - {labels: '{alertname="MeshRanksRestartOften", world="train"}', value: 1}
-          - {labels: '{alertname="MeshNodesSilent"}', value: 1}
+          - {labels: '{alertname="MeshNodesUnresponsive"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertstate="firing", alertname="MeshControlPlaneDown"})
         eval_time: 25m
         exp_samples: [{labels: '{alertname="MeshControlPlaneDown"}', value: 1}]

@@ -28,9 +28,9 @@ public final class ActorReport {
    *
    * @param type empty if unknown
    * @param status RUNNING, STOPPED, FAILED and so on
-   * @param cause the reason of a failure
-   * @param activity what holds up an actor that handles one message for a long time
-   * @param asOf the time when the actor ended, or the current time, in ISO 8601
+   * @param cause the reason for a failure
+   * @param activity what the actor is doing, if one message is taking long
+   * @param asOf when the actor terminated, or the current time, in ISO 8601
    */
   record State(
       Optional<String> type,
@@ -93,13 +93,13 @@ public final class ActorReport {
   }
 
   private <T> Report report(
-      Map<ProcId, Reply<T>> answers, BiConsumer<ProcId, T> addValue, String failure) {
-    answers.forEach(
-        (proc, answer) -> {
-          if (answer instanceof Reply.Value<T> value) {
+      Map<ProcId, Reply<T>> replies, BiConsumer<ProcId, T> addValue, String failure) {
+    replies.forEach(
+        (proc, reply) -> {
+          if (reply instanceof Reply.Value<T> value) {
             addValue.accept(proc, value.value());
           } else {
-            String cause = answer.fold(Object::toString, why -> why);
+            String cause = reply.fold(Object::toString, why -> why);
             addProblem(proc, "UNKNOWN", cause, cause);
           }
         });
@@ -116,7 +116,8 @@ public final class ActorReport {
     switch (outcome) {
       case STOPPED -> add(proc, State.stopped(Optional.empty()));
       case ABORTED -> add(proc, State.stopped(Optional.of("interrupted after the timeout")));
-      case STILL_RUNNING -> addProblem(proc, "TIMEOUT", "still runs; see `mesh tree " + proc + "`");
+      case STILL_RUNNING ->
+          addProblem(proc, "TIMEOUT", "still running; see `mesh tree " + proc + "`");
       case NOT_RUNNING -> addProblem(proc, "NOT_EXIST", outcome.toString());
       default -> addProblem(proc, "UNKNOWN", outcome.toString());
     }

@@ -22,7 +22,7 @@ public final class Journal {
   /**
    * Returns the entries of a journal, oldest first: those of the older files {@code FILE.2}, {@code
    * FILE.1} and so on, then those of the file. Lines that can't be read are skipped, such as one
-   * that a crash has torn. The node may write to the journal at the same time.
+   * that a crash has truncated. The node may write to the journal at the same time.
    *
    * @return a stream that reads the files lazily, and must be closed
    * @throws IOException if the file does not exist or can't be read. While the stream is used, such

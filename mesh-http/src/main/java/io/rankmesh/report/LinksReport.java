@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The report of the links of each node, with lost envelopes and nodes that did not answer. */
+/** The report of the links of each node, with lost envelopes and nodes that did not reply. */
 public final class LinksReport {
   private LinksReport() {}
 
@@ -28,7 +28,7 @@ public final class LinksReport {
     return new Report(
         Words.blocks(
             List.of(none ? "there are no links" : table.text(), String.join("\n", remarks))),
-        new Json().with("nodes", links.nodes()).with("silentNodes", links.silent()));
+        new Json().with("nodes", links.nodes()).with("unresponsiveNodes", links.silent()));
   }
 
   private static void row(Table table, String node, LinkStats link) {

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads the overview of a mesh. To find out what all ranks are doing costs much more than the rest,
- * so this happens at most every 30 s, and an overview does not wait for it. Thread-safe.
+ * Reads the overview of a mesh. Sampling the stacks of all ranks is expensive, so it happens at
+ * most every 30 s, and {@link #read} does not wait for it. Thread-safe.
  */
 public final class OverviewReader {
   private static final long STACKS_INTERVAL = Duration.ofSeconds(30).toNanos();
@@ -44,7 +44,7 @@ public final class OverviewReader {
             });
   }
 
-  /** Returns the current overview with what the ranks are doing, if their hosts answer. */
+  /** Returns the current overview with what the ranks are doing, if their hosts reply. */
   public CompletableFuture<OverviewReport> readAll() {
     return mesh.snapshot(filter)
         .thenCompose(
@@ -71,7 +71,7 @@ public final class OverviewReader {
             mesh.admin()
                 .stacks(SliceName.all(world.world()))
                 .thenApply(Optional::of)
-                .exceptionally(ended -> Optional.empty()));
+                .exceptionally(failure -> Optional.empty()));
       }
     }
     return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))

@@ -26,10 +26,13 @@ import java.util.stream.IntStream;
 
 /**
  * The state of a mesh on one screen. For each world: its failures first, then hosts with ranks that
- * are not alive, then ranks that may hold up the others. What is well is one number.
+ * are not alive, then ranks that may hold up the others. Healthy ranks are only counted.
  */
 public final class OverviewReport {
-  /** Maximum number of hosts with lost ranks, and of slow ranks, that are listed for a world. */
+  /**
+   * Maximum number of hosts with lost ranks, or of pending rank ranges, that are listed for a
+   * world.
+   */
   private static final int MAX_HOSTS = 8;
 
   private static final int MAX_OUTLIERS = 5;
@@ -42,9 +45,9 @@ public final class OverviewReport {
   private final Instant now;
 
   /**
-   * Creates the overview of a state.
+   * Creates the overview of a snapshot.
    *
-   * @param stacks what the ranks are doing, of worlds for which this is known
+   * @param stacks what the ranks are doing, for the worlds where this is known
    * @param now time of the snapshot
    */
   public OverviewReport(SystemSnapshot system, Map<WorldId, WorldStacks> stacks, Instant now) {
@@ -68,16 +71,16 @@ public final class OverviewReport {
   /**
    * A world in the overview.
    *
-   * @param isWell whether nothing needs attention
+   * @param isHealthy whether nothing needs attention
    * @param lines the status, then what needs attention, the most important first
    */
-  public record WorldLines(WorldSnapshot world, boolean isWell, List<String> lines) {}
+  public record WorldLines(WorldSnapshot world, boolean isHealthy, List<String> lines) {}
 
   /** Returns the worlds, first those that need attention, each group by name. */
   public List<WorldLines> worlds() {
     return system.worlds().stream()
         .map(this::lines)
-        .sorted(Comparator.comparing(WorldLines::isWell))
+        .sorted(Comparator.comparing(WorldLines::isHealthy))
         .toList();
   }
 
@@ -93,10 +96,10 @@ public final class OverviewReport {
   public String summary() {
     String worlds = system.worlds().isEmpty() ? "there are no worlds; " : "";
     int idle = system.idleHosts().size();
-    String without = idle == 0 ? "" : ", " + idle + " without ranks";
+    String idleHosts = idle == 0 ? "" : ", " + idle + " idle";
     int versions = VersionsReport.lines(system).size();
     String mixed = versions > 0 ? ", " + versions + " versions" : "";
-    return worlds + Words.count(hosts().size(), "host") + without + mixed;
+    return worlds + Words.count(hosts().size(), "host") + idleHosts + mixed;
   }
 
   /**
@@ -106,10 +109,10 @@ public final class OverviewReport {
   public List<Integer> ranks(WorldSnapshot world) {
     Set<Integer> ranks = new LinkedHashSet<>();
     world.problems().problems().forEach(problem -> ranks.add(problem.first().rank()));
-    outliers(world).forEach(odd -> odd.ranks().stream().forEach(ranks::add));
+    outliers(world).forEach(outlier -> outlier.ranks().stream().forEach(ranks::add));
     stacks(world).flatMap(StackAnalysis::slowest).ifPresent(slowest -> ranks.add(slowest.rank()));
     states(world).entrySet().stream()
-        .filter(state -> !state.getValue().isWell())
+        .filter(state -> !state.getValue().isHealthy())
         .forEach(state -> ranks.add(state.getKey()));
     int size = world.shape().isKnown() ? world.shape().size() : 0;
     IntStream.range(0, size).forEach(ranks::add);
@@ -148,8 +151,8 @@ public final class OverviewReport {
 
   /** The ranks of a world on one host, with the state of each. */
   private record HostRow(String node, RankSet ranks, List<RankState> states) {
-    boolean isWell() {
-      return states.stream().allMatch(RankState::isWell);
+    boolean isHealthy() {
+      return states.stream().allMatch(RankState::isHealthy);
     }
 
     /** Returns the ranks of each state, such as {@code 1 lost (417), 7 alive (416, 418-423)}. */
@@ -222,19 +225,20 @@ public final class OverviewReport {
         .lines()
         .limit(isLive ? RECOVERED_LINES : Long.MAX_VALUE)
         .forEach(lines::add);
-    int unimportant = isLive ? lines.size() : 1;
+    int routineLines = isLive ? lines.size() : 1;
     world.pending().stream()
         .limit(MAX_HOSTS)
         .map(
             ranks -> "STARTING  " + WorldReport.text(ranks) + ": " + Words.firstLine(ranks.doing()))
         .forEach(lines::add);
     lines.addAll(hosts(world));
-    for (StacksReport.Outlier odd : outliers(world)) {
-      lines.add("SLOW  " + odd);
+    for (StacksReport.Outlier outlier : outliers(world)) {
+      lines.add("SLOW  " + outlier);
     }
-    boolean isWell = lines.size() == unimportant && !(world.status() instanceof WorldStatus.Failed);
+    boolean isHealthy =
+        lines.size() == routineLines && !(world.status() instanceof WorldStatus.Failed);
     stacks(world).flatMap(StacksReport::slowest).ifPresent(lines::add);
-    return new WorldLines(world, isWell, lines.stream().map(Words::printable).toList());
+    return new WorldLines(world, isHealthy, lines.stream().map(Words::printable).toList());
   }
 
   /** Returns the number of ranks in each state, such as {@code 997 of 1000 ranks alive, 3 lost}. */
@@ -257,16 +261,18 @@ public final class OverviewReport {
   }
 
   /**
-   * Returns what may hold up others. Ranks that have ended are among the failures, and ranks that
-   * have not joined among the pending ones.
+   * Returns what may hold up others. Ranks that have exited are listed as failures instead, and
+   * ranks that have not joined as pending.
    */
   private List<StacksReport.Outlier> outliers(WorldSnapshot world) {
     Map<Integer, RankState> states = states(world);
     Set<String> pending =
         world.pending().stream().map(PendingRanks::doing).collect(Collectors.toSet());
     return stacks(world).map(StacksReport::outliers).orElse(List.of()).stream()
-        .filter(odd -> !odd.ranks().stream().mapToObj(states::get).allMatch(RankState.LOST::equals))
-        .filter(odd -> !pending.contains(odd.text()))
+        .filter(
+            outlier ->
+                !outlier.ranks().stream().mapToObj(states::get).allMatch(RankState.LOST::equals))
+        .filter(outlier -> !pending.contains(outlier.text()))
         .limit(MAX_OUTLIERS)
         .toList();
   }
@@ -277,20 +283,23 @@ public final class OverviewReport {
         : "";
   }
 
-  /** Returns a line for each of the first hosts with ranks that are not well. */
+  /** Returns a line for each of the first hosts with unhealthy ranks. */
   private static List<String> hosts(WorldSnapshot world) {
     List<HostRow> rows = rows(world);
-    List<HostRow> odd = rows.stream().filter(row -> !row.isWell()).toList();
+    List<HostRow> unhealthy = rows.stream().filter(row -> !row.isHealthy()).toList();
     List<String> lines = new ArrayList<>();
-    for (HostRow row : odd.subList(0, Math.min(MAX_HOSTS, odd.size()))) {
+    for (HostRow row : unhealthy.subList(0, Math.min(MAX_HOSTS, unhealthy.size()))) {
       lines.add("HOST  " + Words.address(row.node()) + ": " + row.text());
     }
-    if (odd.size() > MAX_HOSTS) {
-      lines.add("and " + Words.count(odd.size() - MAX_HOSTS, "more host") + " with such ranks");
+    if (unhealthy.size() > MAX_HOSTS) {
+      lines.add(
+          "and "
+              + Words.count(unhealthy.size() - MAX_HOSTS, "more host")
+              + " with unhealthy ranks");
     }
-    int well = rows.size() - odd.size();
-    if (!odd.isEmpty() && well > 0) {
-      lines.add(Words.count(well, "other host") + ": all ranks alive");
+    int healthy = rows.size() - unhealthy.size();
+    if (!unhealthy.isEmpty() && healthy > 0) {
+      lines.add(Words.count(healthy, "other host") + ": all ranks alive");
     }
     return lines;
   }
@@ -315,7 +324,7 @@ public final class OverviewReport {
         .with("hosts", rows(world).stream().map(OverviewReport::json).toList())
         .with("pending", world.pending().stream().map(WorldReport::json).toList())
         .with("problems", ProblemsReport.json(world))
-        .with("odd", outliers(world).stream().map(StacksReport.Outlier::json).toList())
+        .with("outliers", outliers(world).stream().map(StacksReport.Outlier::json).toList())
         .with("slowest", stacks(world).flatMap(StackAnalysis::slowest).map(StacksReport::json));
   }
 

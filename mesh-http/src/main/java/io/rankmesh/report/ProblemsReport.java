@@ -40,8 +40,8 @@ public final class ProblemsReport {
     }
     boolean hasRecovered = world.status() instanceof WorldStatus.Live;
     String text = text(problems, world.shape(), zone, hasRecovered ? "RECOVERED FROM" : "");
-    String end = hasRecovered ? "" : end(world, zone);
-    return new Report(end.isEmpty() ? text : text + "\n  " + end, json(world));
+    String outlook = hasRecovered ? "" : outlook(world, zone);
+    return new Report(outlook.isEmpty() ? text : text + "\n  " + outlook, json(world));
   }
 
   /** Returns the report of failures that a client has observed, with local times. */
@@ -86,7 +86,7 @@ public final class ProblemsReport {
         : Optional.empty();
   }
 
-  /** Returns a line for each group of other ranks, and before them the number of ranks. */
+  /** Returns a line for each group of other ranks, preceded by their total. */
   private static List<String> others(Problem problem) {
     if (problem.more() == 0) {
       return List.of();
@@ -99,7 +99,7 @@ public final class ProblemsReport {
     int first = cause.first().rank();
     RankSet same = RankSet.of(cause.ranks().stream().filter(rank -> rank != first));
     if (!same.isEmpty()) {
-      lines.add("    " + same.size() + " × the same" + ranks(cause, same));
+      lines.add("    " + same.size() + " × same cause" + ranks(cause, same));
     }
     for (FailureGroup group : problem.followed()) {
       lines.add(
@@ -126,16 +126,19 @@ public final class ProblemsReport {
   }
 
   /** Returns the restarts and how long the world is kept. */
-  private static String end(WorldSnapshot world, ZoneId zone) {
+  private static String outlook(WorldSnapshot world, ZoneId zone) {
     List<String> parts = new ArrayList<>();
     world
         .problems()
         .restarts()
-        .map(r -> "restarts %s of %s in %s".formatted(r.used(), r.most(), Words.time(r.window())))
+        .map(
+            r ->
+                "%s of %s restarts used in %s"
+                    .formatted(r.used(), r.most(), Words.time(r.window())))
         .ifPresent(parts::add);
-    RankSet homeless = withoutHost(world);
-    if (!homeless.isEmpty()) {
-      parts.add("waiting for a host: %s[%s]".formatted(world.world(), homeless));
+    RankSet unplaced = withoutHost(world);
+    if (!unplaced.isEmpty()) {
+      parts.add("waiting for a host: %s[%s]".formatted(world.world(), unplaced));
     }
     world
         .problems()
@@ -145,18 +148,18 @@ public final class ProblemsReport {
             until ->
                 world.status().isOver()
                     ? "the result is kept until " + until
-                    : "the world is evicted at " + until + " unless it is LIVE before")
+                    : "the world will be evicted at " + until + " unless it recovers")
         .ifPresent(parts::add);
     return String.join("; ", parts);
   }
 
-  /** Returns the lost ranks whose host is gone, and which restart on another one. */
+  /** Returns the lost ranks whose host is gone, and that will restart on another host. */
   private static RankSet withoutHost(WorldSnapshot world) {
     WorldProblems problems = world.problems();
     boolean isRestarting =
         problems
             .restarts()
-            .filter(its -> its.used() < its.most() || problems.keptUntil().isEmpty())
+            .filter(restarts -> restarts.used() < restarts.most() || problems.keptUntil().isEmpty())
             .isPresent();
     if (!isRestarting || world.status().isOver()) {
       return RankSet.none();
@@ -182,7 +185,7 @@ public final class ProblemsReport {
                     restarts ->
                         new Json()
                             .with("used", restarts.used())
-                            .with("most", restarts.most())
+                            .with("max", restarts.most())
                             .with("windowMs", restarts.window().toMillis())))
         .with("withoutHost", withoutHost(world).toString())
         .with("keptUntil", problems.keptUntil().map(Instant::toString));

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Reports of procs, which combine the data of the control plane with the answers of hosts and
+ * Reports of procs, which combine the data of the control plane with the replies of hosts and
  * agents.
  */
 public final class ProcReport {
@@ -36,8 +36,8 @@ public final class ProcReport {
    * A joined proc.
    *
    * @param host the host that started the proc
-   * @param child the proc as reported by its host, if the host answered and knows the proc
-   * @param agent the answer of the proc's agent, if it answered
+   * @param child the proc as reported by its host, if the host replied and knows the proc
+   * @param agent the reply of the proc's agent, if it replied
    */
   private record Proc(
       ProcInfo info,
@@ -53,7 +53,7 @@ public final class ProcReport {
 
     /**
      * Returns the time since the agent was started, or since the host began to start the proc if
-     * the agent did not answer.
+     * the agent did not reply.
      */
     Optional<Duration> uptime() {
       return agent
@@ -80,7 +80,7 @@ public final class ProcReport {
           .with("state", child.map(HostProc::state))
           .with("health", Words.constant(info.health()))
           .with("cause", cause())
-          .with("answered", agent.isPresent())
+          .with("replied", agent.isPresent())
           .with("uptimeMs", uptime().map(Duration::toMillis))
           .with("liveActors", agent.map(ProcSnapshot::liveActors))
           .with("failedActors", agent.map(ProcSnapshot::failedActors));
@@ -106,7 +106,7 @@ public final class ProcReport {
 
   /**
    * Returns the joined procs of a world in rank order. A proc without a JVM of its own runs on the
-   * node of its host, which is known even if the host did not answer.
+   * node of its host, which is known even if the host did not reply.
    */
   private List<Proc> procs(WorldSnapshot world) {
     List<Proc> procs = new ArrayList<>();
@@ -129,7 +129,7 @@ public final class ProcReport {
     List<Proc> procs = worlds.stream().flatMap(world -> procs(world).stream()).toList();
     List<PendingRanks> pending =
         worlds.stream().flatMap(world -> world.pending().stream()).toList();
-    List<HostInfo> silentHosts =
+    List<HostInfo> unresponsiveHosts =
         worlds.stream()
             .flatMap(world -> world.hosts().stream())
             .filter(host -> !inspection.hosts().containsKey(host.node()))
@@ -145,19 +145,20 @@ public final class ProcReport {
           proc.status(inspection.silence()));
     }
     for (PendingRanks ranks : pending) {
-      table.row(WorldReport.text(ranks), "-", "-", "-", "-", inShort(ranks));
+      table.row(WorldReport.text(ranks), "-", "-", "-", "-", firstLine(ranks));
     }
     String none = worlds.isEmpty() ? "there are no worlds" : "there are no procs";
-    String silent =
-        silentHosts.stream()
+    String unresponsive =
+        unresponsiveHosts.stream()
             .map(host -> host.host() + " at " + host.node() + ": " + inspection.silence())
             .collect(Collectors.joining("\n"));
     return new Report(
-        Words.blocks(List.of(procs.isEmpty() && pending.isEmpty() ? none : table.text(), silent)),
+        Words.blocks(
+            List.of(procs.isEmpty() && pending.isEmpty() ? none : table.text(), unresponsive)),
         new Json()
             .with("procs", procs.stream().map(Proc::json).toList())
             .with("pending", pending.stream().map(WorldReport::json).toList())
-            .with("silentHosts", silentHosts.stream().map(WorldReport::json).toList()));
+            .with("unresponsiveHosts", unresponsiveHosts.stream().map(WorldReport::json).toList()));
   }
 
   private static String actorCount(ProcSnapshot agent) {
@@ -166,7 +167,7 @@ public final class ProcReport {
   }
 
   /** Returns the state of pending ranks in one line, without stderr output. */
-  static String inShort(PendingRanks ranks) {
+  static String firstLine(PendingRanks ranks) {
     String line = ranks.doing().lines().findFirst().orElse("");
     int stderr = line.lastIndexOf("; ");
     return ranks.doing().contains("\n") && stderr > 0 ? line.substring(0, stderr) : line;
@@ -213,12 +214,12 @@ public final class ProcReport {
   }
 
   private Json json(HostInfo host) {
-    Optional<HostProcs> answer = Optional.ofNullable(inspection.hosts().get(host.node()));
+    Optional<HostProcs> reply = Optional.ofNullable(inspection.hosts().get(host.node()));
     return new Json()
         .with("host", host.host())
         .with("node", host.node())
-        .with("answered", answer.isPresent())
-        .with("pid", answer.map(HostProcs::pid));
+        .with("replied", reply.isPresent())
+        .with("pid", reply.map(HostProcs::pid));
   }
 
   private static Json withActors(Proc proc) {
@@ -244,8 +245,8 @@ public final class ProcReport {
     Tree tree =
         new Tree("world " + world.world() + " is " + world.status() + ", shape " + world.shape());
     for (HostInfo host : world.hosts()) {
-      HostProcs answer = inspection.hosts().get(host.node());
-      String state = answer == null ? ": " + inspection.silence() : ", pid " + answer.pid();
+      HostProcs reply = inspection.hosts().get(host.node());
+      String state = reply == null ? ": " + inspection.silence() : ", pid " + reply.pid();
       tree.add(branch(host.host() + "  " + host.node() + state, procs, Optional.of(host)));
     }
     if (procs.stream().anyMatch(proc -> proc.host().isEmpty())) {
@@ -254,7 +255,7 @@ public final class ProcReport {
     if (!world.pending().isEmpty()) {
       Tree pending = new Tree("not joined");
       for (PendingRanks ranks : world.pending()) {
-        pending.add(new Tree(WorldReport.text(ranks) + ": " + inShort(ranks)));
+        pending.add(new Tree(WorldReport.text(ranks) + ": " + firstLine(ranks)));
       }
       tree.add(pending);
     }

@@ -79,12 +79,12 @@ public final class RankReport {
   }
 
   /** Returns the same keys as for a joined rank. */
-  private static Json json(ProcId proc, String doing) {
+  private static Json json(ProcId proc, String activity) {
     return new Json()
         .with("proc", proc)
         .with("rank", proc.rank().value())
         .with("health", PENDING)
-        .with("cause", doing)
+        .with("cause", activity)
         .with("stderr", List.of())
         .with("pid", Optional.empty())
         .with("node", Optional.empty())

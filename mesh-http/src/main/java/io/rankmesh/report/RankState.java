@@ -5,9 +5,9 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 
 /** The state of a rank as one word and one symbol, so that many ranks fit on a screen. */
 enum RankState {
-  /** Its process has ended with a failure, or its host is gone. */
+  /** Its process has failed, or its host is gone. */
   LOST("lost", "×"),
-  /** Its process does not answer. */
+  /** Its process is unresponsive. */
   UNREACHABLE("unreachable", "?"),
   /** It is alive, but one of its actors has failed. */
   ACTOR_FAILED("with failed actors", "!"),
@@ -40,7 +40,7 @@ enum RankState {
         : UNREACHABLE;
   }
 
-  boolean isWell() {
+  boolean isHealthy() {
     return this == ALIVE || this == COMPLETED;
   }
 

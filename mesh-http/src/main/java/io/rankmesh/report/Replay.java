@@ -45,13 +45,13 @@ public final class Replay {
   /**
    * Reads a journal with its older files.
    *
-   * @throws IOException if the file does not exist, can't be read, or contains no event
+   * @throws IOException if the file does not exist, can't be read, or contains no events
    */
   public static Replay read(Path file, ZoneId zone) throws IOException {
     try (Stream<JournalEntry> entries = Journal.read(file)) {
       List<JournalEntry> all = entries.toList();
       if (all.isEmpty()) {
-        throw new IOException(file + ": contains no event of a journal");
+        throw new IOException(file + ": contains no journal events");
       }
       return new Replay(all, zone);
     }
@@ -120,9 +120,9 @@ public final class Replay {
   }
 
   /**
-   * Returns the time that a user has typed.
+   * Parses a time that a user has entered.
    *
-   * @param text a time of the day at the current position, such as {@code 14:03} or {@code
+   * @param text a time of day on the date of the current event, such as {@code 14:03} or {@code
    *     14:03:11.482}; a date and time, {@code 2026-12-24 14:03}; or an instant that ends with
    *     {@code Z}
    * @throws IllegalArgumentException if the text is something else

@@ -7,9 +7,9 @@ import io.rankmesh.topology.ProcId;
 import java.util.List;
 
 /**
- * A result of a command.
+ * The result of a command or an HTTP request.
  *
- * @param text for people; may have several lines, without a line end after the last
+ * @param text for people; may have several lines, without a trailing newline
  * @param json for programs; written as one line
  * @param problems errors that the result contains, each starting with the object concerned
  */

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public final class StacksReport {
   private static final int FRAMES = 4;
   private static final int ACTIVITIES = 15;
-  private static final int QUESTIONS = 5;
+  private static final int ASKS = 5;
 
   /** Maximum number of actors in a deadlock that is described step by step. */
   private static final int STEPS = 5;
@@ -41,7 +41,7 @@ public final class StacksReport {
   /**
    * Returns the report.
    *
-   * @param full whether the text has all frames, activities and questions; the JSON always has
+   * @param full whether the text has all frames, activities and asks; the JSON always does
    */
   public static Report of(WorldStacks stacks, boolean full) {
     StacksReport report = new StacksReport(stacks, full);
@@ -49,7 +49,7 @@ public final class StacksReport {
         new Json()
             .with("world", stacks.world())
             .with("activities", stacks.activities().stream().map(report::json).toList())
-            .with("questions", stacks.asks().stream().map(StacksReport::json).toList())
+            .with("asks", stacks.asks().stream().map(StacksReport::json).toList())
             .with("deadlock", report.waits.deadlock().stream().map(StacksReport::name).toList())
             .with("slowest", StackAnalysis.slowest(stacks).map(StacksReport::json));
     return new Report(Words.printable(report.text()), json);
@@ -67,7 +67,7 @@ public final class StacksReport {
         List.of(
             deadlock(),
             String.join("\n", activities),
-            String.join("\n", questions()),
+            String.join("\n", asks()),
             StackAnalysis.slowest(stacks).map(this::text).orElse("")));
   }
 
@@ -78,7 +78,7 @@ public final class StacksReport {
       return "";
     }
     if (actors.size() > STEPS) {
-      return "deadlock: each of " + names(actors) + " waits for another one";
+      return "deadlock: " + names(actors) + " wait for each other";
     }
     List<String> others = new ArrayList<>(actors.stream().skip(1).map(StacksReport::name).toList());
     others.add(name(actors.get(0)));
@@ -110,22 +110,24 @@ public final class StacksReport {
     return actors.isEmpty() ? Optional.empty() : Optional.of(names(actors));
   }
 
-  /** Returns whose answers these actors wait for, or else which others wait for them. */
-  private String answers(RankActivity one, Activity.Actor actor) {
-    return awaitedAnswers(one, actor)
-        .map(others -> "\n    waits for an answer of " + others)
-        .or(() -> optionalNames(waits.heldUpBy(one)).map(others -> "\n    holds up " + others))
+  /** Returns whose replies these actors are waiting for, or else who is waiting for them. */
+  private String dependencies(RankActivity group, Activity.Actor actor) {
+    return awaitedReplies(group, actor)
+        .map(others -> "\n    waits for a reply from " + others)
+        .or(() -> optionalNames(waits.heldUpBy(group)).map(others -> "\n    holds up " + others))
         .orElse("");
   }
 
-  private Optional<String> awaitedAnswers(RankActivity one, Activity.Actor actor) {
-    return actor.state() == State.BLOCKED ? Optional.empty() : optionalNames(waits.awaitedBy(one));
+  private Optional<String> awaitedReplies(RankActivity group, Activity.Actor actor) {
+    return actor.state() == State.BLOCKED
+        ? Optional.empty()
+        : optionalNames(waits.awaitedBy(group));
   }
 
-  private String text(RankActivity one) {
-    int count = one.ranks().size();
-    String who = stacks.world() + "[" + one.ranks() + "]";
-    Activity activity = one.activity();
+  private String text(RankActivity group) {
+    int count = group.ranks().size();
+    String who = stacks.world() + "[" + group.ranks() + "]";
+    Activity activity = group.activity();
     if (activity instanceof Activity.UserThread thread) {
       boolean isChild = thread.name().contains("/");
       String name = (isChild ? "actor " : "thread ") + thread.name();
@@ -137,22 +139,22 @@ public final class StacksReport {
               waiting(thread.waitsFor(), thread.blocksOthers()),
               frames(thread.frames()));
     }
-    return count + (count == 1 ? " rank   " : " ranks  ") + who + doing(one);
+    return count + (count == 1 ? " rank   " : " ranks  ") + who + doing(group);
   }
 
   /** Returns what ranks are doing, as text that follows their name. */
-  private String doing(RankActivity one) {
-    if (one.activity() instanceof Activity.Actor actor) {
-      return "." + actor.name() + ": " + text(one, actor);
+  private String doing(RankActivity group) {
+    if (group.activity() instanceof Activity.Actor actor) {
+      return "." + actor.name() + ": " + text(group, actor);
     }
-    if (one.activity() instanceof Activity.Program program) {
+    if (group.activity() instanceof Activity.Program program) {
       String line = program.lastLine().isEmpty() ? "" : "\n    last output: " + program.lastLine();
       return ": " + program.command() + " " + program.doing() + line;
     }
-    return ": " + ((Activity.Other) one.activity()).what();
+    return ": " + ((Activity.Other) group.activity()).what();
   }
 
-  /** What few ranks of a world are doing that may hold up the others, in one line. */
+  /** A few ranks that differ from the rest and may hold them up, described in one line. */
   record Outlier(WorldId world, RankSet ranks, boolean isActor, String text) {
     @Override
     public String toString() {
@@ -166,17 +168,17 @@ public final class StacksReport {
 
   static List<Outlier> outliers(WorldStacks stacks) {
     StacksReport report = new StacksReport(stacks, false);
-    return StackAnalysis.outliers(stacks).stream().map(one -> report.outlier(one)).toList();
+    return StackAnalysis.outliers(stacks).stream().map(group -> report.outlier(group)).toList();
   }
 
-  private Outlier outlier(RankActivity one) {
-    boolean isActor = one.activity() instanceof Activity.Actor;
-    return new Outlier(stacks.world(), one.ranks(), isActor, line(one));
+  private Outlier outlier(RankActivity group) {
+    boolean isActor = group.activity() instanceof Activity.Actor;
+    return new Outlier(stacks.world(), group.ranks(), isActor, line(group));
   }
 
-  private String line(RankActivity one) {
-    String doing = doing(one).replaceFirst("^[.:] ?", "").lines().findFirst().orElse("");
-    return one.activity() instanceof Activity.Actor actor
+  private String line(RankActivity group) {
+    String doing = doing(group).replaceFirst("^[.:] ?", "").lines().findFirst().orElse("");
+    return group.activity() instanceof Activity.Actor actor
         ? doing
             + actor.frames().stream()
                 .filter(StackTrace::isUserCode)
@@ -191,32 +193,31 @@ public final class StacksReport {
     return StackAnalysis.slowest(stacks).map(new StacksReport(stacks, false)::text);
   }
 
-  private String text(RankActivity one, Activity.Actor actor) {
-    String time = time(one);
+  private String text(RankActivity group, Activity.Actor actor) {
+    String time = time(group);
     String message = actor.message();
     boolean isIdle = actor.state() == State.IDLE || actor.state() == State.WORKING;
     List<String> parts = new ArrayList<>();
     if (!isIdle) {
-      String what = message.isEmpty() ? " in its start" : " with " + message;
+      String what = message.isEmpty() ? " during startup" : " with " + message;
       parts.add(doing(actor.state()) + " for " + time + what);
     }
     actor
         .unanswered()
-        .ifPresent(
-            question -> parts.add("has not answered " + question + (isIdle ? " for " + time : "")));
+        .ifPresent(ask -> parts.add("has not replied to " + ask + (isIdle ? " for " + time : "")));
     if (isIdle) {
       String last = message.isEmpty() ? "" : ", last message " + message;
       boolean hasTime = actor.unanswered().isEmpty() && actor.state() == State.IDLE;
       parts.add(doing(actor.state()) + last + (hasTime ? " " + time + " ago" : ""));
     }
-    if (one.hasLongQueue()) {
-      parts.add(range(one.fewestMessages(), one.mostMessages()) + " messages wait in its mailbox");
-    } else if (actor.state() == State.IDLE && one.fewestMessages() > 0) {
-      parts.add("its messages wait for a thread");
+    if (group.hasLongQueue()) {
+      parts.add(range(group.fewestMessages(), group.mostMessages()) + " messages in its mailbox");
+    } else if (actor.state() == State.IDLE && group.fewestMessages() > 0) {
+      parts.add("waiting for a dispatcher thread");
     }
     return String.join(", ", parts)
         + waiting(actor.waitsFor(), actor.blocksOthers())
-        + answers(one, actor)
+        + dependencies(group, actor)
         + frames(actor.frames());
   }
 
@@ -245,9 +246,9 @@ public final class StacksReport {
     return text.toString();
   }
 
-  private static String time(RankActivity one) {
-    String longest = time(one.longest());
-    String shortest = time(one.shortest());
+  private static String time(RankActivity group) {
+    String longest = time(group.longest());
+    String shortest = time(group.shortest());
     return shortest.equals(longest) ? longest : shortest + " to " + longest;
   }
 
@@ -259,32 +260,32 @@ public final class StacksReport {
     return from == to ? Integer.toString(to) : from + " to " + to;
   }
 
-  private List<String> questions() {
+  private List<String> asks() {
     List<AskProgress> missing =
-        stacks.asks().stream().filter(question -> !question.missing().isEmpty()).toList();
+        stacks.asks().stream().filter(ask -> !ask.missing().isEmpty()).toList();
     return missing.stream()
-        .skip(full ? 0 : Math.max(0, missing.size() - QUESTIONS))
+        .skip(full ? 0 : Math.max(0, missing.size() - ASKS))
         .map(this::text)
         .toList();
   }
 
-  private String text(AskProgress question) {
-    RankSet missing = question.missing();
-    return "%s to %s, asked %s ago%s%s: %s of %s have answered, missing %s[%s]"
+  private String text(AskProgress ask) {
+    RankSet missing = ask.missing();
+    return "%s to %s, asked %s ago%s%s: %s of %s replied, missing %s[%s]"
         .formatted(
-            question.message(),
-            question.actor(),
-            time(question.age()),
-            question.caller().map(caller -> " by " + name(caller)).orElse(""),
-            question.isOpen() ? "" : ", timed out",
-            question.asked() - missing.size(),
-            question.asked(),
+            ask.message(),
+            ask.actor(),
+            time(ask.age()),
+            ask.caller().map(caller -> " by " + name(caller)).orElse(""),
+            ask.isOpen() ? "" : ", timed out",
+            ask.asked() - missing.size(),
+            ask.asked(),
             stacks.world(),
             missing);
   }
 
   private String text(StackAnalysis.SlowestRank slow) {
-    return "slowest: %s[%s].%s was the last to answer %s of %s questions, after %s (half of the others: %s)"
+    return "slowest: %s[%s].%s was the last to reply to %s of %s asks, after %s (median of the others: %s)"
         .formatted(
             stacks.world(),
             slow.rank(),
@@ -299,53 +300,53 @@ public final class StacksReport {
     return time.toMillis() + " ms";
   }
 
-  private Json json(RankActivity one) {
+  private Json json(RankActivity group) {
     Json json =
         new Json()
-            .with("ranks", one.ranks().toString())
-            .with("count", one.ranks().size())
-            .with("kind", Words.constant(one.activity()));
-    if (one.activity() instanceof Activity.Actor actor) {
+            .with("ranks", group.ranks().toString())
+            .with("count", group.ranks().size())
+            .with("kind", Words.constant(group.activity()));
+    if (group.activity() instanceof Activity.Actor actor) {
       json.with("actor", actor.name())
           .with("state", actor.state())
           .with("message", actor.message())
-          .with("unanswered", actor.unanswered())
-          .with("waitsForAnswerOf", awaitedAnswers(one, actor))
-          .with("holdsUp", optionalNames(waits.heldUpBy(one)))
+          .with("pendingAsk", actor.unanswered())
+          .with("awaitsReplyFrom", awaitedReplies(group, actor))
+          .with("holdsUp", optionalNames(waits.heldUpBy(group)))
           .with("waitsFor", actor.waitsFor())
           .with("blocksOthers", actor.blocksOthers())
           .with("frames", actor.frames())
-          .with("shortestMs", one.shortest().toMillis())
-          .with("longestMs", one.longest().toMillis())
-          .with("fewestMessages", one.fewestMessages())
-          .with("mostMessages", one.mostMessages());
-    } else if (one.activity() instanceof Activity.UserThread thread) {
+          .with("shortestMs", group.shortest().toMillis())
+          .with("longestMs", group.longest().toMillis())
+          .with("minMessages", group.fewestMessages())
+          .with("maxMessages", group.mostMessages());
+    } else if (group.activity() instanceof Activity.UserThread thread) {
       json.with("thread", thread.name())
           .with("state", thread.state())
           .with("waitsFor", thread.waitsFor())
           .with("blocksOthers", thread.blocksOthers())
           .with("frames", thread.frames());
-    } else if (one.activity() instanceof Activity.Program program) {
+    } else if (group.activity() instanceof Activity.Program program) {
       json.with("command", program.command())
-          .with("doing", program.doing())
+          .with("activity", program.doing())
           .with("lastLine", program.lastLine());
-    } else if (one.activity() instanceof Activity.Other other) {
-      json.with("doing", other.what()).with("isOdd", other.needsAttention());
+    } else if (group.activity() instanceof Activity.Other other) {
+      json.with("activity", other.what()).with("needsAttention", other.needsAttention());
     }
     return json;
   }
 
-  private static Json json(AskProgress question) {
+  private static Json json(AskProgress ask) {
     return new Json()
-        .with("actor", question.actor())
-        .with("message", question.message())
-        .with("open", question.isOpen())
-        .with("ageMs", question.age().toMillis())
-        .with("asked", question.asked())
-        .with("missing", question.missing().toString())
-        .with("slowestRank", question.slowest() < 0 ? Optional.empty() : question.slowest())
-        .with("slowestMs", question.slowestTime().toMillis())
-        .with("medianMs", question.medianTime().toMillis());
+        .with("actor", ask.actor())
+        .with("message", ask.message())
+        .with("open", ask.isOpen())
+        .with("ageMs", ask.age().toMillis())
+        .with("asked", ask.asked())
+        .with("missing", ask.missing().toString())
+        .with("slowestRank", ask.slowest() < 0 ? Optional.empty() : ask.slowest())
+        .with("slowestMs", ask.slowestTime().toMillis())
+        .with("medianMs", ask.medianTime().toMillis());
   }
 
   static Json json(StackAnalysis.SlowestRank slow) {
@@ -353,7 +354,7 @@ public final class StacksReport {
         .with("rank", slow.rank())
         .with("actor", slow.actor())
         .with("times", slow.times())
-        .with("questions", slow.of())
+        .with("asks", slow.of())
         .with("ms", slow.time().toMillis())
         .with("othersMs", slow.othersTime().toMillis());
   }

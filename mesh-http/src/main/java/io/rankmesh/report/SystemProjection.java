@@ -190,7 +190,7 @@ public final class SystemProjection {
       }
       boolean isRequested =
           health instanceof ProcHealth.Restarting
-              || proc.filter(its -> its.health() instanceof ProcHealth.Restarting).isPresent();
+              || proc.filter(known -> known.health() instanceof ProcHealth.Restarting).isPresent();
       RankFailure failure =
           RankFailure.ofProc(
               lost.proc(),
@@ -207,7 +207,7 @@ public final class SystemProjection {
         failures.add(failure);
       }
       proc.ifPresentOrElse(
-          its -> procs.put(rank, with(its, health)), () -> pending.put(rank, failure.cause()));
+          known -> procs.put(rank, with(known, health)), () -> pending.put(rank, failure.cause()));
     }
 
     private void fail(FailedActor failed) {
@@ -221,10 +221,13 @@ public final class SystemProjection {
               nodes.getOrDefault(rank, ""),
               proc.map(ProcInfo::pid).orElse(0L)));
       proc.ifPresent(
-          its ->
+          known ->
               procs.put(
                   rank,
-                  with(its, its.health(), its.failure().or(() -> Optional.of("actor " + failed)))));
+                  with(
+                      known,
+                      known.health(),
+                      known.failure().or(() -> Optional.of("actor " + failed)))));
     }
 
     private static ProcInfo with(ProcInfo proc, ProcHealth health) {
@@ -270,8 +273,8 @@ public final class SystemProjection {
                       Collectors.mapping(Map.Entry::getKey, Collectors.toList())));
       List<HostInfo> hosts = new ArrayList<>();
       ranks.forEach(
-          (node, its) ->
-              hosts.add(new HostInfo(HostId.of(id, hosts.size()), node, RankSet.of(its))));
+          (node, known) ->
+              hosts.add(new HostInfo(HostId.of(id, hosts.size()), node, RankSet.of(known))));
       return hosts;
     }
 

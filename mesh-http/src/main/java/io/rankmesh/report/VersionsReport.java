@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The versions of the control plane nodes and hosts, to follow an upgrade. */
+/** The versions of the control plane nodes and hosts, for following a rolling upgrade. */
 final class VersionsReport {
   /** Maximum number of hosts that are listed for a version. */
   private static final int MAX_HOSTS = 8;

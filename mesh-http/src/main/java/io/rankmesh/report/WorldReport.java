@@ -61,10 +61,11 @@ public final class WorldReport {
         table.text(), new Json().with("procs", procs.stream().map(WorldReport::json).toList()));
   }
 
-  /** Returns the report of a host that was drained and has ended. */
+  /** Returns the report of a host that was drained and has shut down. */
   public static Report drained(String node) {
     return new Report(
-        "host on " + Words.printable(node) + " has ended", new Json().with("drained", node));
+        "host on " + Words.printable(node) + " is drained and has shut down",
+        new Json().with("drained", node));
   }
 
   static Json json(SystemSnapshot snapshot, Json json) {
@@ -115,7 +116,7 @@ public final class WorldReport {
         .with("first", ranks.first())
         .with("last", ranks.last())
         .with("count", ranks.count())
-        .with("doing", ranks.doing());
+        .with("activity", ranks.doing());
   }
 
   private static String text(WorldSnapshot world) {
@@ -210,7 +211,7 @@ public final class WorldReport {
         .map(Object::toString);
   }
 
-  /** Returns the last stderr lines of a proc that has ended. */
+  /** Returns the last stderr lines of a proc that has exited. */
   static List<String> stderr(ProcHealth health) {
     return health instanceof ProcHealth.Exited exited ? exited.exit().stderrTail() : List.of();
   }

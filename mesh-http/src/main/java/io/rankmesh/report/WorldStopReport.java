@@ -35,18 +35,20 @@ public final class WorldStopReport {
             .with("actorsStopped", sorted(outcome.actorsStopped()))
             .with("actorsAborted", sorted(outcome.actorsAborted()))
             .with(
-                "ended",
+                "exited",
                 outcome.ended().stream()
                     .sorted(Comparator.comparing(ProcTermination::proc, MeshName.ORDER))
                     .map(
-                        end ->
+                        exit ->
                             new Json()
-                                .with("proc", end.proc())
-                                .with("step", end.step())
-                                .with("outcome", end.outcome().toString()))
+                                .with("proc", exit.proc())
+                                .with("step", exit.step())
+                                .with("outcome", exit.outcome().toString()))
                     .toList())
-            .with("unanswered", outcome.unanswered()),
-        outcome.unanswered().stream().map(who -> who + ": no answer; it may still run").toList());
+            .with("unresponsive", outcome.unanswered()),
+        outcome.unanswered().stream()
+            .map(who -> who + ": no reply; it may still be running")
+            .toList());
   }
 
   private static String table(ShutdownReport outcome) {
@@ -60,14 +62,14 @@ public final class WorldStopReport {
           count(outcome.stopped(), name -> name.world().equals(world)),
           count(outcome.actorsStopped(), actor -> actor.world().equals(world)),
           count(outcome.actorsAborted(), actor -> actor.world().equals(world)),
-          ends(outcome, world, Step.TERMINATED),
-          ends(outcome, world, Step.KILLED));
+          terminations(outcome, world, Step.TERMINATED),
+          terminations(outcome, world, Step.KILLED));
     }
     return table.text();
   }
 
-  private static long ends(ShutdownReport outcome, WorldId world, Step step) {
-    return count(outcome.ended(), end -> end.proc().world().equals(world) && end.step() == step);
+  private static long terminations(ShutdownReport outcome, WorldId world, Step step) {
+    return count(outcome.ended(), exit -> exit.proc().world().equals(world) && exit.step() == step);
   }
 
   private static <T> long count(List<T> all, Predicate<T> wanted) {

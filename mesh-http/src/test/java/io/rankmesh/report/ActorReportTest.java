@@ -55,13 +55,13 @@ class ActorReportTest {
             """
             PROC      ACTOR  STATUS
             train[0]  c      STOPPED
-            train[1]  c      TIMEOUT: still runs; see `mesh tree train[1]`
+            train[1]  c      TIMEOUT: still running; see `mesh tree train[1]`
             train[2]  c      NOT_EXIST: was not running""");
     assertThat(report.problems())
         .containsExactly(
             """
             world train: can't stop c:
-              train[1].c: still runs; see `mesh tree train[1]`
+              train[1].c: still running; see `mesh tree train[1]`
               train[2].c: was not running""");
   }
 

@@ -40,7 +40,7 @@ class EventReportTest {
   }
 
   @Test
-  @DisplayName("SA-18, SA-23: a world whose programs have ended has no procs alive")
+  @DisplayName("SA-18, SA-23: a world whose programs have exited has no procs alive")
   void showsAnEndedWorld() {
     WorldSnapshot ended =
         new WorldSnapshot(

@@ -21,11 +21,11 @@ final class Inspections {
   static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Instant NOW = Instant.parse("2026-11-21T17:00:07Z");
 
-  /** Neither the host nor any proc has answered. */
+  /** Neither the host nor any proc has replied. */
   static final Inspection SILENT =
       new Inspection(Scenes.snapshot(Scenes.UNHEALTHY), Map.of(), Map.of(), TIMEOUT);
 
-  /** All possible answers. The host also lists an earlier incarnation of rank 1. */
+  /** All possible replies. The host also lists an earlier incarnation of rank 1. */
   static final Inspection FULL =
       new Inspection(
           Scenes.snapshot(Scenes.UNHEALTHY),

@@ -41,7 +41,7 @@ class LinksReportTest {
   }
 
   @Test
-  @DisplayName("RT-6: lost envelopes and nodes that did not answer are listed, if there are any")
+  @DisplayName("RT-6: lost envelopes and nodes that did not reply are listed, if there are any")
   void showsLostEnvelopesAndSilentNodes() {
     assertThat(LinksReport.of(LINKS).text())
         .endsWith(
@@ -51,7 +51,7 @@ class LinksReportTest {
             akka://mesh@10.0.0.1:25521: lost 4 envelopes that had no sender
             akka://mesh@10.0.0.2:25521: no reply within 2 s""");
     assertThat(LinksReport.of(links(List.of(), BUSY_ONLY)).text())
-        .doesNotContain("lost", "no answer");
+        .doesNotContain("lost", "no reply");
   }
 
   @Test
@@ -66,7 +66,8 @@ class LinksReportTest {
                 .concat("'duplicates':1},{")
                 .replace('\'', '"'))
         .contains("\"returned\":{\"Overflow\":2,\"Unknown\":1}")
-        .endsWith("\"links\":[],\"lost\":0}],\"silentNodes\":[\"akka://mesh@10.0.0.2:25521\"]}");
+        .endsWith(
+            "\"links\":[],\"lost\":0}],\"unresponsiveNodes\":[\"akka://mesh@10.0.0.2:25521\"]}");
   }
 
   @Test

@@ -69,7 +69,7 @@ class OverviewReportTest {
         .contains(
             "\"ranks\":{\"LOST\":1,\"PENDING\":1,\"ALIVE\":1}",
             "\"ranks\":\"0-2\",\"states\":\"■×▲\"",
-            "\"odd\":[{\"ranks\":\"0\",\"text\":\"trainer: busy for 61 s with Step at ");
+            "\"outliers\":[{\"ranks\":\"0\",\"text\":\"trainer: busy for 61 s with Step at ");
   }
 
   @Test

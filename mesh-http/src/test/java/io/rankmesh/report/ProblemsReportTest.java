@@ -38,7 +38,7 @@ class ProblemsReportTest {
                 step 7
               then 7 more ranks within 800 ms:
                 7 × exited with code 1: java.io.IOException: Broken pipe (train[0-4, 6-7])
-              restarts 3 of 3 in 5m 0s; the world is evicted at 12:00:30 unless it is LIVE before""");
+              3 of 3 restarts used in 5m 0s; the world will be evicted at 12:00:30 unless it recovers""");
   }
 
   @Test
@@ -86,7 +86,7 @@ class ProblemsReportTest {
                     Optional.empty()));
 
     assertThat(ProblemsReport.of(world, ZoneOffset.UTC).text())
-        .endsWith("restarts 1 of 3 in 5m 0s; waiting for a host: train[1]");
+        .endsWith("1 of 3 restarts used in 5m 0s; waiting for a host: train[1]");
     assertThat(ProblemsReport.of(world, ZoneOffset.UTC).jsonLine())
         .contains("\"withoutHost\":\"1\"");
   }

@@ -24,8 +24,8 @@ class ProcReportTest {
   }
 
   @Test
-  @DisplayName("SA-22: a proc that did not answer is listed with the data of the control plane")
-  void showsAProcWithoutAnswer() {
+  @DisplayName("SA-22: a proc that did not reply is listed with the data of the control plane")
+  void showsAProcWithoutReply() {
     assertThat(ProcReport.list(Inspections.SILENT).text())
         .isEqualTo(
             """
@@ -44,17 +44,17 @@ class ProcReportTest {
         .startsWith(
             "{'procs':[{'proc':'train[0]','world':'train','rank':0,'host':'hosttrain[0]',"
                 .concat("'node':'" + Scenes.NODE + "','pid':4711,'state':'READY',")
-                .concat("'health':'ALIVE','cause':null,'answered':true,'uptimeMs':123000,")
+                .concat("'health':'ALIVE','cause':null,'replied':true,'uptimeMs':123000,")
                 .concat("'liveActors':3,'failedActors':1},{'proc':'train[1]',")
                 .replace('\'', '"'))
         .endsWith(
             "'pending':[{'first':'train[2]','last':'train[2]','count':1,"
-                .concat("'doing':'waiting for a host'}],'silentHosts':[]}")
+                .concat("'activity':'waiting for a host'}],'unresponsiveHosts':[]}")
                 .replace('\'', '"'));
     assertThat(ProcReport.list(Inspections.SILENT).jsonLine())
         .contains("\"state\":null,\"health\":\"EXITED\",\"cause\":\"exited with code 3\"")
         .endsWith(
-            "\"silentHosts\":[{\"host\":\"hosttrain[0]\",\"node\":\""
+            "\"unresponsiveHosts\":[{\"host\":\"hosttrain[0]\",\"node\":\""
                 + Scenes.NODE
                 + "\",\"ranks\":\"0-2\"}]}");
   }
@@ -62,10 +62,10 @@ class ProcReportTest {
   @Test
   @DisplayName("HA-4: the reason why a rank was lost before it joined is one line, without stderr")
   void showsPendingRanksBriefly() {
-    assertThat(ProcReport.inShort(pending(1, "waiting for a host")))
+    assertThat(ProcReport.firstLine(pending(1, "waiting for a host")))
         .isEqualTo("waiting for a host");
     assertThat(
-            ProcReport.inShort(
+            ProcReport.firstLine(
                 pending(2, "lost: it exited with code 3; last lines of stderr:\n  a; b")))
         .isEqualTo("lost: it exited with code 3");
     assertThat(WorldReport.text(pending(2, "x"))).isEqualTo("train[2] to train[3]");
@@ -114,7 +114,7 @@ class ProcReportTest {
   }
 
   @Test
-  @DisplayName("SA-22: a host that did not answer is shown with the procs on its node")
+  @DisplayName("SA-22: a host that did not reply is shown with the procs on its node")
   void showsASilentHost() {
     assertThat(ProcReport.tree(Inspections.SILENT).text())
         .isEqualTo(
@@ -134,7 +134,7 @@ class ProcReportTest {
         .startsWith(
             "{'worlds':[{'name':'train','status':'UNHEALTHY','shape':'host=1,slot=3',"
                 .concat("'hosts':[{'host':'hosttrain[0]','node':'" + Scenes.NODE + "',")
-                .concat("'answered':true,'pid':4000}],'procs':[{'proc':'train[0]',")
+                .concat("'replied':true,'pid':4000}],'procs':[{'proc':'train[0]',")
                 .replace('\'', '"'))
         .contains(
             "'failedActors':1,'actors':[{'actor':'train[0].bad[0]','type':'learner',"

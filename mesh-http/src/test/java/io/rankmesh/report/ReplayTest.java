@@ -65,7 +65,7 @@ class ReplayTest {
   @Test
   @DisplayName("SY-6: the replay begins at the end, and shows the state after any event")
   void showsEachState() {
-    assertThat(firstLine()).isEqualTo("there are no worlds; 1 host, 1 without ranks");
+    assertThat(firstLine()).isEqualTo("there are no worlds; 1 host, 1 idle");
     replay.moveTo(3);
     assertThat(firstLine()).isEqualTo("train  LIVE  1 of 1 ranks alive");
     replay.moveTo(2);

@@ -25,7 +25,7 @@ final class Scenes {
   static final WorldId TRAIN = new WorldId("train");
   static final String NODE = "akka://mesh@10.0.0.1:25521";
 
-  /** Rank 1 has ended with code 3, and rank 2 has not joined. */
+  /** Rank 1 has exited with code 3, and rank 2 has not joined. */
   static final WorldSnapshot UNHEALTHY =
       new WorldSnapshot(
           TRAIN,

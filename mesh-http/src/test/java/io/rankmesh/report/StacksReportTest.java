@@ -101,11 +101,10 @@ class StacksReportTest {
         Optional.of(new WorldId("train").proc(from).actor("trainer", 0)));
   }
 
-  private static String text(List<RankActivity> activities, AskProgress... questions) {
+  private static String text(List<RankActivity> activities, AskProgress... asks) {
     WorldId world = new WorldId("train");
     return StacksReport.of(
-            StackAnalysis.merge(
-                world, List.of(new WorldStacks(world, activities, List.of(questions)))),
+            StackAnalysis.merge(world, List.of(new WorldStacks(world, activities, List.of(asks)))),
             false)
         .text();
   }
@@ -120,10 +119,10 @@ class StacksReportTest {
                 holds up train[3, 7].trainer
                 at a.B.c(B.java:12)
             1 rank   train[3].trainer: waiting for 61 s with Step
-                waits for an answer of train[7].trainer
+                waits for a reply from train[7].trainer
             """)
         .endsWith(
-            "Fetch to trainer, asked 61 s ago by train[7].trainer: 0 of 1 have answered, missing"
+            "Fetch to trainer, asked 61 s ago by train[7].trainer: 0 of 1 replied, missing"
                 + " train[12]");
   }
 
@@ -142,15 +141,15 @@ class StacksReportTest {
     assertThat(StacksReport.of(STACKS, false).text())
         .isEqualTo(
             """
-            1 rank   train[2].trainer: busy for 61 s with Step, has not answered Step, 1200 messages \
-            wait in its mailbox, holds a lock that others wait for
+            1 rank   train[2].trainer: busy for 61 s with Step, has not replied to Step, 1200 messages \
+            in its mailbox, holds a lock that others wait for
                 at java.io.In.read(In.java:1)
                 at a.B.c(B.java:2)
                 at a.B.d(B.java:3)
             1 rank   train[3]: is starting
             2 ranks  train[0-1].trainer: idle, last message Step 58 s to 61 s ago
 
-            Step to trainer, asked 61 s ago: 2 of 3 have answered, missing train[2]""");
+            Step to trainer, asked 61 s ago: 2 of 3 replied, missing train[2]""");
   }
 
   @Test

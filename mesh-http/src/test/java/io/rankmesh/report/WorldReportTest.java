@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 
 class WorldReportTest {
   @Test
-  @DisplayName("SA-8: a world is shown with the health of each rank, and the stderr of ended procs")
+  @DisplayName(
+      "SA-8: a world is shown with the health of each rank, and the stderr of exited procs")
   void showsAWorldToPeople() {
     assertThat(WorldReport.of(Scenes.UNHEALTHY).text())
         .isEqualTo(
@@ -45,7 +46,7 @@ class WorldReportTest {
                 .concat("'cause':'exited with code 3','stderr':['no license','\\u001B[31mbye'],")
                 .concat("'pid':12,'node':'" + Scenes.NODE + "','labels':{}}],")
                 .concat("'pending':[{'first':'train[2]','last':'train[2]','count':1,")
-                .concat("'doing':'waiting for a host'}],'problems':{'causes':[],'omitted':0,")
+                .concat("'activity':'waiting for a host'}],'problems':{'causes':[],'omitted':0,")
                 .concat("'restarts':null,'withoutHost':'','keptUntil':null}}")
                 .replace('\'', '"'));
   }

@@ -17,7 +17,7 @@ class StopReportTest {
 
   @Test
   @DisplayName(
-      "SA-16: a stop is reported with a row per world, and as JSON with the end of every proc")
+      "SA-16: a stop is reported with a row per world, and as JSON with the exit of every proc")
   void showsHowWorldsEnded() {
     Report report = WorldStopReport.ofWorlds(outcome(List.of(Scenes.TRAIN, OTHER), "train[1]"));
 
@@ -27,18 +27,18 @@ class StopReportTest {
             WORLD  PROCS  ACTORS STOPPED  ABORTED  TERMINATED  KILLED
             other      0               0        0           0       0
             train      1               1        1           0       1""");
-    assertThat(report.problems()).containsExactly("train[1]: no answer; it may still run");
+    assertThat(report.problems()).containsExactly("train[1]: no reply; it may still be running");
     assertThat(report.jsonLine())
         .isEqualTo(
             "{\"system\":false,\"worlds\":[\"other\",\"train\"],\"stopped\":[\"train[0]\"],"
                 + "\"actorsStopped\":[\"train[0].a[0]\"],\"actorsAborted\":[\"train[0].b[0]\"],"
-                + "\"ended\":[{\"proc\":\"train[0]\",\"step\":\"KILLED\","
-                + "\"outcome\":\"was killed by signal 9\"}],\"unanswered\":[\"train[1]\"]}");
+                + "\"exited\":[{\"proc\":\"train[0]\",\"step\":\"KILLED\","
+                + "\"outcome\":\"was killed by signal 9\"}],\"unresponsive\":[\"train[1]\"]}");
   }
 
   @Test
   @DisplayName(
-      "SA-17: the report of a shutdown confirms that all have stopped, unless one did not answer")
+      "SA-17: the report of a shutdown confirms that all have stopped, unless one did not reply")
   void showsThatEverythingEnded() {
     Report report = WorldStopReport.ofMesh(outcome(List.of(Scenes.TRAIN)));
 

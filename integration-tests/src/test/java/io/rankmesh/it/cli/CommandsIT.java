@@ -235,7 +235,7 @@ class CommandsIT {
     JsonNode first = mesh.run("ps", "--json").json().at("/procs/0");
     assertThat(first.get("proc").asText()).isEqualTo("train[0]");
     assertThat(first.get("state").asText()).isEqualTo("READY");
-    assertThat(first.get("answered").asBoolean()).isTrue();
+    assertThat(first.get("replied").asBoolean()).isTrue();
     assertThat(first.get("uptimeMs").asLong()).isPositive();
     assertThat(first.get("pid").asLong()).isEqualTo(mesh.host().pid());
 

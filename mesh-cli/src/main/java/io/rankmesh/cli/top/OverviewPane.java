@@ -163,7 +163,7 @@ final class OverviewPane {
 
   private void add(List<AttributedString> lines, WorldLines world, int details) {
     boolean isSelected = selected.equals(Optional.of(world.world().world()));
-    AttributedStyle style = world.isWell() ? AttributedStyle.DEFAULT : alarm;
+    AttributedStyle style = world.isHealthy() ? AttributedStyle.DEFAULT : alarm;
     lines.add(new AttributedString((isSelected ? "> " : "  ") + world.lines().get(0), style));
     List<String> all = world.lines().subList(1, world.lines().size());
     boolean isTruncated = details < all.size();
