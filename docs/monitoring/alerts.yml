@@ -8,10 +8,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The control plane of the mesh does not answer.
+          summary: The control plane of the mesh is not responding.
           description: >-
-            Hosts and ranks keep running for 10 minutes (mesh.host.control-plane-grace). Start `mesh system` again in this time, and
-            they continue. If its processes are running, a majority of them is not connected. Check the network between them, and
+            Hosts and ranks keep running for 10 minutes (mesh.host.control-plane-grace). Restart `mesh system` within that time to
+            keep them. If its nodes are running, they cannot form a majority. Check the network between them, and
             their logs.
 
       - alert: MeshWorldUnhealthy
@@ -21,8 +21,8 @@ groups:
         annotations:
           summary: World {{ $labels.world }} has been unhealthy for {{ $value | humanizeDuration }}.
           description: >-
-            Ranks have failed and have not returned. `mesh world show {{ $labels.world }}` starts with the rank that failed first and
-            why, and shows when the world is evicted. Mend the cause, then restart the rank with `mesh rank restart`. If its host is
+            Ranks have failed and have not recovered. `mesh world show {{ $labels.world }}` starts with the rank that failed first and
+            why, and shows when the world will be evicted. Fix the cause, then restart the rank with `mesh rank restart`. If its host is
             the cause, use `mesh rank move`.
 
       - alert: MeshRanksRestartOften
@@ -32,9 +32,9 @@ groups:
         annotations:
           summary: Ranks of world {{ $labels.world }} were restarted {{ $value | humanize }} times within 15 minutes.
           description: >-
-            The world repairs itself, but the cause remains, and restarts are limited. `mesh world show {{ $labels.world }}` shows from
-            which failure it has recovered. If the same rank fails on every host, the cause is in its program or data. If all ranks of
-            one host fail, empty the host with `mesh host drain`.
+            The world recovers, but the cause persists, and restarts are limited. `mesh world show {{ $labels.world }}` shows the
+            failure that it recovered from. If the same rank fails on every host, the cause is in its program or data. If all ranks of
+            one host fail, drain it with `mesh host drain`.
 
       - alert: MeshRanksPending
         expr: max by (world) (mesh_world_ranks{state="PENDING"}) > 0
@@ -42,7 +42,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} ranks of world {{ $labels.world }} have not started for 10 minutes."
+          summary: "{{ $value }} ranks of world {{ $labels.world }} have been pending for 10 minutes."
           description: >-
             `mesh world show {{ $labels.world }}` shows what they are waiting for. If they are waiting for a host, start another `mesh host`,
             or stop a world that is not needed. If they are starting, read their output with `mesh logs {{ $labels.world }}`.
@@ -53,8 +53,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} hosts or ranks of the mesh do not answer."
+          summary: "{{ $value }} hosts or procs of the mesh are unresponsive."
           description: >-
-            They are running but don't answer requests. `mesh links` names them. Check whether their machines are overloaded or out of
-            memory. If a rank has a processor but does not answer, `mesh stacks` shows what it is doing. Restart it with
+            They are running but do not reply to requests. `mesh links` lists them. Check whether their machines are overloaded or out of
+            memory. If a rank gets CPU time but does not reply, `mesh stacks` shows what it is doing. Restart it with
             `mesh rank restart`.

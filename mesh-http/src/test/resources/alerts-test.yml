@@ -1,4 +1,4 @@
-# For `promtool test rules`. A world loses a rank, another starts too slowly, and the control plane ends. A second node
+# For `promtool test rules`. A world loses a rank, another starts too slowly, and the control plane stops. A second node
 # reports the same, which causes no second alert.
 rule_files: [../../../../docs/monitoring/alerts.yml]
 evaluation_interval: 1m

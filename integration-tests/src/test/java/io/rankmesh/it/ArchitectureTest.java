@@ -68,7 +68,7 @@ class ArchitectureTest {
             ROOT + "internal.downing.."
           },
           "http",
-          packages("http..", "report.."),
+          packages("http..", "metrics..", "report..", "internal.feed.."),
           "cli",
           packages("cli.."),
           "examples",
@@ -151,11 +151,28 @@ class ArchitectureTest {
             "io.rankmesh.cli..",
             "io.rankmesh.examples..",
             "io.rankmesh.http..",
+            "io.rankmesh.metrics..",
+            "io.rankmesh.internal.feed..",
             "io.rankmesh.report..")
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("io.rankmesh.internal..", "io.rankmesh.protocol..")
-                .and(not(resideInAPackage("io.rankmesh.protocol.settings"))))
+                .and(
+                    not(
+                        resideInAnyPackage(
+                            "io.rankmesh.protocol.settings", "io.rankmesh.internal.feed"))))
+        .check(MAIN);
+  }
+
+  @Test
+  void keepsHttpOutOfReportsAndMetrics() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "io.rankmesh.report..", "io.rankmesh.metrics..", "io.rankmesh.internal.feed..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.rankmesh.http..", "akka.http..")
         .check(MAIN);
   }
 

@@ -8,23 +8,27 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The latest events, which each reader reads at its own pace. The oldest events are discarded when
- * the total size exceeds a limit. Thread-safe.
+ * The latest events, which each reader consumes at its own pace and can resume after a reconnect.
+ * The oldest events are discarded when the total size exceeds a limit. Thread-safe.
  */
 final class EventBuffer {
   /**
    * An event.
    *
-   * @param position number of the event, starting at 1
+   * @param position sequence number of the event, starting at 1
    * @param world name of its world
    */
   record Entry(long position, String world, String json) {}
 
   private final int maxSize;
   private final Deque<Entry> entries = new ArrayDeque<>();
+  private final Set<CompletableFuture<Void>> waiting = ConcurrentHashMap.newKeySet();
   private long size;
   private long last;
 
@@ -42,15 +46,19 @@ final class EventBuffer {
     while (size > maxSize) {
       size -= entries.remove().json().length();
     }
-    notifyAll();
+    wakeReaders();
   }
 
-  /** Disconnects all readers, because events were lost. */
+  /** Records a gap in the events, which invalidates the positions of all readers. */
   synchronized void clear() {
     entries.clear();
     size = 0;
     last++;
-    notifyAll();
+    wakeReaders();
+  }
+
+  private void wakeReaders() {
+    List.copyOf(waiting).forEach(reader -> reader.complete(null));
   }
 
   /** Returns the position of the latest event. */
@@ -58,24 +66,32 @@ final class EventBuffer {
     return last;
   }
 
-  /** Returns whether a reader that has read up to this position has missed no event. */
+  /** Returns whether the buffer contains every event after this position. */
   synchronized boolean isComplete(long position) {
     return position <= last && position >= last - entries.size();
   }
 
   /**
-   * Returns the events after a position. Waits for the first one.
+   * Returns the events after a position, as soon as there is one.
    *
-   * @return no events if none occurs in time; empty if events after this position were discarded
+   * @return an empty list after the timeout; nothing if events after this position were discarded
    */
-  synchronized Optional<List<Entry>> after(long position, Duration timeout)
-      throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
-    for (long left = timeout.toNanos();
-        position == last && left > 0;
-        left = end - System.nanoTime()) {
-      TimeUnit.NANOSECONDS.timedWait(this, left);
+  synchronized CompletableFuture<Optional<List<Entry>>> after(long position, Duration timeout) {
+    if (position != last) {
+      return CompletableFuture.completedFuture(read(position));
     }
+    CompletableFuture<Void> reader = new CompletableFuture<>();
+    waiting.add(reader);
+    return reader
+        .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApply(
+            woken -> {
+              waiting.remove(reader);
+              return read(position);
+            });
+  }
+
+  private synchronized Optional<List<Entry>> read(long position) {
     if (!isComplete(position)) {
       return Optional.empty();
     }

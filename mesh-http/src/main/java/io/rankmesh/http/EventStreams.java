@@ -1,113 +1,177 @@
 package io.rankmesh.http;
 
-import com.sun.net.httpserver.HttpExchange;
-import io.rankmesh.report.Report;
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import static akka.http.javadsl.server.Directives.completeOK;
+import static akka.http.javadsl.server.Directives.extractMaterializer;
+import static akka.http.javadsl.server.Directives.onSuccess;
+import static akka.http.javadsl.server.Directives.optionalHeaderValueByName;
+
+import akka.NotUsed;
+import akka.http.javadsl.marshalling.sse.EventStreamMarshalling;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.sse.ServerSentEvent;
+import akka.http.javadsl.server.Route;
+import akka.japi.Pair;
+import akka.stream.KillSwitches;
+import akka.stream.Materializer;
+import akka.stream.SharedKillSwitch;
+import akka.stream.javadsl.Source;
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.http.EventBuffer.Entry;
+import io.rankmesh.internal.feed.EventFeed;
+import io.rankmesh.internal.feed.SharedRequest;
+import io.rankmesh.report.EventReport;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
-/**
- * Writes Server-Sent Events. A stream keeps the thread of its request, because the server of the
- * JDK blocks while it writes, and only forgets a broken connection if the handler fails. The limit
- * for streams leaves threads for other requests.
- */
-final class EventStreams {
-  private static final String TOO_SLOW =
-      "events: some were discarded before this reader received them; connect again for the current"
-          + " state, read faster, or raise mesh.http.event-buffer";
+/** Serves the events of all worlds as Server-Sent Events, from one subscription. Thread-safe. */
+final class EventStreams implements AutoCloseable {
+  private static final OptionalInt RETRY_MILLIS = OptionalInt.of(1000);
+  private static final ServerSentEvent DROPPED =
+      ServerSentEvent.create(
+          new HttpProblem(
+                  StatusCodes.SERVICE_UNAVAILABLE,
+                  "events: some were discarded before this client received them; reconnect for the"
+                      + " current state, read faster, or raise mesh.http.event-buffer")
+              .json(),
+          "dropped");
 
-  private final EventBuffer events;
-  private final Duration heartbeat;
-  private final Duration timeout;
-  private final TimeLimits limits;
-  private final int maxStreams;
-  private final Semaphore free;
+  /** The state of the worlds, which includes all events up to a position. */
+  private record State(long position, SystemSnapshot snapshot) {}
 
-  /** Names this run of the server, because positions of another run have no meaning. */
+  private final Mesh mesh;
+  private final HttpSettings settings;
+  private final EventBuffer buffer;
+  private final EventFeed feed;
+  private final SharedRequest<State> state = new SharedRequest<>(this::request, System::nanoTime);
+  private final Semaphore permits;
+  private final SharedKillSwitch closing = KillSwitches.shared("mesh-events");
+
+  /** Prefixes event IDs, because positions from an earlier run of the server are meaningless. */
   private final String run = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
 
-  EventStreams(EventBuffer events, HttpSettings settings, TimeLimits limits) {
-    this.events = events;
-    this.heartbeat = settings.heartbeat();
-    this.timeout = settings.responseTimeout();
-    this.limits = limits;
-    this.maxStreams = settings.maxEventStreams();
-    this.free = new Semaphore(maxStreams);
+  EventStreams(Mesh mesh, HttpSettings settings) {
+    this.mesh = mesh;
+    this.settings = settings;
+    this.permits = new Semaphore(settings.maxEventStreams());
+    this.buffer = new EventBuffer(settings.eventBuffer());
+    this.feed = new EventFeed(mesh, this::onEvent);
   }
 
-  /** Returns the position of an event ID if this stream can continue there. */
-  Optional<Long> position(String eventId) {
+  private void onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.Change change) {
+      buffer.add(change.world().name(), json(event));
+    } else if (event instanceof WorldEvent.Current current && current.snapshot().last()) {
+      buffer.clear();
+    }
+  }
+
+  private CompletableFuture<State> request() {
+    return feed.whenSubscribed()
+        .thenCompose(
+            subscribed -> {
+              long position = buffer.last();
+              return mesh.snapshot(SnapshotFilter.all())
+                  .thenApply(snapshot -> new State(position, snapshot));
+            });
+  }
+
+  /** Resumes after {@code Last-Event-ID} if possible, or else starts with the current state. */
+  Route route(Parameters query) {
+    Predicate<String> isWanted = world -> query.text("world").map(world::equals).orElse(true);
+    return optionalHeaderValueByName(
+        "Last-Event-ID",
+        id ->
+            id.flatMap(this::position)
+                .map(position -> stream(eventsAfter(position, isWanted)))
+                .orElseGet(() -> onSuccess(state.get(), now -> stream(startingAt(now, isWanted)))));
+  }
+
+  private Optional<Long> position(String eventId) {
     String[] parts = eventId.split("-", -1);
     return parts.length == 2 && parts[0].equals(run) && parts[1].matches("\\d{1,18}")
-        ? Optional.of(Long.valueOf(parts[1])).filter(events::isComplete)
+        ? Optional.of(Long.valueOf(parts[1])).filter(buffer::isComplete)
         : Optional.empty();
   }
 
+  private Source<ServerSentEvent, NotUsed> startingAt(State now, Predicate<String> isWanted) {
+    SystemSnapshot all = now.snapshot();
+    List<WorldSnapshot> worlds =
+        all.worlds().stream().filter(world -> isWanted.test(world.world().name())).toList();
+    WorldEvent current =
+        new WorldEvent.Current(
+            new SystemSnapshot(worlds, all.idleHosts(), all.executionId(), all.epoch(), true));
+    return Source.single(event(now.position(), json(current), RETRY_MILLIS))
+        .concat(eventsAfter(now.position(), isWanted));
+  }
+
+  /** Completes with {@link #DROPPED} when the client has missed an event. */
+  private Source<ServerSentEvent, NotUsed> eventsAfter(long start, Predicate<String> isWanted) {
+    return Source.unfoldAsync(start, this::nextBatch)
+        .mapConcat(batch -> batch)
+        .filter(entry -> isWanted.test(entry.world()))
+        .map(entry -> event(entry.position(), entry.json(), OptionalInt.empty()))
+        .concat(Source.single(DROPPED));
+  }
+
+  private CompletableFuture<Optional<Pair<Long, List<Entry>>>> nextBatch(long position) {
+    return buffer
+        .after(position, settings.heartbeat())
+        .thenApply(next -> next.map(batch -> Pair.create(position + batch.size(), batch)));
+  }
+
+  private Route stream(Source<ServerSentEvent, NotUsed> events) {
+    return extractMaterializer(
+        materializer ->
+            permits.tryAcquire()
+                ? completeOK(start(events, materializer), EventStreamMarshalling.toEventStream())
+                : tooManyStreams());
+  }
+
   /**
-   * Answers a request with a stream. Blocks until the stream ends.
-   *
-   * @throws HttpProblem if there are too many streams
-   * @throws IOException if the connection is closed, or the reader does not read
+   * Runs a stream that holds a permit. It is materialized at once, so that the subscription timeout
+   * releases the permit if the response is never sent.
    */
-  void write(HttpExchange exchange, Response.Events request) throws IOException {
-    if (!free.tryAcquire()) {
-      throw new HttpProblem(
-          HttpProblem.SERVICE_UNAVAILABLE,
-          "events: this server already has "
-              + maxStreams
-              + " streams; close others, or raise mesh.http.max-event-streams");
-    }
-    try {
-      exchange.getResponseHeaders().putAll(Page.headers("text/event-stream"));
-      exchange.sendResponseHeaders(200, 0);
-      OutputStream out = exchange.getResponseBody();
-      send(out, "retry: 1000\n\n");
-      if (request.state().isPresent()) {
-        send(out, event(request.position(), request.state().get()));
-      }
-      long position = request.position();
-      Optional<List<EventBuffer.Entry>> next = events.after(position, heartbeat);
-      while (next.isPresent()) {
-        position += next.get().size();
-        send(out, text(next.get(), request.world()));
-        next = events.after(position, heartbeat);
-      }
-      HttpProblem slow = new HttpProblem(HttpProblem.SERVICE_UNAVAILABLE, TOO_SLOW);
-      send(out, "event: dropped\ndata: " + new Report(TOO_SLOW, slow.json()).jsonLine() + "\n\n");
-      exchange.close();
-    } catch (InterruptedException e) {
-      throw new InterruptedIOException("the server is closed");
-    } finally {
-      free.release();
-    }
+  private Source<ServerSentEvent, NotUsed> start(
+      Source<ServerSentEvent, NotUsed> events, Materializer materializer) {
+    return events
+        .keepAlive(settings.heartbeat(), ServerSentEvent::heartbeat)
+        .via(closing.flow())
+        .watchTermination((none, done) -> done.whenComplete((ok, failure) -> permits.release()))
+        .preMaterialize(materializer)
+        .second();
   }
 
-  private String text(List<EventBuffer.Entry> entries, Optional<String> world) {
-    String text =
-        entries.stream()
-            .filter(entry -> world.map(entry.world()::equals).orElse(true))
-            .map(entry -> event(entry.position(), entry.json()))
-            .collect(Collectors.joining());
-    return text.isEmpty() ? ": heartbeat\n\n" : text;
+  private Route tooManyStreams() {
+    String detail =
+        "events: this server already has %s streams; close others, or raise"
+            + " mesh.http.max-event-streams";
+    return new HttpProblem(
+            StatusCodes.SERVICE_UNAVAILABLE, detail.formatted(settings.maxEventStreams()))
+        .route();
   }
 
-  private String event(long position, String json) {
-    return "id: " + run + "-" + position + "\ndata: " + json + "\n\n";
+  private ServerSentEvent event(long position, String json, OptionalInt retry) {
+    return ServerSentEvent.create(json, Optional.empty(), Optional.of(run + "-" + position), retry);
   }
 
-  private void send(OutputStream out, String text) throws IOException {
-    limits.start(timeout);
-    try {
-      out.write(text.getBytes(StandardCharsets.UTF_8));
-      out.flush();
-    } finally {
-      limits.end();
-    }
+  private static String json(WorldEvent event) {
+    return EventReport.of(event, Instant.now().atZone(ZoneOffset.UTC)).jsonLine();
+  }
+
+  /** Completes all streams. */
+  @Override
+  public void close() {
+    closing.shutdown();
+    feed.close();
   }
 }

@@ -1,68 +1,115 @@
 package io.rankmesh.http;
 
+import static akka.http.javadsl.server.Directives.complete;
+
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.HttpMethod;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.MediaTypes;
+import akka.http.javadsl.model.StatusCode;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.headers.Allow;
+import akka.http.javadsl.server.ExceptionHandler;
+import akka.http.javadsl.server.MethodRejection;
+import akka.http.javadsl.server.RejectionHandler;
+import akka.http.javadsl.server.Route;
+import akka.http.scaladsl.model.EntityStreamSizeException;
+import akka.http.scaladsl.model.IllegalRequestException;
+import io.rankmesh.MeshException;
 import io.rankmesh.report.Json;
-import java.util.Map;
+import io.rankmesh.report.Report;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * The reason why a request is not answered as intended, sent as {@code application/problem+json}
- * (RFC 9457). The message starts with what is wrong and ends with what to do.
- */
+/** An error response (RFC 9457). The message states what is wrong, then what to do. */
 final class HttpProblem extends RuntimeException {
-  static final int BAD_REQUEST = 400;
-  static final int UNAUTHORIZED = 401;
-  static final int FORBIDDEN = 403;
-  static final int NOT_FOUND = 404;
-  static final int METHOD_NOT_ALLOWED = 405;
-  static final int CONFLICT = 409;
-  static final int CONTENT_TOO_LARGE = 413;
-  static final int UNSUPPORTED_MEDIA_TYPE = 415;
-  static final int MISDIRECTED_REQUEST = 421;
-  static final int INTERNAL_SERVER_ERROR = 500;
-  static final int SERVICE_UNAVAILABLE = 503;
-  static final int GATEWAY_TIMEOUT = 504;
+  private static final Logger LOG = LoggerFactory.getLogger(HttpProblem.class);
+  private static final ContentType PROBLEM_JSON =
+      MediaTypes.applicationBinary("problem+json", true).toContentType();
 
-  private static final Map<Integer, String> TITLES =
-      Map.ofEntries(
-          Map.entry(BAD_REQUEST, "Bad Request"),
-          Map.entry(UNAUTHORIZED, "Unauthorized"),
-          Map.entry(FORBIDDEN, "Forbidden"),
-          Map.entry(NOT_FOUND, "Not Found"),
-          Map.entry(METHOD_NOT_ALLOWED, "Method Not Allowed"),
-          Map.entry(CONFLICT, "Conflict"),
-          Map.entry(CONTENT_TOO_LARGE, "Content Too Large"),
-          Map.entry(UNSUPPORTED_MEDIA_TYPE, "Unsupported Media Type"),
-          Map.entry(MISDIRECTED_REQUEST, "Misdirected Request"),
-          Map.entry(INTERNAL_SERVER_ERROR, "Internal Server Error"),
-          Map.entry(SERVICE_UNAVAILABLE, "Service Unavailable"),
-          Map.entry(GATEWAY_TIMEOUT, "Gateway Timeout"));
+  static final HttpProblem NO_SUCH_PATH =
+      notFound("path: does not exist; api/v1/openapi.json lists the paths");
 
-  private final int status;
-  private final Map<String, String> headers;
+  /** Responds to every exception with a problem. */
+  static final ExceptionHandler EXCEPTIONS =
+      ExceptionHandler.newBuilder()
+          .match(HttpProblem.class, HttpProblem::route)
+          .match(MeshException.class, e -> route(StatusCodes.SERVICE_UNAVAILABLE, e))
+          .match(IllegalArgumentException.class, e -> route(StatusCodes.BAD_REQUEST, e))
+          .match(IllegalStateException.class, e -> route(StatusCodes.BAD_REQUEST, e))
+          .match(IllegalRequestException.class, e -> route(e.status(), e))
+          .match(EntityStreamSizeException.class, HttpProblem::tooLarge)
+          .matchAny(HttpProblem::internalError)
+          .build();
 
-  HttpProblem(int status, String detail) {
-    this(status, detail, Map.of());
-  }
+  /** Responds to an unknown path or method with a problem. */
+  static final RejectionHandler REJECTIONS =
+      RejectionHandler.newBuilder()
+          .handleAll(MethodRejection.class, HttpProblem::methodNotAllowed)
+          .handleNotFound(NO_SUCH_PATH.route())
+          .build()
+          .withFallback(RejectionHandler.defaultHandler());
 
-  /** Creates a problem whose status requires headers. */
-  HttpProblem(int status, String detail, Map<String, String> headers) {
-    super(detail);
+  private final StatusCode status;
+
+  HttpProblem(StatusCode status, String detail) {
+    super(detail, null, false, false);
     this.status = status;
-    this.headers = headers;
   }
 
-  int status() {
-    return status;
+  static HttpProblem badRequest(String detail) {
+    return new HttpProblem(StatusCodes.BAD_REQUEST, detail);
   }
 
-  Map<String, String> headers() {
-    return headers;
+  static HttpProblem notFound(String detail) {
+    return new HttpProblem(StatusCodes.NOT_FOUND, detail);
   }
 
-  Json json() {
-    return new Json()
-        .with("type", "about:blank")
-        .with("title", TITLES.get(status))
-        .with("status", status)
-        .with("detail", getMessage());
+  private static Route route(StatusCode status, Exception cause) {
+    return new HttpProblem(status, cause.getMessage()).route();
+  }
+
+  private static Route tooLarge(EntityStreamSizeException e) {
+    String detail = "body: larger than " + e.limit() + " bytes; see mesh.http.max-body";
+    return new HttpProblem(StatusCodes.CONTENT_TOO_LARGE, detail).route();
+  }
+
+  private static Route internalError(Throwable cause) {
+    LOG.error("HTTP request failed unexpectedly", cause);
+    String detail = "server: " + cause + "; see the log of this node";
+    return new HttpProblem(StatusCodes.INTERNAL_SERVER_ERROR, detail).route();
+  }
+
+  private static Route methodNotAllowed(List<MethodRejection> rejections) {
+    HttpMethod[] allowed =
+        rejections.stream().map(MethodRejection::supported).distinct().toArray(HttpMethod[]::new);
+    String detail = "method: not allowed for this path; see api/v1/openapi.json";
+    return complete(
+        new HttpProblem(StatusCodes.METHOD_NOT_ALLOWED, detail)
+            .response()
+            .addHeader(Allow.create(allowed)));
+  }
+
+  /** Returns a route that responds with this problem. */
+  Route route() {
+    return complete(response());
+  }
+
+  HttpResponse response() {
+    return HttpResponse.create()
+        .withStatus(status)
+        .withEntity(PROBLEM_JSON, (json() + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  String json() {
+    Json json =
+        new Json()
+            .with("type", "about:blank")
+            .with("title", status.reason())
+            .with("status", status.intValue())
+            .with("detail", getMessage());
+    return new Report(getMessage(), json).jsonLine();
   }
 }

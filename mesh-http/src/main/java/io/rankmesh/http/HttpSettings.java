@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 /**
  * The settings under {@code mesh.http}.
  *
- * @param address resolved address to listen on
+ * @param address resolved address to listen on; empty if off
  * @param tokenFile empty for a new token in a temporary file
  * @param hosts accepted host names in lower case
  */
 record HttpSettings(
-    InetSocketAddress address,
+    Optional<InetSocketAddress> address,
     Optional<Path> tokenFile,
     Set<String> hosts,
     Duration requestTimeout,
@@ -31,11 +31,11 @@ record HttpSettings(
     int maxEventStreams,
     int eventBuffer,
     Duration heartbeat,
-    Duration readyTimeout,
-    Duration metricsTimeout) {
+    Duration readyTimeout) {
   private static final String PATH = "mesh.http";
+  private static final String OFF = "off";
   private static final int MAX_CONNECTIONS = 10_000;
-  private static final long LARGEST = 1 << 30;
+  private static final long MAX_BYTES = 1 << 30;
   private static final Pattern ADDRESS = Pattern.compile("(?:(.+):)?(\\d{1,5})");
 
   /**
@@ -45,32 +45,48 @@ record HttpSettings(
    */
   static HttpSettings from(Config config) {
     Settings settings = Settings.at(config, PATH);
-    String where = settings.text("address");
-    Matcher parts = ADDRESS.matcher(where);
-    if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
-      throw invalid("address", "must be a port, such as 8080, or HOST:PORT, was " + where);
-    }
-    String host = Optional.ofNullable(parts.group(1)).orElse("127.0.0.1");
-    InetSocketAddress address = new InetSocketAddress(host, Integer.parseInt(parts.group(2)));
-    if (address.isUnresolved()) {
-      throw invalid("address", "this machine can't resolve the host name " + host);
-    }
+    Optional<String> where =
+        Optional.of(settings.text("address")).filter(text -> !text.equals(OFF));
+    Optional<InetSocketAddress> address = where.map(HttpSettings::address);
     int maxConnections = settings.integer("max-connections", 2, MAX_CONNECTIONS);
     return new HttpSettings(
         address,
         Optional.of(settings.text("token-file")).filter(file -> !file.isEmpty()).map(Path::of),
-        Stream.concat(settings.texts("hosts").stream(), Stream.of(host))
+        Stream.concat(
+                settings.texts("hosts").stream(),
+                address.map(InetSocketAddress::getHostString).stream())
             .map(name -> name.toLowerCase(Locale.ROOT))
             .collect(Collectors.toUnmodifiableSet()),
         settings.positiveDuration("request-timeout"),
         settings.positiveDuration("response-timeout"),
         maxConnections,
-        (int) settings.bytes("max-body", 1, LARGEST),
+        (int) settings.bytes("max-body", 1, MAX_BYTES),
         settings.integer("max-event-streams", 1, maxConnections - 1),
-        (int) settings.bytes("event-buffer", 1, LARGEST),
+        (int) settings.bytes("event-buffer", 1, MAX_BYTES),
         settings.positiveDuration("heartbeat"),
-        settings.positiveDuration("ready-timeout"),
-        settings.positiveDuration("metrics-timeout"));
+        settings.positiveDuration("ready-timeout"));
+  }
+
+  private static InetSocketAddress address(String text) {
+    Matcher parts = ADDRESS.matcher(text);
+    if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
+      throw invalidAddress(text);
+    }
+    String host = Optional.ofNullable(parts.group(1)).orElse("127.0.0.1");
+    InetSocketAddress address = new InetSocketAddress(host, Integer.parseInt(parts.group(2)));
+    if (address.isUnresolved()) {
+      throw invalid("address", "cannot resolve the host name " + host);
+    }
+    return address;
+  }
+
+  /** Returns the address, or throws {@link IllegalArgumentException} if it is off. */
+  InetSocketAddress requireAddress() {
+    return address.orElseThrow(() -> invalidAddress(OFF));
+  }
+
+  private static IllegalArgumentException invalidAddress(String text) {
+    return invalid("address", "must be a port, such as 8080, or HOST:PORT, was " + text);
   }
 
   static IllegalArgumentException invalid(String key, String why) {

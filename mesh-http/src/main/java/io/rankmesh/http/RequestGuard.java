@@ -1,120 +1,140 @@
 package io.rankmesh.http;
 
-import com.sun.net.httpserver.Headers;
+import static akka.http.javadsl.server.Directives.complete;
+import static akka.http.javadsl.server.Directives.extractUri;
+import static akka.http.javadsl.server.Directives.optionalHeaderValueByName;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import akka.http.javadsl.model.Host;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.Uri;
+import akka.http.javadsl.model.headers.CacheControl;
+import akka.http.javadsl.model.headers.CacheDirectives;
+import akka.http.javadsl.model.headers.HttpChallenge;
+import akka.http.javadsl.model.headers.RawHeader;
+import akka.http.javadsl.model.headers.WWWAuthenticate;
+import akka.http.javadsl.server.Route;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * Decides which requests are served.
+ * Directives that admit or refuse requests.
  *
- * <p>A web page can make the browser of an operator send requests to addresses that only the
- * operator reaches. The name in {@code Host} reveals a page that has bound its own name to this
- * address (DNS rebinding), and {@code Origin} a page of another server. Requests that change
- * something need a type and a header that such a page can't send unasked.
- *
- * @param token required on loopback too, because all users of the machine can connect to it
- * @param hosts accepted names in lower case, besides those of the loopback address
+ * <p>A malicious web page can make an operator's browser send requests to addresses that only the
+ * operator can reach. {@code Host} exposes a page that has pointed its own name at this server (DNS
+ * rebinding), and {@code Origin} exposes a cross-origin request.
  */
-record RequestGuard(String token, Set<String> hosts) {
+final class RequestGuard {
+  /** Browsers must not cache a response, frame the page, or load anything from other servers. */
+  static final List<HttpHeader> RESPONSE_HEADERS =
+      List.of(
+          CacheControl.create(CacheDirectives.NO_STORE),
+          RawHeader.create("X-Content-Type-Options", "nosniff"),
+          RawHeader.create("Referrer-Policy", "no-referrer"),
+          RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
+          RawHeader.create(
+              "Content-Security-Policy",
+              "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+                  + " connect-src 'self'; base-uri 'none'; form-action 'none';"
+                  + " frame-ancestors 'none'"));
+
   private static final String BEARER = "Bearer ";
 
-  /** What a request does. */
-  enum Access {
-    /** A health check, or a static file of the page, which a browser needs to log in. */
-    OPEN,
-    /** Reads data of the mesh. */
-    READ,
-    /** Changes the mesh. */
-    CHANGE
+  private final byte[] token;
+  private final Set<String> hosts;
+
+  /**
+   * @param token required on loopback too, because every user of the machine can connect there
+   * @param hosts accepted host names in lower case, besides the addresses of this machine
+   */
+  RequestGuard(String token, Set<String> hosts) {
+    this.token = token.getBytes(UTF_8);
+    this.hosts = hosts;
+  }
+
+  /** Refuses requests for another host, and requests from a page of another origin. */
+  Route sameOrigin(Supplier<Route> inner) {
+    return extractUri(uri -> isOwn(uri.getHost()) ? checkOrigin(uri, inner) : misdirected(uri));
+  }
+
+  private boolean isOwn(Host host) {
+    String name = host.toString().toLowerCase(Locale.ROOT);
+    return name.equals("localhost")
+        || hosts.contains(name)
+        || (host.isIPv4() || host.isIPv6()) && isLocal(host.getInetAddresses().iterator().next());
+  }
+
+  private static boolean isLocal(InetAddress address) {
+    try {
+      return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException unknown) {
+      return false;
+    }
+  }
+
+  private static Route misdirected(Uri uri) {
+    String detail = "host %s: not a name of this server; add it to mesh.http.hosts";
+    return new HttpProblem(StatusCodes.MISDIRECTED_REQUEST, detail.formatted(uri.getHost()))
+        .route();
+  }
+
+  private static Route checkOrigin(Uri uri, Supplier<Route> inner) {
+    return optionalHeaderValueByName(
+        "Origin",
+        origin ->
+            origin
+                .filter(given -> !isSameOrigin(given, uri))
+                .map(RequestGuard::forbidden)
+                .orElseGet(inner));
+  }
+
+  /** Accepts both schemes, because a proxy may terminate TLS. */
+  private static boolean isSameOrigin(String origin, Uri uri) {
+    int port = uri.asScala().authority().port(); // 0 for the default port
+    String authority = uri.getHost() + (port == 0 ? "" : ":" + port);
+    return origin.equalsIgnoreCase("http://" + authority)
+        || origin.equalsIgnoreCase("https://" + authority);
+  }
+
+  private static Route forbidden(String origin) {
+    String detail =
+        "origin %s: cross-origin requests are not allowed; send the request from a program, or"
+            + " from a page of this server";
+    return new HttpProblem(StatusCodes.FORBIDDEN, detail.formatted(origin)).route();
   }
 
   /**
-   * Checks a request.
-   *
-   * @param local address at which the request arrived
-   * @throws HttpProblem if the request is refused
+   * Refuses requests without the bearer token. Unlike {@code authenticateOAuth2}, this does not
+   * accept the token in the query, where it would end up in access logs.
    */
-  void check(Access access, Headers request, InetAddress local) {
-    String host = only("Host", request);
-    if (!isOwnName(host, local)) {
-      throw new HttpProblem(
-          HttpProblem.MISDIRECTED_REQUEST,
-          "host " + host + ": is no name of this server; add it to mesh.http.hosts");
-    }
-    if (request.containsKey("Origin") && !isSameOrigin(only("Origin", request), host)) {
-      throw new HttpProblem(
-          HttpProblem.FORBIDDEN,
-          "origin "
-              + only("Origin", request)
-              + ": pages of other servers have no access; send the request from a program, or from"
-              + " a page of this server");
-    }
-    if (access != Access.OPEN) {
-      checkToken(request);
-    }
-    if (access == Access.CHANGE) {
-      checkType(request);
-    }
+  Route authenticated(Supplier<Route> inner) {
+    return optionalHeaderValueByName(
+        "Authorization",
+        header ->
+            header.filter(this::hasToken).isPresent()
+                ? inner.get()
+                : unauthorized(header.isPresent() ? "invalid" : "missing"));
   }
 
-  private static String only(String name, Headers request) {
-    List<String> values = request.getOrDefault(name, List.of());
-    if (values.size() != 1) {
-      throw new HttpProblem(
-          HttpProblem.BAD_REQUEST, "header " + name + ": must occur once, was " + values);
-    }
-    return values.get(0);
+  private boolean hasToken(String header) {
+    return header.regionMatches(true, 0, BEARER, 0, BEARER.length())
+        && MessageDigest.isEqual( // in constant time
+            header.substring(BEARER.length()).strip().getBytes(UTF_8), token);
   }
 
-  private boolean isOwnName(String host, InetAddress local) {
-    String name = host.replaceFirst(":\\d*$", "").toLowerCase(Locale.ROOT);
-    if (name.equals("localhost") || hosts.contains(name)) {
-      return true;
-    }
-    if (!name.matches("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]")) {
-      return false;
-    }
-    try {
-      InetAddress address = InetAddress.getByName(name); // never a name, so nothing is resolved
-      return address.isLoopbackAddress() || address.equals(local);
-    } catch (UnknownHostException malformed) {
-      return false;
-    }
-  }
-
-  private static boolean isSameOrigin(String origin, String host) {
-    return origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host);
-  }
-
-  private static void checkType(Headers request) {
-    String type = Optional.ofNullable(request.getFirst("Content-Type")).orElse("none");
-    if (!type.toLowerCase(Locale.ROOT).matches("application/json\\s*(;.*)?")) {
-      throw new HttpProblem(
-          HttpProblem.UNSUPPORTED_MEDIA_TYPE,
-          "content type " + type + ": send `Content-Type: application/json`, also without a body");
-    }
-  }
-
-  private void checkToken(Headers request) {
-    String given = Optional.ofNullable(request.getFirst("Authorization")).orElse("");
-    boolean isValid =
-        given.regionMatches(true, 0, BEARER, 0, BEARER.length())
-            && MessageDigest.isEqual( // takes the same time for every wrong token
-                given.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8),
-                token.getBytes(StandardCharsets.UTF_8));
-    if (!isValid) {
-      throw new HttpProblem(
-          HttpProblem.UNAUTHORIZED,
-          (given.isEmpty() ? "token: is missing" : "token: is not that of this server")
-              + "; send `Authorization: Bearer TOKEN` with the content of its token file",
-          Map.of("WWW-Authenticate", "Bearer"));
-    }
+  private static Route unauthorized(String problem) {
+    String detail =
+        "token: %s; send `Authorization: Bearer TOKEN` with the contents of the token file";
+    return complete(
+        new HttpProblem(StatusCodes.UNAUTHORIZED, detail.formatted(problem))
+            .response()
+            .addHeader(WWWAuthenticate.create(HttpChallenge.createOAuth2("mesh"))));
   }
 }

@@ -15,13 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The token of a server, in a file that other users can't read.
+ * The token of a server, in a file that other users cannot read.
  *
- * <p>By default, a token is valid for one run of one server. An open page keeps sending it after
- * the server has stopped, when another user may listen on the port.
+ * <p>By default, a token is valid for one run of one server, because an open page keeps sending it
+ * after the server has stopped, and another user may then listen on the port.
  */
 final class TokenFile implements AutoCloseable {
-  private static final int SHORTEST_TOKEN = 16;
+  private static final int MIN_LENGTH = 16;
+  private static final String BEARER_TOKEN = "[A-Za-z0-9._~+/-]+=*"; // RFC 6750
   private static final int RANDOM_BYTES = 32;
 
   private final Path path;
@@ -32,13 +33,13 @@ final class TokenFile implements AutoCloseable {
     this.path = path;
     this.isTemporary = isTemporary;
     this.token = Files.readString(path).strip();
-    if (token.length() < SHORTEST_TOKEN || !token.matches("[\\x21-\\x7e]+")) {
+    if (token.length() < MIN_LENGTH || !token.matches(BEARER_TOKEN)) {
       throw invalid(
-          "%s must contain one word with at least %s characters; delete it to get a random token"
-              .formatted(path, SHORTEST_TOKEN));
+          "%s must contain at least %s hex or Base64 characters on one line; delete it to get a random token"
+              .formatted(path, MIN_LENGTH));
     }
     if (isOpenToOthers(path.toRealPath())) {
-      throw invalid("all users have access to " + path + "; run `chmod o-rw " + path + "`");
+      throw invalid(path + " is accessible to all users; run `chmod o-rw " + path + "`");
     }
   }
 
@@ -55,7 +56,7 @@ final class TokenFile implements AutoCloseable {
           : new TokenFile(createIn(Path.of(System.getProperty("java.io.tmpdir"))), true);
     } catch (IOException e) {
       String file = configured.map(Path::toString).orElse("a temporary file");
-      throw invalid("can't read or create " + file + ": " + e + "; choose another file");
+      throw invalid("cannot read or create " + file + ": " + e + "; choose another file");
     }
   }
 
@@ -105,7 +106,7 @@ final class TokenFile implements AutoCloseable {
     return token;
   }
 
-  /** Deletes a temporary file. One that remains is harmless, because no server uses its token. */
+  /** Deletes a temporary file. If that fails, the file is harmless: no server accepts its token. */
   @Override
   public void close() {
     if (isTemporary) {

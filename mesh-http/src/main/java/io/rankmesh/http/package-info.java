@@ -1,5 +1,6 @@
 /**
- * The HTTP server of a node: API, events, metrics and health checks. It uses only the public API of
- * the mesh, and answers with the documents of {@code io.rankmesh.report}.
+ * The web page, API, events, metrics and health checks of a mesh as an Akka HTTP route, {@link
+ * io.rankmesh.http.MeshRoute}, and a server for it, {@link io.rankmesh.http.MeshHttp}. The JSON
+ * documents come from {@code io.rankmesh.report}.
  */
 package io.rankmesh.http;

@@ -13,6 +13,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
+import java.io.File;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +27,8 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-1: answers with the documents of the commands")
-  void answersWithTheDocumentsOfTheCommands(Mesh api) {
+  @DisplayName("HT-1: responds with the documents of the commands")
+  void respondsWithTheDocumentsOfTheCommands(Mesh api) {
     World world = mesh.world("slot=2");
     String name = world.id().name();
 
@@ -40,8 +41,8 @@ class ApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-2: every described path answers according to its schema")
-  void everyDescribedPathAnswersAccordingToItsSchema() {
+  @DisplayName("HT-2: every described path responds according to its schema")
+  void everyDescribedPathRespondsAccordingToItsSchema() {
     World world =
         mesh.world(WorldSpec.named("described").program("sh", "-c", "echo hello; exec sleep 600"));
     Waiting.until("output", () -> get(path(world, "/ranks/0/log")).body().contains("hello"));
@@ -58,9 +59,9 @@ class ApiTest extends HttpTest {
               }
               JsonNode content = content(path.getValue().get("get"), "200");
               if (content.has("application/json")) {
-                HttpResponse<String> answer = get(real);
-                assertThat(answer.statusCode()).as(real).isEqualTo(200);
-                assertValid(api, content, answer);
+                HttpResponse<String> response = get(real);
+                assertThat(response.statusCode()).as(real).isEqualTo(200);
+                assertValid(api, content, response);
               } else {
                 assertThat(content.fieldNames().next()).as(real).startsWith("text/");
               }
@@ -79,12 +80,12 @@ class ApiTest extends HttpTest {
     assertSucceeds(api, stop, post(path(world, "/stop"), "{\"timeoutSeconds\": 120}"));
     HttpResponse<String> missing = get(path(world, ""));
     assertThat(missing.statusCode()).isEqualTo(404);
-    assertValid(api, content(api.at("/paths").get(stop).get("post"), "default"), missing);
+    assertValid(api, api.at("/components/responses/Problem/content"), missing);
   }
 
-  private static void assertSucceeds(JsonNode api, String route, HttpResponse<String> answer) {
-    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-    assertValid(api, content(api.at("/paths").get(route).get("post"), "200"), answer);
+  private static void assertSucceeds(JsonNode api, String route, HttpResponse<String> response) {
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    assertValid(api, content(api.at("/paths").get(route).get("post"), "200"), response);
   }
 
   @Test
@@ -118,7 +119,7 @@ class ApiTest extends HttpTest {
                   .contains("only the outermost dimension");
             });
     assertThat(post(path(world, "/resize"), "").body())
-        .contains("dimension and size: both are needed");
+        .contains("dimension and size: both are required");
   }
 
   private static String path(World world, String rest) {
@@ -129,15 +130,15 @@ class ApiTest extends HttpTest {
     return operation.get("responses").get(status).get("content");
   }
 
-  private static void assertValid(JsonNode api, JsonNode content, HttpResponse<String> answer) {
-    String type = answer.headers().firstValue("Content-Type").orElseThrow();
+  private static void assertValid(JsonNode api, JsonNode content, HttpResponse<String> response) {
+    String type = response.headers().firstValue("Content-Type").orElseThrow();
     ObjectNode schema = content.get(type).get("schema").deepCopy();
     schema.set("components", api.get("components"));
     assertThat(
             JsonSchemaFactory.getInstance(VersionFlag.V202012)
                 .getSchema(schema)
-                .validate(json(answer)))
-        .as(answer.body())
+                .validate(json(response)))
+        .as(response.body())
         .isEmpty();
   }
 
@@ -167,23 +168,43 @@ class ApiTest extends HttpTest {
   void explainsProblems() {
     World world = mesh.world("slot=1");
 
-    assertProblem(404, "/api/v1/worlds/nobody", "world nobody: does not exist; GET /api/v1/worlds");
+    assertProblem(404, "/api/v1/worlds/nobody", "world nobody: does not exist; api/v1/worlds");
     assertProblem(404, path(world, "/ranks/1"), "[1]: does not exist; the shape is slot=1");
     assertProblem(400, path(world, "/ranks/one"), "rank one: must be a number in 0..");
     assertProblem(400, path(world, "/ranks?slice=gpu=0"), "gpu");
     assertProblem(
-        400, path(world, "/ranks?limt=3"), "parameter limt: unknown; this path has state");
-    assertProblem(404, "/api/v2", "path: does not exist; /api/v1/openapi.json lists the paths");
+        400, path(world, "/ranks?limt=3"), "parameter limt: unknown; this path accepts [state");
+    assertProblem(404, "/api/v2", "path: does not exist; api/v1/openapi.json lists the paths");
     assertThat(post(path(world, "/stop"), "{\"command\": \"rm\"}").body())
-        .contains("field command: unknown; the fields are [timeoutSeconds]");
+        .contains("field command: unknown; this path accepts [timeoutSeconds]");
     assertThat(post("/api/v1/worlds", "{}").headers().firstValue("Allow")).contains("GET");
   }
 
   private void assertProblem(int status, String path, String detail) {
-    HttpResponse<String> answer = get(path);
-    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
-    assertThat(answer.headers().firstValue("Content-Type")).contains("application/problem+json");
-    assertThat(json(answer).get("detail").asText()).contains(detail);
+    HttpResponse<String> response = get(path);
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+    assertThat(response.headers().firstValue("Content-Type")).contains("application/problem+json");
+    assertThat(json(response).get("detail").asText()).contains(detail);
+  }
+
+  @Test
+  void sendsALargeDocumentInFull() {
+    World world = mesh.world(WorldSpec.named("large").shape("slot=600").procsPerHost(600));
+
+    HttpResponse<String> response = get(path(world, ""));
+
+    assertThat(response.body()).hasSizeGreaterThan(64 * 1024);
+    assertThat(json(response).get("procs")).hasSize(600);
+    Waiting.get(world.stop());
+  }
+
+  @Test
+  void servesEveryFileOfThePage() {
+    String[] files = new File("src/main/resources/io/rankmesh/http/page").list();
+
+    assertThat(files)
+        .isNotEmpty()
+        .allSatisfy(file -> assertThat(get("/" + file).statusCode()).isEqualTo(200));
   }
 
   @Test
@@ -193,12 +214,12 @@ class ApiTest extends HttpTest {
 
     assertThat(page.body()).contains("<title>Rankmesh</title>");
     assertThat(page.headers().map())
-        .containsEntry("content-type", List.of("text/html; charset=utf-8"))
+        .containsEntry("content-type", List.of("text/html; charset=UTF-8"))
         .containsEntry("cache-control", List.of("no-store"))
         .containsEntry("x-content-type-options", List.of("nosniff"));
     assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
         .startsWith("default-src 'none'; script-src 'self'");
     assertThat(get("/page.js").headers().firstValue("Content-Type"))
-        .contains("text/javascript; charset=utf-8");
+        .contains("application/javascript; charset=UTF-8");
   }
 }

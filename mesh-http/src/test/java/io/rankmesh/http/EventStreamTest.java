@@ -2,6 +2,7 @@ package io.rankmesh.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rankmesh.World;
@@ -10,9 +11,12 @@ import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,14 +48,16 @@ class EventStreamTest extends HttpTest {
     }
 
     JsonNode next() throws IOException {
+      String data = "";
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        if (line.startsWith("id: ")) {
-          id = line.substring(4);
-        } else if (line.startsWith("data: ")) {
-          return json(line.substring(6));
+        if (line.startsWith("data:")) {
+          data = line.substring(5);
+        } else if (line.startsWith("id:")) {
+          id = line.substring(3);
+          return json(data);
         }
       }
-      throw new IOException("the stream has ended");
+      throw new IOException("the stream has completed");
     }
 
     /** Skips to an event of a world. Events that the first state includes may follow that state. */
@@ -113,21 +119,57 @@ class EventStreamTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-4: a reader that misses events is told so")
-  void forgetsTheOldestEvents() throws InterruptedException {
+  @DisplayName("HT-1: an open stream does not keep the server from closing")
+  void completesWhenTheServerCloses() throws IOException {
+    try (Reader reader = new Reader("/api/v1/events?world=none")) {
+      reader.next();
+
+      http.close();
+
+      assertThatIOException()
+          .isThrownBy(reader::next)
+          .isNotInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @Test
+  @DisplayName("HT-4: a reader that misses events is notified")
+  void forgetsTheOldestEvents() {
     EventBuffer buffer = new EventBuffer(10);
     buffer.add("a", "1234");
     buffer.add("a", "5678");
-    assertThat(buffer.after(0, Duration.ZERO).orElseThrow()).hasSize(2);
+    assertThat(buffer.after(0, Duration.ZERO).join().orElseThrow()).hasSize(2);
     buffer.add("b", "90ab");
 
-    assertThat(buffer.after(0, Duration.ZERO)).isEmpty();
-    assertThat(buffer.after(1, Duration.ZERO).orElseThrow())
+    assertThat(buffer.after(0, Duration.ZERO).join()).isEmpty();
+    assertThat(buffer.after(1, Duration.ZERO).join().orElseThrow())
         .extracting(EventBuffer.Entry::json)
         .containsExactly("5678", "90ab");
-    assertThat(buffer.after(3, Duration.ZERO)).isEqualTo(Optional.of(List.of()));
+    assertThat(buffer.after(3, Duration.ZERO).join()).isEqualTo(Optional.of(List.of()));
     buffer.clear();
-    assertThat(buffer.after(3, Duration.ZERO)).isEmpty();
+    assertThat(buffer.after(3, Duration.ZERO).join()).isEmpty();
+  }
+
+  @Nested
+  @MeshTest(settings = {"mesh.http.address = 0", "mesh.http.event-buffer = 1"})
+  class WithTinyBuffer extends HttpTest {
+    WithTinyBuffer(TestMesh mesh) {
+      super(mesh);
+    }
+
+    @Test
+    @DisplayName("HT-4: a stream that has lost events reports that and completes")
+    void reportsLostEvents() throws IOException {
+      InputStream events =
+          Waiting.get(
+                  client.sendAsync(request("/api/v1/events").build(), BodyHandlers.ofInputStream()))
+              .body();
+
+      mesh.world("slot=1");
+
+      assertThat(new String(events.readAllBytes(), StandardCharsets.UTF_8))
+          .contains("event:dropped", "mesh.http.event-buffer");
+    }
   }
 
   /** The server detects closed connections soon. */

@@ -67,8 +67,8 @@ abstract class HttpTest {
             .build());
   }
 
-  static JsonNode json(HttpResponse<String> answer) {
-    return json(answer.body());
+  static JsonNode json(HttpResponse<String> response) {
+    return json(response.body());
   }
 
   static JsonNode json(String text) {
@@ -85,7 +85,7 @@ abstract class HttpTest {
     return socket;
   }
 
-  /** Sends lines as they are, and returns the whole answer. */
+  /** Sends lines as they are, and returns the whole response. */
   String raw(String... lines) throws IOException {
     try (Socket socket = connect()) {
       socket

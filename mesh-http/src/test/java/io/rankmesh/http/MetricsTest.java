@@ -2,10 +2,6 @@ package io.rankmesh.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.ActorSystem;
-import akka.actor.ExtendedActorSystem;
-import akka.actor.typed.javadsl.Adapter;
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -19,21 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import scala.Tuple2;
-import scala.jdk.javaapi.CollectionConverters;
 
 /** Metrics and health checks of a real mesh. */
 class MetricsTest extends HttpTest {
@@ -52,7 +40,7 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-10: metrics count ranks by state, and their ends and restarts")
+  @DisplayName("HT-10: metrics count ranks by state, and their exits and restarts")
   void countsRanks() {
     get("/metrics"); // the server replies once it has subscribed to the events that it counts
     World world = mesh.world(WorldSpec.named("counted").shape("slot=2").procsPerHost(2).respawn());
@@ -61,11 +49,12 @@ class MetricsTest extends HttpTest {
     Waiting.untilAsserted(
         () ->
             assertThat(get("/metrics").body())
-                .contains("mesh_rank_restarts_total{world=\"counted\"} 1\n")
-                .contains("mesh_world_ranks{world=\"counted\",state=\"ALIVE\"} 2\n")
-                .containsPattern("mesh_rank_exits_total\\{world=\"counted\",cause=\"[A-Z_]+\"} 1\n")
-                .contains("mesh_rank_exits_total{world=\"counted\",cause=\"NOT_STARTED\"} 0\n")
-                .contains("mesh_control_plane_up 1\n", "mesh_hosts{state=\"USED\"} 1\n")
+                .contains("mesh_rank_restarts_total{world=\"counted\"} 1.0\n")
+                .contains("mesh_world_ranks{state=\"ALIVE\",world=\"counted\"} 2.0\n")
+                .containsPattern(
+                    "mesh_rank_exits_total\\{cause=\"[A-Z_]+\",world=\"counted\"} 1.0\n")
+                .contains("mesh_rank_exits_total{cause=\"NOT_STARTED\",world=\"counted\"} 0.0\n")
+                .contains("mesh_control_plane_up 1.0\n", "mesh_hosts{state=\"USED\"} 1.0\n")
                 .containsPattern("mesh_control_plane_epoch [1-9]")
                 .contains("mesh_envelopes_total{result=\"delivered\"}", "mesh_envelopes_waiting "));
   }
@@ -83,12 +72,24 @@ class MetricsTest extends HttpTest {
   @DisplayName("HT-13: the alerts and the dashboard use only metrics that exist")
   void monitorsMetricsThatExist() throws IOException {
     mesh.world("slot=2");
+    Waiting.until("the world's counters", () -> get("/metrics").body().contains("mesh_rank_exits"));
     Set<String> metrics = names("# TYPE (mesh_\\w+)", get("/metrics").body());
 
     for (String file : List.of("alerts.yml", "dashboard.json")) {
       Set<String> used = names("\\b(mesh_\\w+)", Files.readString(MONITORING.resolve(file)));
       assertThat(used).as(file).hasSizeGreaterThan(4).isSubsetOf(metrics);
     }
+  }
+
+  @Test
+  void documentsEveryMetric() throws IOException {
+    mesh.world("slot=1");
+    String page = Files.readString(Path.of("../docs/reference/http.md"));
+
+    Waiting.untilAsserted(
+        () ->
+            assertThat(names("# TYPE (\\w+)", get("/metrics").body()))
+                .isEqualTo(names("`(mesh_\\w+)", page)));
   }
 
   private static Set<String> names(String pattern, String text) {
@@ -121,82 +122,26 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-10: many scrapers cause one request to the mesh per second")
-  void sharesRequests() {
-    AtomicLong nanos = new AtomicLong();
-    AtomicInteger requests = new AtomicInteger();
-    CompletableFuture<Integer> first = new CompletableFuture<>();
-    SharedRequest<Integer> shared =
-        new SharedRequest<>(
-            () ->
-                requests.incrementAndGet() == 1
-                    ? first
-                    : CompletableFuture.completedFuture(requests.get()),
-            nanos::get);
-    CompletableFuture<Integer> early = shared.get();
-    nanos.set(5_000_000_000L);
-    assertThat(shared.get()).as("shares a pending request of any age").isNotDone();
-    first.complete(1);
-    assertThat(early).isCompletedWithValue(1);
-    assertThat(shared.get()).isCompletedWithValue(2);
-    nanos.addAndGet(999_999_999L);
-    assertThat(shared.get()).isCompletedWithValue(2);
-    nanos.addAndGet(1);
-    assertThat(shared.get()).isCompletedWithValue(3);
-  }
-
-  @Test
-  @DisplayName("HT-11: a node is ready while the control plane answers it")
-  void isReadyWhileTheControlPlaneAnswers() {
+  @DisplayName("HT-11: a node is ready while the control plane replies")
+  void isReadyWhileTheControlPlaneReplies() {
     assertThat(get("/ready").body()).isEqualTo("{\"status\":\"ready\"}\n");
     assertThat(get("/alive").body()).isEqualTo("{\"status\":\"alive\"}\n");
-
-    assertThat(Waiting.get(check(mesh.system()).get())).isTrue();
-    try (AloneNode alone = new AloneNode()) {
-      assertThat(Waiting.get(check(alone.system()).get())).isFalse();
-    }
-  }
-
-  /** Creates the check as Akka Management does. */
-  @SuppressWarnings("unchecked")
-  private static Supplier<CompletionStage<Boolean>> check(akka.actor.typed.ActorSystem<?> system) {
-    ActorSystem classic = Adapter.toClassic(system);
-    return (Supplier<CompletionStage<Boolean>>)
-        ((ExtendedActorSystem) classic)
-            .dynamicAccess()
-            .createInstanceFor(
-                "io.rankmesh.http.MeshReady",
-                CollectionConverters.asScala(
-                        List.<Tuple2<Class<?>, Object>>of(new Tuple2<>(ActorSystem.class, classic)))
-                    .toList(),
-                scala.reflect.ClassTag$.MODULE$.apply(Supplier.class))
-            .get();
-  }
-
-  /** A node of a cluster without a control plane. */
-  private record AloneNode(akka.actor.typed.ActorSystem<Void> system) implements AutoCloseable {
-    AloneNode() {
-      this(
-          akka.actor.typed.ActorSystem.create(
-              akka.actor.typed.javadsl.Behaviors.empty(),
-              "mesh",
-              io.rankmesh.NodeConfig.withRoles()
-                  .address("127.0.0.1", 0)
-                  .over(ConfigFactory.parseString("mesh.http.ready-timeout = 50ms"))));
-    }
-
-    @Override
-    public void close() {
-      system.terminate();
-      Waiting.get(system.getWhenTerminated());
-    }
   }
 
   @Test
-  @DisplayName("HT-10: metrics report a control plane that does not answer")
-  void reportsASilentControlPlane() {
-    assertThat(new MeshMetrics().text(Optional.empty(), Optional.empty(), java.time.Instant.EPOCH))
-        .contains("mesh_control_plane_up 0\n")
-        .doesNotContain("mesh_worlds");
+  @DisplayName("HT-10, HT-11: the server reports a control plane that does not reply")
+  void reportsAnUnresponsiveControlPlane() {
+    String settings =
+        "mesh.http { address = 0, ready-timeout = 50ms }, mesh.metrics.timeout = 50ms";
+    try (IsolatedNode node = new IsolatedNode(settings)) {
+      http.close();
+      http = MeshHttp.start(node.system());
+
+      assertThat(get("/metrics").body())
+          .contains("mesh_control_plane_up 0.0\n")
+          .doesNotContain("mesh_worlds");
+      assertThat(get("/ready").statusCode()).isEqualTo(503);
+      assertThat(get("/alive").statusCode()).isEqualTo(200);
+    }
   }
 }

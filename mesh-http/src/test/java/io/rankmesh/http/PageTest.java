@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -91,7 +92,7 @@ class PageTest extends HttpTest {
   @DisplayName("HT-14: the login URL logs in, and leaves the token in no address and no cookie")
   void logsIn() {
     browser.get(http.address().toString());
-    see("#connection", "token: is missing");
+    see("#connection", "token: missing");
 
     load();
 
@@ -103,11 +104,32 @@ class PageTest extends HttpTest {
   }
 
   @Test
+  @DisplayName("HT-15: the page works under the path prefix of an application")
+  void worksUnderAPrefix() {
+    World world = train(2);
+    try (MountedRoute app = new MountedRoute(mesh.system())) {
+      browser.get(app.url("/mesh") + "#token=" + app.token());
+      see("#summary", "1 world is healthy");
+      assertThat(browser.getCurrentUrl()).isEqualTo(app.url("/mesh/").toString());
+
+      mesh.kill(world, 1);
+      see("h3 + .cause", "train[1]");
+      browser.findElement(By.cssSelector(".cause a")).click();
+      see("#rank-details dd", "EXITED");
+      press(Keys.ESCAPE);
+      browser.navigate().refresh();
+
+      see("#summary", "train is UNHEALTHY");
+      assertThat(browser.getCurrentUrl()).startsWith(app.url("/mesh/").toString());
+    }
+  }
+
+  @Test
   @DisplayName("WP-1: a failure appears without a reload, with its cause and what to do")
   void showsAFailure() {
     World world = train(8);
     load();
-    see("#summary", "All is well");
+    see("#summary", "1 world is healthy");
     browser.executeScript("window.isFirst = true");
 
     mesh.kill(world, 5);
@@ -186,12 +208,12 @@ class PageTest extends HttpTest {
     load();
     see("#summary", "There are no worlds");
     setOffline(true);
-    see("#connection", "The server does not answer. This page shows the state of");
+    see("#connection", "The server is not responding. Last updated at");
     train(2);
 
     setOffline(false);
 
-    see("#summary", "All is well");
+    see("#summary", "1 world is healthy");
     String notice = "return document.querySelector('#connection').textContent";
     Waiting.untilAsserted(() -> assertThat(browser.executeScript(notice)).isEqualTo(""));
   }

@@ -1,31 +1,36 @@
 package io.rankmesh.http;
 
+import static akka.http.javadsl.model.ContentTypes.APPLICATION_OCTET_STREAM;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import akka.http.javadsl.Http;
+import akka.http.javadsl.ServerBinding;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.ResponseEntity;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.World;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.nio.ByteBuffer;
-import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -43,8 +48,8 @@ class SecurityTest extends HttpTest {
   private String status(String... request) throws IOException {
     List<String> lines = new ArrayList<>(List.of(request));
     lines.add("Connection: close");
-    String answer = raw(lines.toArray(String[]::new));
-    return answer.isEmpty() ? "closed" : answer.split(" ")[1];
+    String response = raw(lines.toArray(String[]::new));
+    return response.isEmpty() ? "closed" : response.split(" ")[1];
   }
 
   @ParameterizedTest
@@ -60,8 +65,8 @@ class SecurityTest extends HttpTest {
     "127.0.0.1.evil.example, 421",
     "localhost.evil.example, 421",
     "10.0.0.1, 421",
-    "localhost@evil.example, 421",
-    "'', 421"
+    "localhost@evil.example, 400",
+    "'', 400"
   })
   void acceptsOnlyItsOwnNames(String host, String status) throws IOException {
     assertThat(status("GET /api/v1/worlds HTTP/1.1", "Host: " + host, authorization()))
@@ -113,12 +118,15 @@ class SecurityTest extends HttpTest {
         "/../pom.xml",
         "/%2e%2e/reference.conf",
         "/MeshHttp.class",
-        "/schemas.json",
+        "/openapi.json",
+        "/page/index.html",
         "/index.html%00.js",
         "/./index.html"
       })
   void aPathHasOneSpelling(String path) throws IOException {
-    assertThat(status("GET " + path + " HTTP/1.1", "Host: localhost")).isEqualTo("404");
+    assertThat(status("GET " + path + " HTTP/1.1", "Host: localhost", authorization()))
+        .isEqualTo("404");
+    assertThat(status("GET " + path + " HTTP/1.1", "Host: localhost")).isIn("401", "404");
   }
 
   @Test
@@ -127,22 +135,41 @@ class SecurityTest extends HttpTest {
     assertThat(status("GET /api/v1/worlds/..%2fhosts HTTP/1.1", "Host: localhost", authorization()))
         .isEqualTo("400");
     assertThat(status("GET /api/v1/worlds/%2e%2e HTTP/1.1", "Host: localhost", authorization()))
-        .isEqualTo("400");
+        .isEqualTo("404");
   }
 
   @Test
   @DisplayName("HT-9: large headers and bodies are refused")
   void refusesLargeRequests() throws IOException {
-    assertThat(status("GET /alive HTTP/1.1", "Host: localhost", "X: " + "x".repeat(30_000)))
+    assertThat(status("GET /alive HTTP/1.1", "Host: localhost", "X: " + "x".repeat(8_000)))
         .isEqualTo("200");
+    assertThat(status("GET /alive HTTP/1.1", "Host: localhost", "X: " + "x".repeat(9_000)))
+        .isEqualTo("431");
+    assertThat(status("GET /alive HTTP/1.1", "Host: localhost" + "\r\nX: x".repeat(40)))
+        .isEqualTo("400");
     try {
       assertThat(status("GET /alive HTTP/1.1", "Host: localhost", "X: " + "x".repeat(1_000_000)))
-          .isEqualTo("closed");
+          .isIn("431", "closed");
     } catch (IOException reset) {
       // The server closes the connection before it has read everything.
     }
     String body = "{\"timeoutSeconds\": " + " ".repeat(65 * 1024) + "5}";
     assertThat(post("/api/v1/worlds/none/stop", body).statusCode()).isEqualTo(413);
+  }
+
+  @Test
+  @DisplayName("HT-9: a connection serves one request, so that it cannot be held open")
+  void closesAConnectionAfterOneRequest() throws IOException {
+    assertThat(raw("GET /alive HTTP/1.1", "Host: localhost")).contains("Connection: close");
+  }
+
+  @ParameterizedTest
+  @DisplayName("HT-8: errors have the security headers too")
+  @ValueSource(strings = {"/", "/alive", "/nothing", "/api/v1/worlds", "/./page.js"})
+  void sendsSecurityHeaders(String path) throws IOException {
+    assertThat(raw("GET " + path + " HTTP/1.1", "Host: localhost"))
+        .contains(
+            "Cache-Control: no-store", "X-Content-Type-Options: nosniff", "frame-ancestors 'none'");
   }
 
   @Test
@@ -168,23 +195,57 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-9: a client that does not read its answer is disconnected")
+  @DisplayName("HT-9: a client that does not read a streamed response is disconnected")
+  void disconnectsClientsThatDoNotReadAStream() throws IOException {
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    Source<ByteString, ?> endless =
+        Source.repeat(ByteString.fromArray(new byte[1 << 16]))
+            .watchTermination(
+                (none, done) -> done.whenComplete((ok, e) -> cancelled.complete(null)));
+
+    withoutReading(
+        HttpEntities.createChunked(APPLICATION_OCTET_STREAM, endless),
+        client -> Waiting.get(cancelled));
+  }
+
+  @Test
+  @DisplayName("HT-9: a client that does not read a large response is disconnected")
   void disconnectsClientsThatDoNotRead() throws IOException {
-    try (ServerSocketChannel server = ServerSocketChannel.open().bind(null);
-        Socket client =
-            new Socket(InetAddress.getLoopbackAddress(), server.socket().getLocalPort());
-        SocketChannel connection = server.accept();
-        TimeLimits limits = new TimeLimits()) {
-      limits.start(Duration.ofMillis(100));
-      assertThatExceptionOfType(ClosedByInterruptException.class)
-          .isThrownBy(
-              () -> {
-                while (client.isConnected()) {
-                  connection.write(ByteBuffer.allocate(1 << 16));
-                }
-              });
-      assertThat(Thread.interrupted()).isTrue();
-      limits.end();
+    withoutReading(
+        HttpEntities.create(APPLICATION_OCTET_STREAM, new byte[32 << 20]),
+        client -> Waiting.until("a closed connection", () -> isClosed(client, new byte[] {'x'})));
+  }
+
+  /** Requests an entity from a server with short timeouts, and reads nothing. */
+  private void withoutReading(ResponseEntity entity, Consumer<Socket> test) throws IOException {
+    ConnectionLimits limits =
+        new ConnectionLimits(settings("response-timeout = 500ms, heartbeat = 500ms"));
+    ServerBinding server =
+        Waiting.get(
+            Http.get(mesh.system())
+                .newServerAt("127.0.0.1", 0)
+                .withSettings(limits.serverSettings(mesh.system().settings().config()))
+                .bindFlow(
+                    limits.around(
+                        Flow.fromFunction(request -> HttpResponse.create().withEntity(entity))))
+                .toCompletableFuture());
+    try (Socket client = new Socket("127.0.0.1", server.localAddress().getPort())) {
+      client
+          .getOutputStream()
+          .write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      test.accept(client);
+    } finally {
+      server.unbind();
+    }
+  }
+
+  /** Writes some bytes, which fails soon after the server has closed the connection. */
+  private static boolean isClosed(Socket socket, byte[] bytes) {
+    try {
+      socket.getOutputStream().write(bytes);
+      return false;
+    } catch (IOException closed) {
+      return true;
     }
   }
 
@@ -196,7 +257,7 @@ class SecurityTest extends HttpTest {
     for (var route : json(get("/api/v1/openapi.json")).get("paths").properties()) {
       String method = route.getValue().has("post") ? "POST " : "GET ";
       String request = method + route.getKey().replaceAll("\\{\\w+}", "0") + " HTTP/1.1";
-      if (route.getValue().findValue("security") == null) {
+      if (route.getValue().findValue("security") != null) {
         open.add(route.getKey());
         assertThat(raw(request, host, "Connection: close"))
             .endsWith("{\"status\":\"" + route.getKey().substring(1) + "\"}\n");
@@ -207,6 +268,8 @@ class SecurityTest extends HttpTest {
     }
     assertThat(open).containsExactlyInAnyOrder("/ready", "/alive");
     assertThat(status("HEAD /metrics HTTP/1.1", host)).isEqualTo("401");
+    assertThat(status("GET /metrics?access_token=" + http.token() + " HTTP/1.1", host))
+        .isEqualTo("401");
   }
 
   @Test
@@ -239,7 +302,7 @@ class SecurityTest extends HttpTest {
     Path file = Files.writeString(directory.resolve("token"), "short");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> token(file))
-        .withMessageContaining("must contain one word with at least 16 characters");
+        .withMessageContaining("must contain at least 16 hex or Base64 characters");
 
     Files.writeString(file, "0123456789abcdef\n");
     Files.setPosixFilePermissions(file, permissions("rw-r--r--"));
@@ -273,10 +336,11 @@ class SecurityTest extends HttpTest {
   @Test
   @DisplayName("HT-7: the server listens on loopback unless a host is given")
   void listensOnLoopback() {
-    assertThat(settings("address = 8080").address().getAddress().isLoopbackAddress()).isTrue();
-    assertThat(settings("address = \"[::1]:8080\"").address().getPort()).isEqualTo(8080);
+    assertThat(settings("address = 8080").requireAddress().getAddress().isLoopbackAddress())
+        .isTrue();
+    assertThat(settings("address = \"[::1]:8080\"").requireAddress().getPort()).isEqualTo(8080);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> settings("address = off"))
+        .isThrownBy(() -> settings("address = off").requireAddress())
         .withMessage("mesh.http.address: must be a port, such as 8080, or HOST:PORT, was off");
   }
 
@@ -319,6 +383,17 @@ class SecurityTest extends HttpTest {
         assertThat(slow.getInputStream().read()).isEqualTo(-1);
       } catch (SocketException e) { // the timeout expired before the server read anything
         assertThat(e).hasMessageContaining("reset");
+      }
+    }
+
+    @Test
+    @DisplayName("HT-9: a client cannot extend the timeout by sending one byte at a time")
+    void disconnectsClientsThatTrickle() throws IOException {
+      try (Socket slow = connect()) {
+        byte[] start = "GET /alive HTTP/1.1\r\nX: ".getBytes(StandardCharsets.UTF_8);
+        if (!isClosed(slow, start)) {
+          Waiting.until("a closed connection", () -> isClosed(slow, new byte[] {'x'}));
+        }
       }
     }
   }

@@ -1,0 +1,220 @@
+package io.rankmesh.http;
+
+import akka.http.javadsl.model.StatusCode;
+import akka.http.javadsl.model.StatusCodes;
+import io.rankmesh.Mesh;
+import io.rankmesh.MeshException;
+import io.rankmesh.ProcOutput;
+import io.rankmesh.admin.MeshLinks;
+import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.feed.SharedRequest;
+import io.rankmesh.report.HostsReport;
+import io.rankmesh.report.Json;
+import io.rankmesh.report.LinksReport;
+import io.rankmesh.report.OverviewReader;
+import io.rankmesh.report.OverviewReport;
+import io.rankmesh.report.RankReport;
+import io.rankmesh.report.Report;
+import io.rankmesh.report.StacksReport;
+import io.rankmesh.report.WorldReport;
+import io.rankmesh.report.WorldStopReport;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The operations of the HTTP API. They validate their arguments, call the mesh without blocking,
+ * and return the same reports as the commands. Errors are {@link HttpProblem}s.
+ */
+final class ApiHandlers {
+  private static final int DEFAULT_LIMIT = 100;
+  private static final int MAX_RANKS = 1_000;
+  private static final int MAX_LINES = 5_000;
+  private static final int DEFAULT_STOP_SECONDS = 5;
+  private static final int MAX_STOP_SECONDS = 3_600;
+
+  private final Mesh mesh;
+  private final SharedRequest<MeshLinks> links;
+  private final SharedRequest<Report> overview;
+
+  ApiHandlers(Mesh mesh) {
+    this.mesh = mesh;
+    this.links = new SharedRequest<>(mesh.admin()::links, System::nanoTime);
+    OverviewReader reader = new OverviewReader(mesh, SnapshotFilter.all());
+    this.overview =
+        new SharedRequest<>(
+            () -> reader.read().thenApply(OverviewReport::report), System::nanoTime);
+  }
+
+  CompletableFuture<Report> overview() {
+    return overview.get();
+  }
+
+  CompletableFuture<Report> worlds() {
+    return mesh.snapshot(SnapshotFilter.all()).thenApply(WorldReport::list);
+  }
+
+  CompletableFuture<Report> hosts() {
+    return mesh.snapshot(SnapshotFilter.all()).thenApply(HostsReport::of);
+  }
+
+  CompletableFuture<Report> links() {
+    return links.get().thenApply(LinksReport::of);
+  }
+
+  CompletableFuture<Report> world(String world) {
+    return find(world).thenApply(WorldReport::of);
+  }
+
+  CompletableFuture<Report> ranks(String world, Parameters query) {
+    SliceName name = slice(world, query);
+    int after = query.integer("after", 0, Integer.MAX_VALUE).orElse(-1);
+    int limit = query.integer("limit", 1, MAX_RANKS).orElse(DEFAULT_LIMIT);
+    return find(world)
+        .thenApply(
+            found -> {
+              Optional<Slice> slice =
+                  name.isAll() ? Optional.empty() : Optional.of(name.of(found.shape()));
+              return RankReport.list(
+                  found,
+                  rank -> rank > after && slice.map(ranks -> ranks.contains(rank)).orElse(true),
+                  query.text("state"),
+                  limit);
+            });
+  }
+
+  CompletableFuture<Report> rank(String world, String rank) {
+    ProcId proc = proc(world, rank);
+    return find(world)
+        .thenApply(
+            found ->
+                RankReport.of(found, proc.rank().value())
+                    .orElseThrow(
+                        () ->
+                            HttpProblem.notFound(
+                                proc + ": does not exist; the shape is " + found.shape())));
+  }
+
+  CompletableFuture<Report> log(String world, String rank, Parameters query) {
+    int lines = query.integer("lines", 1, MAX_LINES).orElse(DEFAULT_LIMIT);
+    return refusedWith(
+        StatusCodes.NOT_FOUND,
+        mesh.admin()
+            .output(proc(world, rank))
+            .thenCompose(output -> readLog(output, -lines, new ArrayList<>())));
+  }
+
+  private static CompletableFuture<Report> readLog(
+      ProcOutput output, long from, List<Object> lines) {
+    return output
+        .read(from)
+        .thenCompose(
+            part -> {
+              addTo(lines, part);
+              return part.hasMore() && lines.size() < MAX_LINES
+                  ? readLog(output, part.next(), lines)
+                  : CompletableFuture.completedFuture(
+                      new Report("", new Json().with("lines", lines).with("exited", part.ended())));
+            });
+  }
+
+  private static void addTo(List<Object> lines, ProcLog.Lines part) {
+    long number = part.first();
+    for (String line : part.lines()) {
+      lines.add(Report.ofLine(part.proc(), number++, line).json());
+    }
+  }
+
+  CompletableFuture<Report> stacks(String world, Parameters query) {
+    SliceName slice = slice(world, query);
+    return find(world)
+        .thenCompose(found -> mesh.admin().stacks(slice))
+        .thenApply(stacks -> StacksReport.of(stacks, true));
+  }
+
+  CompletableFuture<Report> restart(String world, String rank) {
+    SliceName slice = slice(proc(world, rank));
+    return find(world).thenCompose(found -> restarted(mesh.admin().restart(slice)));
+  }
+
+  CompletableFuture<Report> move(String world, String rank, Parameters body) {
+    SliceName slice = slice(proc(world, rank));
+    return find(world).thenCompose(found -> restarted(mesh.admin().move(slice, body.text("node"))));
+  }
+
+  private static CompletableFuture<Report> restarted(CompletableFuture<List<ProcInfo>> procs) {
+    return refusedWith(StatusCodes.CONFLICT, procs).thenApply(WorldReport::restarted);
+  }
+
+  CompletableFuture<Report> resize(String world, Parameters body) {
+    Optional<String> dimension = body.text("dimension");
+    Optional<Integer> size = body.integer("size", 1, Integer.MAX_VALUE);
+    if (dimension.isEmpty() || size.isEmpty()) {
+      throw HttpProblem.badRequest(
+          "dimension and size: both are required, such as {\"dimension\": \"host\", \"size\": 4}");
+    }
+    return find(world)
+        .thenCompose(
+            found ->
+                refusedWith(
+                    StatusCodes.CONFLICT,
+                    mesh.admin().resize(found.world(), dimension.get(), size.get())))
+        .thenCompose(resized -> world(world));
+  }
+
+  CompletableFuture<Report> stop(String world, Parameters body) {
+    int seconds = body.integer("timeoutSeconds", 1, MAX_STOP_SECONDS).orElse(DEFAULT_STOP_SECONDS);
+    return find(world)
+        .thenCompose(found -> mesh.stop(List.of(found.world()), Duration.ofSeconds(seconds)))
+        .thenApply(WorldStopReport::ofWorlds);
+  }
+
+  CompletableFuture<Report> drain(String node) {
+    return refusedWith(StatusCodes.CONFLICT, mesh.admin().drain(node))
+        .thenApply(done -> WorldReport.drained(node));
+  }
+
+  private CompletableFuture<WorldSnapshot> find(String world) {
+    String missing = "world " + world + ": does not exist; api/v1/worlds lists the worlds";
+    return mesh.snapshot(SnapshotFilter.world(new WorldId(world)))
+        .thenApply(
+            found ->
+                found.worlds().stream()
+                    .findFirst()
+                    .orElseThrow(() -> HttpProblem.notFound(missing)));
+  }
+
+  private static ProcId proc(String world, String rank) {
+    return new WorldId(world).proc(Parameters.integer("rank", rank, 0, Integer.MAX_VALUE));
+  }
+
+  private static SliceName slice(ProcId proc) {
+    return new SliceName(proc.world(), Integer.toString(proc.rank().value()));
+  }
+
+  private static SliceName slice(String world, Parameters query) {
+    return new SliceName(new WorldId(world), query.text("slice").orElse(""));
+  }
+
+  /** Maps a refusal by the mesh to this status. */
+  private static <T> CompletableFuture<T> refusedWith(
+      StatusCode status, CompletableFuture<T> result) {
+    return result.exceptionally(
+        failure -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          throw cause instanceof MeshException
+              ? new HttpProblem(status, cause.getMessage())
+              : new CompletionException(cause);
+        });
+  }
+}

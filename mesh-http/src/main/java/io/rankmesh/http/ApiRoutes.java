@@ -1,0 +1,94 @@
+package io.rankmesh.http;
+
+import static akka.http.javadsl.server.Directives.complete;
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.get;
+import static akka.http.javadsl.server.Directives.onSuccess;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathEnd;
+import static akka.http.javadsl.server.Directives.pathPrefix;
+import static akka.http.javadsl.server.Directives.post;
+import static akka.http.javadsl.server.PathMatchers.segment;
+
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpEntity;
+import akka.http.javadsl.server.Route;
+import io.rankmesh.report.Report;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The routes below {@code api/v1}. {@code openapi.json} describes them. */
+final class ApiRoutes {
+  private final HttpEntity.Strict openApi = StaticFiles.read("openapi.json");
+  private final ApiHandlers api;
+  private final EventStreams events;
+  private final HttpSettings settings;
+
+  ApiRoutes(ApiHandlers api, EventStreams events, HttpSettings settings) {
+    this.api = api;
+    this.events = events;
+    this.settings = settings;
+  }
+
+  Route route() {
+    return concat(
+        path("overview", () -> read(query -> api.overview())),
+        path("worlds", () -> read(query -> api.worlds())),
+        pathPrefix(segment("worlds").slash(segment()), this::world),
+        path("hosts", () -> read(query -> api.hosts())),
+        path(
+            segment("hosts").slash(segment()).slash("drain"),
+            node -> change(body -> api.drain(node))),
+        path("links", () -> read(query -> api.links())),
+        path("events", () -> get(() -> Parameters.query(List.of("world"), events::route))),
+        path(
+            "openapi.json",
+            () -> get(() -> Parameters.query(List.of(), none -> complete(openApi)))));
+  }
+
+  private Route world(String world) {
+    return concat(
+        pathEnd(() -> read(query -> api.world(world))),
+        path(
+            "ranks",
+            () -> read(query -> api.ranks(world, query), "state", "slice", "limit", "after")),
+        pathPrefix(segment("ranks").slash(segment()), rank -> rank(world, rank)),
+        path("stacks", () -> read(query -> api.stacks(world, query), "slice")),
+        path("resize", () -> change(body -> api.resize(world, body), "dimension", "size")),
+        path("stop", () -> change(body -> api.stop(world, body), "timeoutSeconds")));
+  }
+
+  private Route rank(String world, String rank) {
+    return concat(
+        pathEnd(() -> read(query -> api.rank(world, rank))),
+        path("log", () -> read(query -> api.log(world, rank, query), "lines")),
+        path("restart", () -> change(body -> api.restart(world, rank))),
+        path("move", () -> change(body -> api.move(world, rank, body), "node")));
+  }
+
+  /** Serves GET requests that may have these query parameters. */
+  private static Route read(
+      Function<Parameters, CompletableFuture<Report>> handler, String... parameters) {
+    return get(() -> Parameters.query(List.of(parameters), query -> json(handler.apply(query))));
+  }
+
+  /** Serves POST requests that have no query, and whose body may have these fields. */
+  private Route change(Function<Parameters, CompletableFuture<Report>> handler, String... fields) {
+    return post(
+        () ->
+            Parameters.query(
+                List.of(),
+                none ->
+                    Parameters.body(settings, List.of(fields), body -> json(handler.apply(body)))));
+  }
+
+  /** Responds with the JSON document of a report. */
+  static Route json(CompletableFuture<Report> report) {
+    return onSuccess(
+        report,
+        done ->
+            complete(HttpEntities.create(ContentTypes.APPLICATION_JSON, done.jsonLine() + "\n")));
+  }
+}

@@ -1,0 +1,198 @@
+package io.rankmesh.http;
+
+import static akka.http.javadsl.server.Directives.complete;
+import static akka.http.javadsl.server.Directives.concat;
+import static akka.http.javadsl.server.Directives.get;
+import static akka.http.javadsl.server.Directives.handleExceptions;
+import static akka.http.javadsl.server.Directives.handleRejections;
+import static akka.http.javadsl.server.Directives.onSuccess;
+import static akka.http.javadsl.server.Directives.path;
+import static akka.http.javadsl.server.Directives.pathEndOrSingleSlash;
+import static akka.http.javadsl.server.Directives.pathPrefix;
+import static akka.http.javadsl.server.Directives.redirectToTrailingSlashIfMissing;
+import static akka.http.javadsl.server.Directives.reject;
+import static akka.http.javadsl.server.Directives.respondWithHeaders;
+import static akka.http.javadsl.server.Directives.withRequestTimeout;
+import static akka.http.javadsl.server.PathMatchers.segment;
+
+import akka.Done;
+import akka.actor.Cancellable;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpEntity;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.server.Route;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rankmesh.Mesh;
+import io.rankmesh.metrics.MeshMetrics;
+import io.rankmesh.report.Json;
+import io.rankmesh.report.Report;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import scala.jdk.javaapi.DurationConverters;
+
+/**
+ * The web page, API, events, metrics and health checks of a mesh, for an application's own Akka
+ * HTTP server. {@link MeshHttp} runs a dedicated server instead. Thread-safe.
+ *
+ * <pre>{@code
+ * MeshRoute mesh = MeshRoute.create(system);
+ * Route routes = concat(pathPrefix("mesh", mesh::route), applicationRoutes);
+ * }</pre>
+ *
+ * <p>The route checks {@code Host} and {@code Origin}, and requires the {@link #token} for all data
+ * and changes. Limits on connections, headers and slow clients are up to the server.
+ */
+public final class MeshRoute implements AutoCloseable {
+  private static final ContentType PROMETHEUS_TEXT =
+      ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
+
+  private final Map<String, HttpEntity.Strict> page = StaticFiles.page();
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final HttpSettings settings;
+  private final TokenFile tokenFile;
+  private final RequestGuard guard;
+  private final ReadinessCheck ready;
+  private final MeshMetrics metrics;
+  private final EventStreams events;
+  private final Route api;
+  private final Cancellable shutdownTask;
+
+  MeshRoute(ActorSystem<?> system, HttpSettings settings) {
+    Mesh mesh = Mesh.get(system);
+    this.settings = settings;
+    this.tokenFile = TokenFile.open(settings.tokenFile());
+    this.guard = new RequestGuard(tokenFile.token(), settings.hosts());
+    this.ready = new ReadinessCheck(mesh, settings.readyTimeout());
+    this.metrics = MeshMetrics.onDemand(system);
+    this.events = new EventStreams(mesh, settings);
+    this.api = new ApiRoutes(new ApiHandlers(mesh), events, settings).route();
+    metrics.bindTo(registry);
+    // Open event streams would otherwise delay the graceful termination of the server.
+    this.shutdownTask =
+        CoordinatedShutdown.get(system)
+            .addCancellableTask(
+                CoordinatedShutdown.PhaseServiceUnbind(), "mesh-route", this::release);
+    system.getWhenTerminated().thenRun(this::release);
+  }
+
+  /**
+   * Creates the route from the settings under {@code mesh.http}. Reads or creates the token file.
+   *
+   * @return the route, which closes itself when the ActorSystem shuts down
+   * @throws IllegalArgumentException if a setting or the token file is invalid
+   */
+  public static MeshRoute create(ActorSystem<?> system) {
+    return new MeshRoute(system, HttpSettings.from(system.settings().config()));
+  }
+
+  /** Returns the route. It works under any path prefix, and rejects paths that are not its own. */
+  public Route route() {
+    return concat(
+        pathPrefix(segment("api").slash("v1"), () -> authenticated(() -> api)),
+        path("metrics", () -> authenticated(() -> get(this::scrape))),
+        path("ready", () -> guarded(() -> get(this::readiness))),
+        path("alive", () -> guarded(() -> get(() -> status("alive")))),
+        pathEndOrSingleSlash(() -> guarded(this::index)),
+        path(name -> page.containsKey(name) ? guarded(() -> file(name)) : reject()));
+  }
+
+  /** Returns the token, which clients send as {@code Authorization: Bearer TOKEN}. */
+  public String token() {
+    return tokenFile.token();
+  }
+
+  /** Returns the file that contains the token. */
+  public Path tokenFile() {
+    return tokenFile.path();
+  }
+
+  private Route authenticated(Supplier<Route> inner) {
+    return guarded(() -> guard.authenticated(() -> withResponseTimeout(inner)));
+  }
+
+  /** Applies what all paths share: security headers, error responses and origin checks. */
+  Route guarded(Supplier<Route> inner) {
+    return respondWithHeaders(
+        RequestGuard.RESPONSE_HEADERS,
+        () ->
+            handleExceptions(
+                HttpProblem.EXCEPTIONS,
+                () -> handleRejections(HttpProblem.REJECTIONS, () -> guard.sameOrigin(inner))));
+  }
+
+  private Route withResponseTimeout(Supplier<Route> inner) {
+    return withRequestTimeout(
+        DurationConverters.toScala(settings.responseTimeout()), request -> timedOut(), inner);
+  }
+
+  private HttpResponse timedOut() {
+    String detail =
+        "mesh: no reply within %s s, but a change may still complete; check the state, or raise"
+            + " mesh.http.response-timeout";
+    return new HttpProblem(
+            StatusCodes.GATEWAY_TIMEOUT, detail.formatted(settings.responseTimeout().toSeconds()))
+        .response()
+        .addHeaders(RequestGuard.RESPONSE_HEADERS);
+  }
+
+  /** The links of the page are relative, so its URL must end with a slash. */
+  private Route index() {
+    return redirectToTrailingSlashIfMissing(StatusCodes.FOUND, () -> file("index.html"));
+  }
+
+  private Route file(String name) {
+    return get(() -> complete(page.get(name)));
+  }
+
+  private Route scrape() {
+    return onSuccess(
+        metrics.refresh(),
+        done ->
+            complete(
+                HttpEntities.create(
+                    PROMETHEUS_TEXT, registry.scrape().getBytes(StandardCharsets.UTF_8))));
+  }
+
+  private Route readiness() {
+    String detail =
+        "control plane: no reply; check that a majority of the `mesh system` nodes is running";
+    return onSuccess(
+        ready.get(),
+        isReady ->
+            isReady
+                ? status("ready")
+                : new HttpProblem(StatusCodes.SERVICE_UNAVAILABLE, detail).route());
+  }
+
+  private static Route status(String status) {
+    Report report = new Report(status, new Json().with("status", status));
+    return ApiRoutes.json(CompletableFuture.completedFuture(report));
+  }
+
+  private CompletableFuture<Done> release() {
+    events.close();
+    metrics.close();
+    tokenFile.close();
+    return CompletableFuture.completedFuture(Done.getInstance());
+  }
+
+  /**
+   * Completes the event streams, stops the metrics, and deletes a temporary token file. Unbind the
+   * server first. Idempotent.
+   */
+  @Override
+  public void close() {
+    shutdownTask.cancel();
+    release();
+  }
+}

@@ -1,0 +1,145 @@
+package io.rankmesh.metrics;
+
+import akka.Done;
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorSystem;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.MeshLinks;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.internal.feed.EventFeed;
+import io.rankmesh.internal.feed.SharedRequest;
+import io.rankmesh.metrics.Metric.Series;
+import io.rankmesh.protocol.settings.Settings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The metrics of the whole mesh, as seen from one node. Thread-safe.
+ *
+ * <pre>{@code
+ * MeshMetrics.polling(system, Duration.ofSeconds(15)).bindTo(registry);
+ * }</pre>
+ *
+ * <p>Meters never block: they report the result of the latest refresh, and {@code mesh.metrics.age}
+ * reports its age. A refresh removes the gauges that it cannot read within {@code
+ * mesh.metrics.timeout}, and all meters of worlds that no longer exist. Counters start when this
+ * object is created.
+ */
+public final class MeshMetrics implements MeterBinder, AutoCloseable {
+  private final Mesh mesh;
+  private final Duration timeout;
+  private final RankCounters rankCounters = new RankCounters();
+  private final EventFeed events;
+  private final SharedRequest<SystemSnapshot> snapshot;
+  private final SharedRequest<MeshLinks> links;
+  private final SharedRequest<Done> refresh = new SharedRequest<>(this::read, System::nanoTime);
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private volatile long refreshedAtNanos = System.nanoTime();
+
+  // Guarded by this.
+  private final LinkCounters linkCounters = new LinkCounters();
+  private final Map<MeterRegistry, BoundMeters> registries = new IdentityHashMap<>();
+  private Map<Series, Double> samples = Map.of();
+
+  private MeshMetrics(ActorSystem<?> system) {
+    mesh = Mesh.get(system);
+    timeout = Settings.at(system.settings().config(), "mesh.metrics").positiveDuration("timeout");
+    events = new EventFeed(mesh, rankCounters::onEvent);
+    snapshot = new SharedRequest<>(this::requestSnapshot, System::nanoTime);
+    links = new SharedRequest<>(mesh.admin()::links, System::nanoTime);
+    system.getWhenTerminated().thenRun(this::close);
+  }
+
+  /**
+   * Creates metrics that refresh themselves, now and then periodically.
+   *
+   * @param interval time between refreshes; each queries every host and JVM proc
+   * @throws IllegalArgumentException if the interval is shorter than a second
+   */
+  public static MeshMetrics polling(ActorSystem<?> system, Duration interval) {
+    if (interval.toSeconds() < 1) {
+      throw new IllegalArgumentException("interval: must be at least 1 s, was " + interval);
+    }
+    MeshMetrics metrics = new MeshMetrics(system);
+    Cancellable polling =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                Duration.ZERO, interval, metrics::refresh, system.executionContext());
+    metrics.closed.thenRun(polling::cancel);
+    return metrics;
+  }
+
+  /** Creates metrics that change only when {@link #refresh} is called, such as before a scrape. */
+  public static MeshMetrics onDemand(ActorSystem<?> system) {
+    return new MeshMetrics(system);
+  }
+
+  /** Adds the meters to a registry, and keeps them up to date until {@link #close}. */
+  @Override
+  public synchronized void bindTo(MeterRegistry registry) {
+    if (!closed.isDone()) {
+      registries
+          .computeIfAbsent(registry, added -> new BoundMeters(added, this::ageSeconds))
+          .update(samples);
+    }
+  }
+
+  private double ageSeconds() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - refreshedAtNanos) / 1000.0;
+  }
+
+  /**
+   * Queries the mesh and updates the meters. Calls within one second share a query.
+   *
+   * @return completes within {@code mesh.metrics.timeout}, even if the mesh does not reply
+   */
+  public CompletableFuture<Done> refresh() {
+    return refresh.get();
+  }
+
+  private CompletableFuture<Done> read() {
+    return inTime(snapshot.get()).thenCombine(inTime(links.get()), this::publish);
+  }
+
+  /** Waits for the subscription, so that no event after the first refresh goes uncounted. */
+  private CompletableFuture<SystemSnapshot> requestSnapshot() {
+    return events.whenSubscribed().thenCompose(done -> mesh.snapshot(SnapshotFilter.all()));
+  }
+
+  private <T> CompletableFuture<Optional<T>> inTime(CompletableFuture<T> reply) {
+    return reply
+        .handle((value, failure) -> Optional.ofNullable(value))
+        .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private synchronized Done publish(Optional<SystemSnapshot> state, Optional<MeshLinks> traffic) {
+    traffic.ifPresent(linkCounters::update);
+    samples = new HashMap<>(rankCounters.samples());
+    samples.putAll(linkCounters.samples());
+    samples.put(Metric.CONTROL_PLANE_UP.with(), state.isPresent() ? 1.0 : 0.0);
+    state.ifPresent(current -> samples.putAll(SnapshotGauges.of(current, Instant.now())));
+    traffic.ifPresent(current -> samples.putAll(LinkCounters.gauges(current)));
+    registries.values().forEach(meters -> meters.update(samples));
+    refreshedAtNanos = System.nanoTime();
+    return Done.getInstance();
+  }
+
+  /** Removes the meters from all registries. Also called when the ActorSystem terminates. */
+  @Override
+  public synchronized void close() {
+    closed.complete(null);
+    events.close();
+    registries.values().forEach(BoundMeters::removeAll);
+    registries.clear();
+  }
+}

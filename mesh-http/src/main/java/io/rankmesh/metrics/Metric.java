@@ -1,0 +1,63 @@
+package io.rankmesh.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import java.util.function.DoubleSupplier;
+
+/** The metrics of a mesh. docs/reference/http.md lists them under their Prometheus names. */
+enum Metric {
+  AGE("mesh.metrics.age", "Time since these metrics were last refreshed."),
+  CONTROL_PLANE_UP("mesh.control.plane.up", "1 if the control plane replies to this node, else 0."),
+  CONTROL_PLANE_EPOCH("mesh.control.plane.epoch", "Increases at each start and failover."),
+  HOSTS("mesh.hosts", "Hosts by state."),
+  WORLDS("mesh.worlds", "Worlds by status."),
+  WORLD_RANKS("mesh.world.ranks", "Ranks of each world by state."),
+  WORLD_UNHEALTHY("mesh.world.unhealthy", "How long a world has been unhealthy, or 0."),
+  RANK_EXITS("mesh.rank.exits", "Rank exits by cause."),
+  RANK_RESTARTS("mesh.rank.restarts", "Ranks that rejoined after an exit."),
+  ENVELOPES("mesh.envelopes", "Messages sent by name between nodes, by result."),
+  ENVELOPES_WAITING("mesh.envelopes.waiting", "Messages sent by name and not yet handled."),
+  NODES_UNRESPONSIVE("mesh.nodes.unresponsive", "Hosts and procs that did not reply in time.");
+
+  /** One time series of a metric. */
+  record Series(Metric metric, Tags tags) {}
+
+  private final String meterName;
+  private final String description;
+
+  Metric(String meterName, String description) {
+    this.meterName = meterName;
+    this.description = description;
+  }
+
+  /** Returns the series with these tags, given as alternating keys and values. */
+  Series with(String... tags) {
+    return new Series(this, Tags.of(tags));
+  }
+
+  /**
+   * Registers the meter of one series.
+   *
+   * @param value the registry references it only weakly
+   */
+  Meter register(MeterRegistry registry, Tags tags, DoubleSupplier value) {
+    return switch (this) {
+      case RANK_EXITS, RANK_RESTARTS, ENVELOPES ->
+          FunctionCounter.builder(meterName, value, DoubleSupplier::getAsDouble)
+              .description(description)
+              .tags(tags)
+              .register(registry);
+      case AGE, WORLD_UNHEALTHY -> gauge(tags, value).baseUnit("seconds").register(registry);
+      default -> gauge(tags, value).register(registry);
+    };
+  }
+
+  private Gauge.Builder<DoubleSupplier> gauge(Tags tags, DoubleSupplier value) {
+    return Gauge.builder(meterName, value, DoubleSupplier::getAsDouble)
+        .description(description)
+        .tags(tags);
+  }
+}

@@ -1,0 +1,124 @@
+package io.rankmesh.metrics;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.metrics.Metric.Series;
+import io.rankmesh.report.Words;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Counts the rank exits and restarts of each existing world from its events. Thread-safe. */
+final class RankCounters {
+  private static final String COMPLETED = "COMPLETED";
+  private static final String NODE_REMOVED = "NODE_REMOVED";
+
+  /** These start at 0, because a rate misses the first increment of a new series. */
+  private static final List<String> CAUSES =
+      List.of(
+          "ABANDONED",
+          COMPLETED,
+          "EXITED",
+          "FORGOTTEN",
+          "NEVER_JOINED",
+          NODE_REMOVED,
+          "NOT_STARTED",
+          "SIGNALED",
+          "SILENT");
+
+  /** In access order: the world with the latest event is last. */
+  private final Map<WorldId, World> worlds = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The worlds in the parts of the current state that have arrived so far. */
+  private final Set<WorldId> listed = new HashSet<>();
+
+  private static final class World {
+    private final Map<Series, Double> counters = new HashMap<>();
+
+    /** Ranks that have exited and not rejoined, with the cause. */
+    private final Map<ProcId, String> exited = new HashMap<>();
+
+    private final String name;
+
+    World(WorldId id) {
+      name = id.name();
+      counters.put(restarts(), 0.0);
+      CAUSES.forEach(cause -> counters.put(exits(cause), 0.0));
+    }
+
+    void onChange(WorldEvent.Change change) {
+      if (change instanceof WorldEvent.ProcLost lost) {
+        cause(lost.health()).ifPresent(cause -> onExit(lost.proc(), cause));
+      } else if (change instanceof WorldEvent.ProcCompleted completed) {
+        onExit(completed.proc(), COMPLETED);
+      } else if (change instanceof WorldEvent.ProcJoined joined
+          && exited.remove(joined.proc()) != null) {
+        counters.merge(restarts(), 1.0, Double::sum);
+      }
+    }
+
+    /** An exit that is reported after the removal of the rank's node was already counted. */
+    private void onExit(ProcId proc, String cause) {
+      if (!NODE_REMOVED.equals(exited.put(proc, cause))) {
+        counters.merge(exits(cause), 1.0, Double::sum);
+      }
+    }
+
+    private Series exits(String cause) {
+      return Metric.RANK_EXITS.with("world", name, "cause", cause);
+    }
+
+    private Series restarts() {
+      return Metric.RANK_RESTARTS.with("world", name);
+    }
+  }
+
+  synchronized void onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.Current current) {
+      onState(current.snapshot());
+    } else if (event instanceof WorldEvent.Created created) {
+      worlds.computeIfAbsent(created.world(), World::new);
+    } else if (event instanceof WorldEvent.Stopped stopped) {
+      worlds.remove(stopped.world());
+    } else if (event instanceof WorldEvent.Evicted evicted) {
+      worlds.remove(evicted.world());
+    } else if (event instanceof WorldEvent.Change change && worlds.containsKey(change.world())) {
+      worlds.get(change.world()).onChange(change);
+    }
+  }
+
+  private void onState(SystemSnapshot part) {
+    part.worlds().forEach(world -> listed.add(world.world()));
+    if (part.last()) {
+      worlds.keySet().retainAll(listed);
+      listed.forEach(world -> worlds.computeIfAbsent(world, World::new));
+      listed.clear();
+    }
+  }
+
+  /** Returns why a rank exited, or nothing if it may still be running. */
+  private static Optional<String> cause(ProcHealth health) {
+    if (health instanceof ProcHealth.Exited exited) {
+      return Optional.of(Words.constant(exited.exit().outcome()));
+    }
+    return health instanceof ProcHealth.Expired expired && expired.isPermanent()
+        ? Optional.of(NODE_REMOVED)
+        : Optional.empty();
+  }
+
+  /** Returns the counters of the most recently active worlds. */
+  synchronized Map<Series, Double> samples() {
+    Map<Series, Double> samples = new HashMap<>();
+    worlds.values().stream()
+        .skip(Math.max(0, worlds.size() - SnapshotGauges.MAX_WORLDS))
+        .forEach(world -> samples.putAll(world.counters));
+    return samples;
+  }
+}

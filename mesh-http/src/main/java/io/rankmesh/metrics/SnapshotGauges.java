@@ -1,0 +1,80 @@
+package io.rankmesh.metrics;
+
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.metrics.Metric.Series;
+import io.rankmesh.report.RankReport;
+import io.rankmesh.report.Words;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Derives gauges from a snapshot of the control plane. */
+final class SnapshotGauges {
+  /** Limits the cardinality of the tag {@code world}. */
+  static final int MAX_WORLDS = 200;
+
+  private static final String OTHERS = "(others)";
+  private static final List<String> STATUSES =
+      List.of("AWAITING_CREATION", "LIVE", "UNHEALTHY", "COMPLETED", "FAILED");
+
+  private final Map<Series, Double> samples = new HashMap<>();
+
+  private SnapshotGauges() {}
+
+  static Map<Series, Double> of(SystemSnapshot snapshot, Instant now) {
+    SnapshotGauges gauges = new SnapshotGauges();
+    gauges.add(Metric.CONTROL_PLANE_EPOCH.with(), snapshot.epoch());
+    gauges.add(Metric.HOSTS.with("state", "USED"), usedHosts(snapshot));
+    gauges.add(Metric.HOSTS.with("state", "IDLE"), snapshot.idleHosts().size());
+    STATUSES.forEach(status -> gauges.add(Metric.WORLDS.with("status", status), 0));
+    for (int i = 0; i < snapshot.worlds().size(); i++) {
+      WorldSnapshot world = snapshot.worlds().get(i);
+      gauges.addWorld(world, i < MAX_WORLDS ? world.world().name() : OTHERS, now);
+    }
+    return gauges.samples;
+  }
+
+  private void addWorld(WorldSnapshot world, String name, Instant now) {
+    add(Metric.WORLDS.with("status", world.status().toString()), 1);
+    add(ranks(name, "ALIVE"), 0);
+    for (ProcInfo proc : world.procs()) {
+      add(ranks(name, Words.constant(proc.health())), 1);
+    }
+    for (PendingRanks pending : world.pending()) {
+      add(ranks(name, RankReport.PENDING), pending.count());
+    }
+    samples.merge(
+        Metric.WORLD_UNHEALTHY.with("world", name),
+        unhealthySeconds(world.status(), now),
+        Math::max);
+  }
+
+  private void add(Series series, double value) {
+    samples.merge(series, value, Double::sum);
+  }
+
+  private static Series ranks(String world, String state) {
+    return Metric.WORLD_RANKS.with("world", world, "state", state);
+  }
+
+  private static long usedHosts(SystemSnapshot snapshot) {
+    return snapshot.worlds().stream()
+        .flatMap(world -> world.hosts().stream())
+        .map(HostInfo::node)
+        .distinct()
+        .count();
+  }
+
+  private static double unhealthySeconds(WorldStatus status, Instant now) {
+    return status instanceof WorldStatus.Unhealthy unhealthy
+        ? Math.max(0, Duration.between(unhealthy.since(), now).toMillis() / 1000.0)
+        : 0;
+  }
+}

@@ -1,0 +1,74 @@
+import {el} from './elements.js';
+import {count, duration, time} from './format.js';
+
+const MAX_ACTIVITIES = 15;
+const MAX_FRAMES = 5;
+
+/** Shows what the ranks of a world were doing at a time, the most suspicious first. */
+export function stacksReport({activities, asks, deadlock}, at) {
+  const more = activities.length - MAX_ACTIVITIES;
+  return [
+    el('p', {}, 'At ' + time(at) + ':'),
+    deadlock.length > 0 &&
+      el(
+        'p',
+        {},
+        el('strong', {}, 'Deadlock: '),
+        'each waits for the next: ' + [...deadlock, deadlock[0]].join(', '),
+      ),
+    el(
+      'ul',
+      {},
+      activities
+        .slice(0, MAX_ACTIVITIES)
+        .map((group) =>
+          el(
+            'li',
+            {},
+            el('strong', {}, count(group.count, 'rank')),
+            ` (${group.ranks}) ${describe(group)}`,
+            group.frames?.length > 0 &&
+              el('pre', {tabindex: 0}, group.frames.slice(0, MAX_FRAMES).join('\n')),
+          ),
+        ),
+      asks
+        .filter((ask) => ask.missing)
+        .map((ask) =>
+          el(
+            'li',
+            {},
+            `${ask.message} to ${ask.actor}, ${duration(ask.ageMs)} ago, no reply from ${ask.missing}`,
+          ),
+        ),
+    ),
+    more > 0 && el('p', {}, 'And ' + count(more, 'other activity', 'other activities') + '.'),
+  ];
+}
+
+function describe(group) {
+  const {kind, actor, thread, state, message, pendingAsk, waitsFor, longestMs, maxMessages} =
+    group;
+  const {awaitsReplyFrom, holdsUp} = group;
+  if (kind === 'PROGRAM') {
+    return (
+      `${group.command} ${group.activity}` +
+      (group.lastLine && `, last output: ${group.lastLine}`)
+    );
+  }
+  if (!state) {
+    return group.activity;
+  }
+  const isIdle = state === 'IDLE' || state === 'WORKING';
+  return [
+    `${actor ?? thread}: ${state.toLowerCase()}` +
+      (actor && !isIdle ? ' for ' + duration(longestMs) : ''),
+    message && (isIdle ? 'last message ' : 'with ') + message,
+    pendingAsk && 'has not replied to ' + pendingAsk,
+    waitsFor && 'waits for ' + waitsFor,
+    awaitsReplyFrom && 'waits for a reply from ' + awaitsReplyFrom,
+    !awaitsReplyFrom && holdsUp && 'holds up ' + holdsUp,
+    maxMessages > 1 && count(maxMessages, 'message') + ' in its mailbox',
+  ]
+    .filter((part) => part)
+    .join(', ');
+}

@@ -1,0 +1,30 @@
+package io.rankmesh.http;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.NodeConfig;
+import io.rankmesh.testing.Waiting;
+
+/** A node of a cluster without a control plane. */
+public record IsolatedNode(ActorSystem<Void> system) implements AutoCloseable {
+  public IsolatedNode(String settings) {
+    this(
+        ActorSystem.create(
+            Behaviors.empty(),
+            "mesh",
+            NodeConfig.withRoles()
+                .address("127.0.0.1", 0)
+                .over(ConfigFactory.parseString(settings))));
+  }
+
+  @Override
+  public void close() {
+    terminate();
+  }
+
+  void terminate() {
+    system.terminate();
+    Waiting.get(system.getWhenTerminated());
+  }
+}

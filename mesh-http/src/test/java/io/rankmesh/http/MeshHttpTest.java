@@ -1,0 +1,73 @@
+package io.rankmesh.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.rankmesh.MeshException;
+import io.rankmesh.testkit.TestMesh;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.http.HttpResponse;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The lifecycle of the dedicated server. */
+class MeshHttpTest extends HttpTest {
+  MeshHttpTest(TestMesh mesh) {
+    super(mesh);
+  }
+
+  private void serveFrom(IsolatedNode node) {
+    http.close();
+    http = MeshHttp.start(node.system());
+  }
+
+  @Test
+  void refusesAnAddressThatIsInUse() {
+    try (IsolatedNode node = new IsolatedNode("mesh.http.address = " + http.address().getPort())) {
+      assertThatExceptionOfType(MeshException.class)
+          .isThrownBy(() -> MeshHttp.start(node.system()))
+          .withMessageContaining("cannot listen on")
+          .withMessageContaining("already in use");
+    }
+  }
+
+  @Test
+  @DisplayName("HT-3: a request that the mesh does not reply to times out")
+  void timesOut() {
+    try (IsolatedNode node =
+        new IsolatedNode("mesh.http { address = 0, response-timeout = 1s, heartbeat = 1h }")) {
+      serveFrom(node);
+
+      HttpResponse<String> response = get("/api/v1/events");
+
+      assertThat(response.statusCode()).isEqualTo(504);
+      assertThat(json(response).get("detail").asText()).startsWith("mesh: no reply within 1 s");
+    }
+  }
+
+  @Test
+  @DisplayName("HT-1: open connections and requests do not delay the termination of a node")
+  void terminatesWithOpenRequests() throws IOException {
+    String patient =
+        """
+        mesh.http { address = 0, request-timeout = 1h, response-timeout = 1h }
+        akka.coordinated-shutdown.phases.service-unbind.timeout = 1h
+        """;
+    try (IsolatedNode node = new IsolatedNode(patient)) {
+      serveFrom(node);
+      try (Socket slow = connect();
+          Socket waiting = connect()) {
+        String request = "GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n" + authorization();
+        slow.getOutputStream().write(request.getBytes(US_ASCII));
+        waiting.getOutputStream().write((request + "\r\n\r\n").getBytes(US_ASCII));
+        assertThat(get("/alive").statusCode()).isEqualTo(200);
+
+        node.terminate();
+
+        assertThat(http.tokenFile()).doesNotExist();
+      }
+    }
+  }
+}
