@@ -85,7 +85,7 @@ public final class MeshProgram {
    */
   public static int run(String name, Config config, Consumer<ActorSystem<?>> parts) {
     if (System.getenv(END_WITH_PARENT) != null) {
-      ParentWatch.endWhenParentGone(System.in, () -> Runtime.getRuntime().halt(FAILED));
+      ParentWatch.whenParentExits(System.in, () -> Runtime.getRuntime().halt(FAILED));
     }
     AtomicBoolean interrupted = new AtomicBoolean();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted.set(true), name));

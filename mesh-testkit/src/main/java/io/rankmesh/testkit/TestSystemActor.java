@@ -70,13 +70,14 @@ public final class TestSystemActor {
       ActorTestKit kit,
       WorldStore store,
       ScriptedMembership membership,
-      Runnable onEnd,
+      Runnable onTerminated,
       Consumer<Throwable> onFailure) {
     this.kit = kit;
     this.lockstep = new Lockstep(kit);
     this.membership = membership;
     SystemSettings settings = SystemSettings.from(kit.system().settings().config());
-    var setup = new ControlPlaneSetup(store, lockstep::now, membership, settings, onEnd, onFailure);
+    var setup =
+        new ControlPlaneSetup(store, lockstep::now, membership, settings, onTerminated, onFailure);
     this.ref = lockstep.spawn(SystemActor.create(setup));
     lockstep.await(membership.whenSubscribed());
   }

@@ -29,7 +29,7 @@ public final class Fleet {
   private final Timeline timeline;
   private final List<Machine> systems;
   private final Map<Machine, NodeProcess> nodes = new EnumMap<>(Machine.class);
-  private final Map<Machine, Long> endedAt = new EnumMap<>(Machine.class);
+  private final Map<Machine, Long> exitedAt = new EnumMap<>(Machine.class);
   private final Map<Machine, Integer> lives = new EnumMap<>(Machine.class);
   private final Set<Machine> held = EnumSet.noneOf(Machine.class);
   private boolean hadControlPlane;
@@ -61,7 +61,7 @@ public final class Fleet {
     command.addAll(programs.command(machine));
     Path output = run.resolve("nodes").resolve(machine + "-" + life + ".log");
     nodes.put(machine, NodeProcess.start(command, environment, output));
-    endedAt.remove(machine);
+    exitedAt.remove(machine);
   }
 
   /** Returns whether the node is a member of the cluster, according to its last known state. */
@@ -108,10 +108,10 @@ public final class Fleet {
 
   private void tendEnded(Machine machine, NodeProcess node) {
     long now = System.currentTimeMillis();
-    if (endedAt.putIfAbsent(machine, now) == null) {
+    if (exitedAt.putIfAbsent(machine, now) == null) {
       timeline.say("  " + machine + " has ended: " + node.end());
     }
-    if (!held.contains(machine) && now - endedAt.get(machine) > REST_MS) {
+    if (!held.contains(machine) && now - exitedAt.get(machine) > REST_MS) {
       start(machine);
       timeline.say("  " + machine + " started again");
     }

@@ -95,7 +95,7 @@ final class OpenCasts {
     tick();
     if (isEmpty()) {
       isChecking.set(false);
-      if (isEmpty() || !startChecks()) { // otherwise, a cast was added meanwhile
+      if (isEmpty() || !startChecks()) { // otherwise, a cast was added in the meantime
         timers.cancel(Tick.class);
       }
     }

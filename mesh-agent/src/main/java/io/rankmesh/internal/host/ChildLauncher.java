@@ -116,7 +116,7 @@ final class ChildLauncher {
     host.tell(new ChildLaunched(proc, setup.pid(), Optional.empty()));
     ActorRef<ProcMessage> agent =
         startAgent(
-            proc, setup.pid(), epoch, code -> host.tell(ended(proc, new Outcome.Exited(code))));
+            proc, setup.pid(), epoch, code -> host.tell(exited(proc, new Outcome.Exited(code))));
     return new LocalChild(
         agent,
         () -> {
@@ -129,10 +129,10 @@ final class ChildLauncher {
    * Starts the agent of a proc in this JVM. The agent joins the control plane.
    *
    * @param pid process of the proc
-   * @param onEnd called with the exit code when the agent has terminated
+   * @param onTerminated called with the exit code when the agent has terminated
    */
   private ActorRef<ProcMessage> startAgent(
-      ProcStart proc, long pid, Epoch epoch, IntConsumer onEnd) {
+      ProcStart proc, long pid, Epoch epoch, IntConsumer onTerminated) {
     ActorRef<Command> host = context.getSelf();
     ProcSetup procSetup =
         new ProcSetup(
@@ -148,7 +148,7 @@ final class ChildLauncher {
             controlPlane,
             setup.procSettings(),
             setup.clock(),
-            onEnd);
+            onTerminated);
     Optional<LeaseTerm> term = leased.term(proc);
     BooleanSupplier mayRun = term.isPresent() ? term.get()::isHeld : () -> true;
     ActorRef<ProcMessage> agent =
@@ -203,16 +203,16 @@ final class ChildLauncher {
     if (launch.environment() instanceof Exec program && !program.files().isEmpty()) {
       exit =
           exit.whenCompleteAsync(
-              (ended, failure) -> code.thenAccept(files -> ProgramFiles.delete(proc, files)),
+              (exited, failure) -> code.thenAccept(files -> ProgramFiles.delete(proc, files)),
               blocking);
     }
-    exit.whenComplete((ended, failure) -> setup.code().tell(new CodeAgent.Release(proc)));
+    exit.whenComplete((exited, failure) -> setup.code().tell(new CodeAgent.Release(proc)));
     context.pipeToSelf(
         launched,
         (process, failure) ->
             failure == null
                 ? new ChildLaunched(proc, process.pid(), Optional.of(process))
-                : ended(proc, new Outcome.NotStarted(reason(failure))));
+                : exited(proc, new Outcome.NotStarted(reason(failure))));
     return new ProcessChild(code, launched, exit, blocking, Optional.empty());
   }
 
@@ -374,7 +374,7 @@ final class ChildLauncher {
     return cause instanceof IOException e ? e.getMessage() : cause.toString();
   }
 
-  private static ChildExited ended(ProcStart proc, Outcome outcome) {
+  private static ChildExited exited(ProcStart proc, Outcome outcome) {
     return new ChildExited(proc, new ProcExit(outcome, List.of()));
   }
 

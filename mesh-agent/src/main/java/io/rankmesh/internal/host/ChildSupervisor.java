@@ -27,7 +27,7 @@ import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.RunningChild.WaitingChild;
 import io.rankmesh.internal.host.core.Child;
 import io.rankmesh.internal.host.core.ChildTable;
-import io.rankmesh.internal.host.core.ChildTable.Ended;
+import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.SpawnPlanner;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
@@ -156,7 +156,7 @@ final class ChildSupervisor {
       reportStart(again.proc(), again.pid());
       monitor.reportAgain(again.proc());
     }
-    plan.ended().forEach(again -> reportExit(again.proc(), again.exit()));
+    plan.exited().forEach(again -> reportExit(again.proc(), again.exit()));
   }
 
   private Optional<Refusal> refusal(WorldId world) {
@@ -328,7 +328,7 @@ final class ChildSupervisor {
           leased.hasExpired(proc)
               ? new ProcExit(new Outcome.LeaseExpired(), List.of())
               : new ProcExit(new Outcome.Exited(1), List.of("its agent was stopped or has failed"));
-      onEnded(new ChildExited(proc, exit)); // has no effect if the agent has reported its exit
+      onExited(new ChildExited(proc, exit)); // has no effect if the agent has reported its exit
       completeShutdown();
     } else if (table.find(proc).filter(child -> !child.state().isOver()).isPresent()) {
       terminateThenKill(proc);
@@ -395,7 +395,7 @@ final class ChildSupervisor {
         stopGracefully(proc, "a user has restarted or removed its rank");
       } else {
         ProcExit forgotten = new ProcExit(new Outcome.Forgotten(), List.of());
-        Optional<ProcExit> cancelled = planner.cancel(proc).map(SpawnPlanner.Ended::exit);
+        Optional<ProcExit> cancelled = planner.cancel(proc).map(SpawnPlanner.Exited::exit);
         reportExit(proc, cancelled.or(() -> child.flatMap(Child::exit)).orElse(forgotten));
       }
     }
@@ -470,15 +470,15 @@ final class ChildSupervisor {
    * Handles the exit of a proc. Completes stops, and begins the start that was waiting for this
    * exit.
    */
-  Behavior<Command> onEnded(ChildExited ended) {
-    ProcStart proc = ended.proc();
-    ProcExit exit = monitor.ended(proc, leased.ended(proc, ended.exit()));
-    Optional<Ended> effect = table.ended(proc, exit);
-    effect.ifPresent(known -> onEnded(proc, exit, known));
+  Behavior<Command> onExited(ChildExited exited) {
+    ProcStart proc = exited.proc();
+    ProcExit exit = monitor.exited(proc, leased.exited(proc, exited.exit()));
+    Optional<ExitEffect> effect = table.exited(proc, exit);
+    effect.ifPresent(known -> onExited(proc, exit, known));
     return Behaviors.same();
   }
 
-  private void onEnded(ProcStart proc, ProcExit exit, Ended effect) {
+  private void onExited(ProcStart proc, ProcExit exit, ExitEffect effect) {
     timers.cancel(new JoinTimeout(proc));
     timers.cancel(new StopTimeout(proc));
     timers.cancel(new KillTimeout(proc));
@@ -491,8 +491,8 @@ final class ChildSupervisor {
     if (!exit.isClean() && localAgents.contains(proc)) {
       abandoned.add(proc);
     }
-    rejoins.onEnded(proc);
-    logs.ended(proc);
+    rejoins.onExited(proc);
+    logs.exited(proc);
     effect.forgotten().ifPresent(logs::forget);
     if (effect.report()) {
       logExit(proc, exit);
@@ -507,7 +507,7 @@ final class ChildSupervisor {
     }
     sendReply(effect.stops());
     if (!isProcessExiting) {
-      planner.ended(proc.proc(), setup.now()).ifPresent(this::start);
+      planner.exited(proc.proc(), setup.now()).ifPresent(this::start);
     }
     completeShutdown();
   }
@@ -556,16 +556,16 @@ final class ChildSupervisor {
   Behavior<Command> onEscalate(Escalate escalate) {
     long stop = escalate.stop();
     Step step = escalate.step();
-    int ended = table.ended(stop);
-    if (ended > escalate.ended()) {
+    int exited = table.exited(stop);
+    if (exited > escalate.exited()) {
       timers.startSingleTimer(
-          stop, new Escalate(stop, step, ended), setup.settings().terminateAfter());
+          stop, new Escalate(stop, step, exited), setup.settings().terminateAfter());
       return Behaviors.same();
     }
     table.escalate(stop, step).forEach(late -> signal(late, step));
     if (step == Step.TERMINATED) {
       timers.startSingleTimer(
-          stop, new Escalate(stop, Step.KILLED, ended), setup.settings().killAfter());
+          stop, new Escalate(stop, Step.KILLED, exited), setup.settings().killAfter());
     }
     return Behaviors.same();
   }
@@ -577,7 +577,7 @@ final class ChildSupervisor {
   private void sendReply(List<StopDone> done) {
     for (StopDone stop : done) {
       timers.cancel(stop.stop());
-      HostStopResult result = HostStopResult.of(setup.node(), stop.ended());
+      HostStopResult result = HostStopResult.of(setup.node(), stop.exited());
       ActorRef<HostStopResult> caller = stopCallers.get(stop.stop());
       ActorRef<Command> self = context.getSelf();
       controlPlane.tell(
@@ -590,10 +590,10 @@ final class ChildSupervisor {
   }
 
   /** Shuts down the host if its stop was requested and no other stop is in progress. */
-  Behavior<Command> onStopReplySent(StopReplySent answered) {
-    stopCallers.remove(answered.stop());
+  Behavior<Command> onStopReplySent(StopReplySent sent) {
+    stopCallers.remove(sent.stop());
     if (hostIsStopping && stopCallers.isEmpty()) {
-      setup.onEnd().run();
+      setup.onTerminated().run();
       return Behaviors.stopped();
     }
     return Behaviors.same();

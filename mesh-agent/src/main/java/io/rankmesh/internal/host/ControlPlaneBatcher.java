@@ -221,9 +221,9 @@ final class ControlPlaneBatcher {
         (ack, silence) -> new ReportAcknowledged(report, silence == null));
   }
 
-  private Behavior<Object> onReportAcknowledged(ReportAcknowledged answered) {
-    if (!answered.isAcknowledged()) {
-      sendUntilAcknowledged(answered.report());
+  private Behavior<Object> onReportAcknowledged(ReportAcknowledged acknowledged) {
+    if (!acknowledged.isAcknowledged()) {
+      sendUntilAcknowledged(acknowledged.report());
     }
     return Behaviors.same();
   }

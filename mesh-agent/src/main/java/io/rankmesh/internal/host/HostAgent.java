@@ -102,9 +102,9 @@ public final class HostAgent {
   /**
    * The current step of a stop has timed out, so the stop continues with {@code step}.
    *
-   * @param ended number of the stop's procs that had exited when the timer started
+   * @param exited number of the stop's procs that had exited when the timer started
    */
-  record Escalate(long stop, Step step, int ended) implements Command {}
+  record Escalate(long stop, Step step, int exited) implements Command {}
 
   /** The result of a stop has been sent to its caller. */
   record StopReplySent(long stop) implements Command {}
@@ -182,9 +182,9 @@ public final class HostAgent {
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, received -> onReceived(received.message()))
         .onMessage(ChildLaunched.class, children::onLaunched)
-        .onMessage(ChildExited.class, children::onEnded)
+        .onMessage(ChildExited.class, children::onExited)
         .onMessage(ProgramReady.class, ready -> children.onProgramReady(ready.proc()))
-        .onMessage(AgentTerminated.class, ended -> children.onAgentTerminated(ended.proc()))
+        .onMessage(AgentTerminated.class, exited -> children.onAgentTerminated(exited.proc()))
         .onMessage(JoinTimeout.class, children::onJoinTimeout)
         .onMessage(StopTimeout.class, children::onStopTimeout)
         .onMessage(KillTimeout.class, children::onKillTimeout)

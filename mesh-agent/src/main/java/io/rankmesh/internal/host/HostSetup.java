@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param detection how long procs may be silent
  * @param lease permits the host to run ranks that can be restarted elsewhere
  * @param clock measures the age of procs
- * @param onEnd called once when the host was asked to stop and its procs have exited
+ * @param onTerminated called once when the host was asked to stop and its procs have exited
  */
 public record HostSetup(
     String node,
@@ -43,7 +43,7 @@ public record HostSetup(
     HostLease lease,
     ProcSettings procSettings,
     InstantSource clock,
-    Runnable onEnd) {
+    Runnable onTerminated) {
   Instant now() {
     return clock.instant();
   }

@@ -78,7 +78,7 @@ final class LeasedProcs {
   /** Completes when an added proc may run: immediately, or later in the host's agent. */
   synchronized CompletableFuture<LeaseTerm> admit(ProcStart proc) {
     CompletableFuture<LeaseTerm> admission = new CompletableFuture<>();
-    if (procs.contains(proc)) { // otherwise, it was stopped meanwhile
+    if (procs.contains(proc)) { // otherwise, it was stopped in the meantime
       held().ifPresentOrElse(term -> admit(proc, term, admission), () -> defer(proc, admission));
     }
     return admission;
@@ -147,7 +147,7 @@ final class LeasedProcs {
    * Removes a proc. Returns its exit, with the expired lease as the reason if the proc was killed
    * for it.
    */
-  synchronized ProcExit ended(ProcStart proc, ProcExit exit) {
+  synchronized ProcExit exited(ProcStart proc, ProcExit exit) {
     Outcome outcome = exit.outcome();
     if (waiting.remove(proc) != null) {
       outcome = STOPPED_WAITING;

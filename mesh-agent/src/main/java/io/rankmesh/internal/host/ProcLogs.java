@@ -101,7 +101,7 @@ final class ProcLogs {
   }
 
   /** Closes the log of a proc. Its lines remain readable. */
-  void ended(ProcStart proc) {
+  void exited(ProcStart proc) {
     Optional.ofNullable(logs.get(proc)).ifPresent(OutputLog::close);
   }
 
@@ -142,18 +142,18 @@ final class ProcLogs {
     }
   }
 
-  ProcLog read(ReadLog question, Optional<Child> child) {
-    ProcId proc = question.proc().proc();
-    Optional<OutputLog> log = Optional.ofNullable(logs.get(question.proc()));
-    if (withoutOutput.containsKey(question.proc())) {
-      return new ProcLog.None(proc, withoutOutput.get(question.proc()).text());
+  ProcLog read(ReadLog request, Optional<Child> child) {
+    ProcId proc = request.proc().proc();
+    Optional<OutputLog> log = Optional.ofNullable(logs.get(request.proc()));
+    if (withoutOutput.containsKey(request.proc())) {
+      return new ProcLog.None(proc, withoutOutput.get(request.proc()).text());
     }
     if (log.isEmpty()) {
       return new ProcLog.None(proc, "no such proc was started on this host");
     }
-    boolean hasEnded = child.isEmpty() || child.get().state().isOver();
-    OutputLog.Part part = log.get().read(question.from(), MAX_CHARS);
-    return new ProcLog.Lines(proc, part.first(), part.lines(), part.hasMore(), hasEnded);
+    boolean hasExited = child.isEmpty() || child.get().state().isOver();
+    OutputLog.Part part = log.get().read(request.from(), MAX_CHARS);
+    return new ProcLog.Lines(proc, part.first(), part.lines(), part.hasMore(), hasExited);
   }
 
   /**
@@ -161,11 +161,11 @@ final class ProcLogs {
    *
    * @param running the procs that have not exited
    */
-  HostLog read(ReadLogs question, List<ProcStart> running) {
-    LogPosition from = question.from();
+  HostLog read(ReadLogs request, List<ProcStart> running) {
+    LogPosition from = request.from();
     long newest = places.get();
     long start = from.start() < 0 ? newest : from.start();
-    PriorityQueue<Unread> unread = unread(question, newest, start);
+    PriorityQueue<Unread> unread = unread(request, newest, start);
     List<ProcLog> read = new ArrayList<>();
     long after = newest;
     int chars = 0;
@@ -191,19 +191,19 @@ final class ProcLogs {
         read,
         new LogPosition(hasMore ? after : newest, start, from.last()),
         hasMore,
-        running.stream().anyMatch(proc -> isOf(question, proc)));
+        running.stream().anyMatch(proc -> isOf(request, proc)));
   }
 
   /** Returns the lines of each proc that the client has not read, beginning with the oldest. */
-  private PriorityQueue<Unread> unread(ReadLogs question, long newest, long start) {
-    LogPosition from = question.from();
+  private PriorityQueue<Unread> unread(ReadLogs request, long newest, long start) {
+    LogPosition from = request.from();
     long after =
         Math.max(
             from.after() > newest ? 0 : from.after(), // the host was restarted
-            begins.getOrDefault(question.world(), 0L));
+            begins.getOrDefault(request.world(), 0L));
     Map<ProcId, List<ProcStart>> ranks =
         logs.keySet().stream()
-            .filter(proc -> isOf(question, proc))
+            .filter(proc -> isOf(request, proc))
             .collect(Collectors.groupingBy(ProcStart::proc));
     PriorityQueue<Unread> unread = new PriorityQueue<>(Comparator.comparingLong(Unread::place));
     for (List<ProcStart> starts : ranks.values()) {
@@ -217,7 +217,7 @@ final class ProcLogs {
     }
     withoutOutput.forEach(
         (proc, reason) -> {
-          if (isOf(question, proc) && reason.place() > after) {
+          if (isOf(request, proc) && reason.place() > after) {
             unread.add(new Unread(proc.proc(), new ArrayDeque<>(List.of(reason)), false));
           }
         });
@@ -234,8 +234,8 @@ final class ProcLogs {
     return all.length > last ? all[all.length - last - 1] : 0;
   }
 
-  private static boolean isOf(ReadLogs question, ProcStart proc) {
-    return proc.proc().world().equals(question.world())
-        && question.ranks().contains(proc.proc().rank().value());
+  private static boolean isOf(ReadLogs request, ProcStart proc) {
+    return proc.proc().world().equals(request.world())
+        && request.ranks().contains(proc.proc().rank().value());
   }
 }

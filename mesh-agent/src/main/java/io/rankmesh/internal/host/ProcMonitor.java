@@ -31,7 +31,7 @@ final class ProcMonitor {
   private final Set<ProcStart> killed = new HashSet<>();
 
   /**
-   * @param kill ends a proc that stays silent
+   * @param kill kills a proc that stays unresponsive
    */
   ProcMonitor(
       TimerScheduler<Command> timers,
@@ -94,7 +94,7 @@ final class ProcMonitor {
   }
 
   /** Stops monitoring a proc. Returns its exit, with the reason if the proc was unresponsive. */
-  ProcExit ended(ProcStart proc, ProcExit exit) {
+  ProcExit exited(ProcStart proc, ProcExit exit) {
     procs.remove(proc);
     heartbeats.remove(proc);
     if (procs.isEmpty()) {

@@ -38,7 +38,7 @@ final class ProgramInput {
   synchronized void write(WriteInput message) {
     if (latest.filter(known -> isRepeated(message, known)).isPresent()) {
       latest = Optional.of(message); // the client expects the reply to its latest message
-      answer();
+      reply();
     } else if (!isWriting) {
       latest = Optional.of(message);
       isWriting = true;
@@ -55,10 +55,10 @@ final class ProgramInput {
   private synchronized void onWritten(boolean taken) {
     isWriting = false;
     isOpen = taken;
-    answer();
+    reply();
   }
 
-  private void answer() {
+  private void reply() {
     if (!isWriting) {
       latest.ifPresent(message -> message.replyTo().tell(new InputWritten(isOpen)));
     }

@@ -83,7 +83,7 @@ final class RejoinCoordinator {
         NotifyAgain.class, new NotifyAgain(settings.nextJoinInterval(wait)), wait);
   }
 
-  void onEnded(ProcStart proc) {
+  void onExited(ProcStart proc) {
     joined.remove(proc);
   }
 }

@@ -82,13 +82,13 @@ final class SpareProcs {
 
   private synchronized void started(Spare spare) {
     spares.add(spare);
-    spare.process().exit().thenRun(() -> ended(spare));
+    spare.process().exit().thenRun(() -> exited(spare));
     if (isClosed) {
       close();
     }
   }
 
-  private synchronized void ended(Spare spare) {
+  private synchronized void exited(Spare spare) {
     if (spares.remove(spare)) { // it exited before a proc took it
       isStarting = false;
     }

@@ -53,7 +53,7 @@ final class LinkEndpoint {
   private Behavior<Command> start() {
     return Behaviors.receive(Command.class)
         .onMessage(FrameMessage.class, this::onFrame)
-        .onMessage(PeerExited.class, this::onEnded)
+        .onMessage(PeerExited.class, this::onPeerExited)
         .onSignal(ChildFailed.class, this::onStopped)
         .onSignal(Terminated.class, this::onStopped)
         .build();
@@ -95,7 +95,7 @@ final class LinkEndpoint {
     return receiver;
   }
 
-  private Behavior<Command> onEnded(PeerExited ended) {
+  private Behavior<Command> onPeerExited(PeerExited ended) {
     ActorRef<LinkReceiver.Command> receiver = receivers.get(ended.uid());
     if (receiver != null) {
       receiver.tell(new LinkReceiver.PeerExited());
@@ -163,7 +163,7 @@ final class LinkEndpoint {
           .onMessage(FrameMessage.class, this::onFrame)
           .onMessage(Tick.class, tick -> acknowledge())
           .onMessage(Forget.class, forget -> onForget())
-          .onMessage(PeerExited.class, ended -> onEnded())
+          .onMessage(PeerExited.class, ended -> onPeerExited())
           .build();
     }
 
@@ -210,7 +210,7 @@ final class LinkEndpoint {
       return Behaviors.same();
     }
 
-    private Behavior<Command> onEnded() {
+    private Behavior<Command> onPeerExited() {
       receiver.free(System.nanoTime());
       return Behaviors.stopped();
     }

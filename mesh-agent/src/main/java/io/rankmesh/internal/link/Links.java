@@ -100,7 +100,7 @@ public final class Links implements Extension {
    * returned immediately.
    */
   public void ended(long node) {
-    links.values().forEach(link -> link.report((sender, now) -> sender.onEnded(node, now)));
+    links.values().forEach(link -> link.report((sender, now) -> sender.onPeerExited(node, now)));
     endpoint.tell(new LinkEndpoint.PeerExited(node));
   }
 

@@ -24,8 +24,8 @@ import java.util.function.IntConsumer;
  *     empty if no host started the proc
  * @param controlPlane the control plane, wherever it runs
  * @param clock clock for event times and leases; must be monotonic, such as {@link SteadyClock}
- * @param onEnd called once with the exit code when the proc has terminated. The callback exits the
- *     process, unless the proc runs inside another program.
+ * @param onTerminated called once with the exit code when the proc has terminated. The callback
+ *     exits the process, unless the proc runs inside another program.
  */
 public record ProcSetup(
     ProcId proc,
@@ -40,7 +40,7 @@ public record ProcSetup(
     ActorRef<SystemMessage> controlPlane,
     ProcSettings settings,
     InstantSource clock,
-    IntConsumer onEnd) {
+    IntConsumer onTerminated) {
   /** Returns whether the proc's own node is a member of the cluster. */
   public boolean isOnMember() {
     return member.address().equals(node);

@@ -54,8 +54,8 @@ public final class ChildProcess {
   private final Queue<ProcessHandle> terminated = new ConcurrentLinkedQueue<>();
 
   private volatile boolean killed;
-  private volatile boolean endedByHost;
-  private volatile Optional<Instant> endedAt = Optional.empty();
+  private volatile boolean isStoppedByHost;
+  private volatile Optional<Instant> exitedAt = Optional.empty();
   private volatile boolean isWritten;
 
   /**
@@ -89,15 +89,15 @@ public final class ChildProcess {
         process
             .onExit()
             .thenCompose(
-                ended -> {
-                  endedAt = endedByHost ? Optional.empty() : Optional.of(Instant.now());
+                exited -> {
+                  exitedAt = isStoppedByHost ? Optional.empty() : Optional.of(Instant.now());
                   if (!isWritten) { // otherwise a blocked write would block this thread, too
-                    closeInput(ended);
+                    closeInput(exited);
                   }
-                  return endOfTerminated();
+                  return whenTerminatedHaveExited();
                 })
             .thenCompose(
-                ended -> output.copy().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
+                exited -> output.copy().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
             .thenCompose(read -> orphans.end(mark))
             .thenCompose(
                 alone -> output.completeOnTimeout(null, outputTimeout.toMillis(), MILLISECONDS))
@@ -107,20 +107,21 @@ public final class ChildProcess {
 
   private ProcExit exitNow() {
     Outcome outcome = outcome(process.exitValue());
-    if (outcome.equals(SIGKILL) && endedAt.isPresent() && oomKills.explains(oomKillsBefore)) {
+    if (outcome.equals(SIGKILL) && exitedAt.isPresent() && oomKills.explains(oomKillsBefore)) {
       outcome = new Outcome.OutOfMemory();
     }
-    return new ProcExit(outcome, tail.lines(), !owner.log().isUnused(), endedAt);
+    return new ProcExit(outcome, tail.lines(), !owner.log().isUnused(), exitedAt);
   }
 
   /** Completes when the terminated descendants have exited, at the latest when they are killed. */
-  private CompletableFuture<Void> endOfTerminated() {
+  private CompletableFuture<Void> whenTerminatedHaveExited() {
     if (killed || terminated.stream().noneMatch(ChildProcess::isRunning)) {
       return CompletableFuture.completedFuture(null);
     }
     // ProcessHandle.onExit polls too rarely for processes that are not children of this JVM.
     Executor later = CompletableFuture.delayedExecutor(CHECK_MS, MILLISECONDS);
-    return CompletableFuture.runAsync(() -> {}, later).thenCompose(checked -> endOfTerminated());
+    return CompletableFuture.runAsync(() -> {}, later)
+        .thenCompose(checked -> whenTerminatedHaveExited());
   }
 
   /** Returns false for a zombie, which lingers if a container's init process does not reap it. */
@@ -228,7 +229,7 @@ public final class ChildProcess {
    * exited. Takes milliseconds, because all processes of the system are inspected.
    */
   public void terminate() {
-    endedByHost = endedByHost || handle.isAlive();
+    isStoppedByHost = isStoppedByHost || handle.isAlive();
     List<ProcessHandle> descendants = handle.descendants().toList();
     terminated.addAll(descendants);
     handle.destroy();
@@ -240,7 +241,7 @@ public final class ChildProcess {
    */
   public void kill() {
     killed = true;
-    endedByHost = endedByHost || handle.isAlive();
+    isStoppedByHost = isStoppedByHost || handle.isAlive();
     List<ProcessHandle> descendants = handle.descendants().toList();
     handle.destroyForcibly();
     descendants.forEach(ProcessHandle::destroyForcibly);
@@ -251,9 +252,9 @@ public final class ChildProcess {
    * Closes the input, so that grandchildren detect the exit of their parent. The JDK also closes
    * the input, but only after the outputs, and these stay open until no grandchild holds them.
    */
-  private static void closeInput(Process ended) {
+  private static void closeInput(Process exited) {
     try {
-      ended.getOutputStream().close();
+      exited.getOutputStream().close();
     } catch (IOException e) {
       // Nothing was ever written, so nothing is lost.
     }

@@ -33,7 +33,7 @@ final class OrphanReaper {
    */
   private static final int MAX_SCANS = 20;
 
-  private final Map<String, CompletableFuture<Void>> ended = new HashMap<>();
+  private final Map<String, CompletableFuture<Void>> exited = new HashMap<>();
   private final ThreadPoolExecutor executor =
       new ThreadPoolExecutor(1, 1, 1, SECONDS, new LinkedBlockingQueue<>(), OrphanReaper::thread);
 
@@ -46,10 +46,10 @@ final class OrphanReaper {
    * completes afterwards.
    */
   synchronized CompletableFuture<Void> end(String mark) {
-    if (ended.isEmpty()) {
+    if (exited.isEmpty()) {
       executor.execute(this::sweep);
     }
-    return ended.computeIfAbsent(mark, m -> new CompletableFuture<>());
+    return exited.computeIfAbsent(mark, m -> new CompletableFuture<>());
   }
 
   private void sweep() {
@@ -64,8 +64,8 @@ final class OrphanReaper {
   }
 
   private synchronized Map<String, CompletableFuture<Void>> take() {
-    Map<String, CompletableFuture<Void>> taken = Map.copyOf(ended);
-    ended.clear();
+    Map<String, CompletableFuture<Void>> taken = Map.copyOf(exited);
+    exited.clear();
     return taken;
   }
 

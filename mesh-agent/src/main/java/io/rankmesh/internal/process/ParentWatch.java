@@ -25,14 +25,14 @@ public final class ParentWatch {
    *
    * @param stdin the child's standard input; no other code may read it
    */
-  public static void endWhenParentGone(InputStream stdin, Runnable onParentGone) {
+  public static void whenParentExits(InputStream stdin, Runnable onParentGone) {
     start(stdin, input -> input.transferTo(OutputStream.nullOutputStream()), onParentGone);
   }
 
   /** Receives what the host of a JVM proc sends to it. */
   public interface Listener {
     /** Called when the host has exited. */
-    void onEnd();
+    void onHostExited();
 
     /** Called when the host requests a heartbeat. */
     void onHeartbeatRequest();
@@ -61,7 +61,7 @@ public final class ParentWatch {
             }
           }
         },
-        listener::onEnd);
+        listener::onHostExited);
   }
 
   private static Map<String, String> variables(String text) {
@@ -70,7 +70,7 @@ public final class ParentWatch {
         .collect(Collectors.toMap(variable -> variable[0], variable -> variable[1]));
   }
 
-  private static void start(InputStream stdin, Reader reader, Runnable onEnd) {
+  private static void start(InputStream stdin, Reader reader, Runnable onHostExited) {
     Thread thread =
         new Thread(
             () -> {
@@ -79,7 +79,7 @@ public final class ParentWatch {
               } catch (IOException e) {
                 // EOF, or a read error, which is treated as EOF.
               }
-              onEnd.run();
+              onHostExited.run();
             },
             "parent-watch");
     thread.setDaemon(true);

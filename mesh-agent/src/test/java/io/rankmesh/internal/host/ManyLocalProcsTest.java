@@ -290,11 +290,11 @@ class ManyLocalProcsTest {
                   refusal));
     } else if (message instanceof HostReport.AckRequested important) {
       important.replyTo().tell(new Ack());
-      onEnd(important.report());
+      onTerminated(important.report());
     }
   }
 
-  private void onEnd(HostReport report) {
+  private void onTerminated(HostReport report) {
     if (report instanceof HostReport.ProcExited one) {
       assertThat(exited.add(one.proc())).as("%s ends once", one).isTrue();
     } else if (report instanceof HostReport.ProcsExited many) {

@@ -26,7 +26,7 @@ class ParentWatchTest {
     PipedInputStream stdin = new PipedInputStream(parent, 16);
     CompletableFuture<Boolean> gone = new CompletableFuture<>();
     CompletableFuture<Void> closing = new CompletableFuture<>();
-    ParentWatch.endWhenParentGone(stdin, () -> gone.complete(closing.isDone()));
+    ParentWatch.whenParentExits(stdin, () -> gone.complete(closing.isDone()));
 
     parent.write(new byte[1000]); // returns when nearly all input has been read
     assertThat(gone).isNotDone();
@@ -47,7 +47,7 @@ class ParentWatchTest {
           }
         };
 
-    ParentWatch.endWhenParentGone(broken, () -> gone.complete(Thread.currentThread()));
+    ParentWatch.whenParentExits(broken, () -> gone.complete(Thread.currentThread()));
 
     assertThat(Waiting.get(gone).isDaemon()).isTrue();
   }
@@ -88,7 +88,7 @@ class ParentWatchTest {
   static final class Orphan {
     public static void main(String[] args) {
       Path fifo = Path.of(System.getenv("FIFO"));
-      ParentWatch.endWhenParentGone(
+      ParentWatch.whenParentExits(
           System.in,
           () -> {
             write(fifo, "jvm saw it\n");

@@ -109,7 +109,7 @@ final class DowningStrategy {
     if (side.contains(self) && (voters.contains(self) || voters.isEmpty())) {
       if (quorumSince.filter(since -> nowNs - since >= stableAfterNs).isPresent()) {
         down.addAll(lostFor(stableAfterNs, nowNs));
-      } else if (roster.hasMostVoters(side)) {
+      } else if (roster.hasMajorityOfVoters(side)) {
         down.addAll(lostFor(leases.grace().plus(leases.expiry()).toNanos(), nowNs));
       }
     }

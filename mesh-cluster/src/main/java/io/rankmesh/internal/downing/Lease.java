@@ -48,7 +48,7 @@ final class Lease {
         voters.stream()
             .map(voter -> confirmations.get(voter).settings)
             .reduce(own, LeaseSettings::atMost);
-    if (roster.hasMostVoters(side) && voters.size() >= terms.majority()) {
+    if (roster.hasMajorityOfVoters(side) && voters.size() >= terms.majority()) {
       grantedNs = askedNs;
       granted = terms;
       extend(askedNs);

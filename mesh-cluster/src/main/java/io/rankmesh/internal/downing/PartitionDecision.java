@@ -43,7 +43,7 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
       Set<String> nodes, Set<String> voters, int majority, Collection<Loss> losses) {
     Conflicts conflicts = new Conflicts(nodes, losses);
     Set<String> together =
-        conflicts.most(voters.stream().filter(nodes::contains).sorted().toList());
+        conflicts.largestSet(voters.stream().filter(nodes::contains).sorted().toList());
     Set<String> others = new TreeSet<>(nodes);
     others.removeAll(voters);
     if (together.size() > Math.max(majority, voters.size() / 2 + 1)) {
@@ -97,7 +97,7 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
      * Returns the largest conflict-free set of nodes, or the first one if there is a tie. Large
      * clusters use a greedy search instead, which may find a smaller set.
      */
-    Set<String> most(List<String> sorted) {
+    Set<String> largestSet(List<String> sorted) {
       if (sorted.size() > FEW) {
         Set<String> some = new TreeSet<>();
         sorted.stream()
@@ -106,14 +106,15 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
             .forEach(some::add);
         return some;
       }
-      return most(sorted, 0, new ArrayList<>(), new ArrayList<>());
+      return largestSet(sorted, 0, new ArrayList<>(), new ArrayList<>());
     }
 
     /**
      * Tries each node first with and then without it, so that the first result has the lowest
      * names.
      */
-    private Set<String> most(List<String> all, int next, List<String> chosen, List<String> best) {
+    private Set<String> largestSet(
+        List<String> all, int next, List<String> chosen, List<String> best) {
       if (next == all.size()) {
         if (chosen.size() > best.size()) {
           best.clear();
@@ -124,10 +125,10 @@ record PartitionDecision(Set<String> together, Set<String> lost) {
       String node = all.get(next);
       if (chosen.stream().noneMatch(of.getOrDefault(node, Set.of())::contains)) {
         chosen.add(node);
-        most(all, next + 1, chosen, best);
+        largestSet(all, next + 1, chosen, best);
         chosen.remove(chosen.size() - 1);
       }
-      return most(all, next + 1, chosen, best);
+      return largestSet(all, next + 1, chosen, best);
     }
   }
 }

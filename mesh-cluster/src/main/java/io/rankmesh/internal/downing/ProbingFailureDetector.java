@@ -18,7 +18,7 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
   private static final String LOCAL_PAUSE = "acceptable-pause-on-same-machine";
 
   private final long localPauseNs;
-  private long heardNs = System.nanoTime();
+  private long lastHeartbeatNs = System.nanoTime();
   private ProcessProbe probe;
 
   /** Called by Akka. */
@@ -37,15 +37,15 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
       probe = ProcessProbe.of(node);
     }
     boolean isRefused = probe.ask() == ProcessProbe.Answer.REFUSED;
-    boolean isHeard = super.isAvailable();
-    if (isHeard) {
-      heardNs = System.nanoTime();
+    boolean hasHeartbeat = super.isAvailable();
+    if (hasHeartbeat) {
+      lastHeartbeatNs = System.nanoTime();
     }
-    return !isRefused && (isHeard || canBePaused());
+    return !isRefused && (hasHeartbeat || canBePaused());
   }
 
-  /** No network separates nodes on one machine, so a silent one is paused or is starved of CPU. */
+  /** No network separates nodes on one machine, so a silent one is paused or starved of CPU. */
   private boolean canBePaused() {
-    return probe.isOnThisMachine() && System.nanoTime() - heardNs < localPauseNs;
+    return probe.isOnThisMachine() && System.nanoTime() - lastHeartbeatNs < localPauseNs;
   }
 }

@@ -51,7 +51,7 @@ record Roster(List<Node> nodes) {
   }
 
   /** Returns whether these nodes include a majority of the voters. */
-  boolean hasMostVoters(Set<String> side) {
+  boolean hasMajorityOfVoters(Set<String> side) {
     return inside(side).voters > outside(side).voters;
   }
 

@@ -45,8 +45,8 @@ final class ControlPlaneNode {
   private final ActorSystem<?> system;
   private final DistributedWorldStore store;
   private final ControlPlaneMembers members;
-  private final AtomicBoolean isEndingLast = new AtomicBoolean();
-  private final CompletableFuture<Done> ended = new CompletableFuture<>();
+  private final AtomicBoolean isTerminatingLast = new AtomicBoolean();
+  private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
   ControlPlaneNode(ActorSystem<?> system, ActorRef<CodeAgent.Command> codeAgent) {
     this.system = system;
@@ -63,7 +63,7 @@ final class ControlPlaneNode {
     replicas.subscribe(
         LeadershipTerm.NAME,
         system
-            .systemActorOf(untilTheEnd(), "mesh-system-end", ProcSettings.AGENT_DISPATCHER)
+            .systemActorOf(untilSystemStops(), "mesh-system-end", ProcSettings.AGENT_DISPATCHER)
             .narrow());
     ActorRef<Replicator.SubscribeResponse<Bucket>> code =
         system.systemActorOf(
@@ -95,7 +95,7 @@ final class ControlPlaneNode {
 
   /** Completes when the control plane, on this node or another, has stopped the system. */
   CompletionStage<Done> whenTerminated() {
-    return ended.minimalCompletionStage();
+    return terminated.minimalCompletionStage();
   }
 
   /**
@@ -106,7 +106,7 @@ final class ControlPlaneNode {
     SystemSettings settings = SystemSettings.from(system.settings().config());
     return Behaviors.setup(
         context ->
-            ended.isDone()
+            terminated.isDone()
                 ? Behaviors.ignore()
                 : SystemActor.create(
                     new ControlPlaneSetup(
@@ -114,7 +114,7 @@ final class ControlPlaneNode {
                         InstantSource.system(),
                         new ClusterMembership(system, Cluster.get(system)),
                         settings,
-                        this::endEverywhere,
+                        this::terminateEverywhere,
                         this::leave)));
   }
 
@@ -127,33 +127,33 @@ final class ControlPlaneNode {
                 : CoordinatedShutdown.clusterDowningReason());
   }
 
-  private void endEverywhere() {
-    isEndingLast.set(true);
+  private void terminateEverywhere() {
+    isTerminatingLast.set(true);
     Instant latest = Instant.now().plus(NodeEnd.phaseTimeout(system));
-    store.end().thenAccept(done -> endLast(latest));
+    store.end().thenAccept(done -> terminateLast(latest));
   }
 
   /**
    * Waits for the other nodes to leave. A node that left at the same time would wait for one of
    * them to take over the control plane, and none does after the system has stopped.
    */
-  private void endLast(Instant latest) {
+  private void terminateLast(Instant latest) {
     if (Instant.now().isAfter(latest) || !members.hasOthers()) {
-      ended.complete(Done.getInstance());
+      terminated.complete(Done.getInstance());
     } else {
       Duration soon = Duration.ofMillis(100);
-      system.scheduler().scheduleOnce(soon, () -> endLast(latest), system.executionContext());
+      system.scheduler().scheduleOnce(soon, () -> terminateLast(latest), system.executionContext());
     }
   }
 
-  private Behavior<Replicator.SubscribeResponse<LeadershipTerm>> untilTheEnd() {
+  private Behavior<Replicator.SubscribeResponse<LeadershipTerm>> untilSystemStops() {
     return Behaviors.receiveMessage(
         response -> {
           boolean isOver =
               response instanceof Replicator.Changed<LeadershipTerm> changed
                   && changed.get(LeadershipTerm.NAME).ended();
-          if (isOver && !isEndingLast.get()) {
-            ended.complete(Done.getInstance());
+          if (isOver && !isTerminatingLast.get()) {
+            terminated.complete(Done.getInstance());
           }
           return Behaviors.same();
         });

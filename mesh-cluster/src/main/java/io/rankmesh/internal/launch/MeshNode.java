@@ -56,7 +56,7 @@ public final class MeshNode implements Extension {
   private final Optional<ControlPlaneNode> controlPlaneNode;
   private final ActorRef<SystemMessage> controlPlane;
   private final ActorRef<Object> codeAgent;
-  private final CompletableFuture<Done> ended = new CompletableFuture<>();
+  private final CompletableFuture<Done> terminated = new CompletableFuture<>();
 
   private MeshNode(ActorSystem<?> system) {
     this.system = system;
@@ -74,7 +74,7 @@ public final class MeshNode implements Extension {
         self.hasRole(MeshRoles.SYSTEM)
             ? Optional.of(new ControlPlaneNode(system, codeAgent.narrow()))
             : Optional.empty();
-    controlPlaneNode.ifPresent(node -> node.whenTerminated().thenAccept(ended::complete));
+    controlPlaneNode.ifPresent(node -> node.whenTerminated().thenAccept(terminated::complete));
     Behavior<SystemMessage> whenElected =
         controlPlaneNode.map(ControlPlaneNode::whenElected).orElseGet(Behaviors::empty);
     this.controlPlane = ControlPlaneNode.find(system, whenElected);
@@ -93,7 +93,7 @@ public final class MeshNode implements Extension {
     ManualDowning.start(system);
     system.systemActorOf(
         Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, ProcSettings.AGENT_DISPATCHER);
-    system.systemActorOf(linkEnds(), "mesh-link-ends", ProcSettings.AGENT_DISPATCHER);
+    system.systemActorOf(linkNotifier(), "mesh-link-ends", ProcSettings.AGENT_DISPATCHER);
     if (self.hasRole(MeshRoles.HOST)) {
       startHost();
     }
@@ -146,7 +146,7 @@ public final class MeshNode implements Extension {
   }
 
   /** Notifies this node's links of nodes that have left the cluster. */
-  private static Behavior<MemberRemoved> linkEnds() {
+  private static Behavior<MemberRemoved> linkNotifier() {
     return Behaviors.setup(
         context -> {
           Links links = Links.get(context.getSystem());
@@ -168,7 +168,7 @@ public final class MeshNode implements Extension {
 
   /** Completes when the control plane has asked the components on this node to shut down. */
   public CompletableFuture<Done> whenTerminated() {
-    return ended;
+    return terminated;
   }
 
   Optional<ControlPlaneNode> controlPlaneNode() {
@@ -202,7 +202,7 @@ public final class MeshNode implements Extension {
             Leases.get(system),
             ProcSettings.from(system.settings().config()),
             SteadyClock.start(),
-            () -> ended.complete(Done.getInstance()));
+            () -> terminated.complete(Done.getInstance()));
     system.systemActorOf(
         HostAgent.create(setup), NodeActors.HOST_AGENT, ProcSettings.AGENT_DISPATCHER);
     CoordinatedShutdown.get(system)
@@ -223,7 +223,7 @@ public final class MeshNode implements Extension {
         .orElseGet(OutputSink::standard);
   }
 
-  /** Leaves the cluster before the host stops its procs, so that none are started here again. */
+  /** Leaves the cluster before the host stops its procs, so that none are restarted here. */
   private CompletionStage<Done> leave() {
     Cluster.get(system).manager().tell(Leave.create(self.address()));
     return CompletableFuture.completedFuture(Done.getInstance());

@@ -42,14 +42,14 @@ public final class ProcMain {
    * Time in seconds that a proc's node gets to terminate after all its actors have been asked to
    * stop.
    */
-  private static final long END_S = 2;
+  private static final long TERMINATION_TIMEOUT_S = 2;
 
   /**
    * System.exit must exit the JVM immediately. With Akka's shutdown hook the JVM would wait for the
    * actor that called System.exit, and that actor can't stop. The control plane removes the node
    * when the host reports the exit.
    */
-  private static final Config END_AT_ONCE =
+  private static final Config NO_SHUTDOWN_HOOK =
       ConfigFactory.parseString("akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off");
 
   private ProcMain() {}
@@ -87,7 +87,7 @@ public final class ProcMain {
   }
 
   /**
-   * Ends this JVM with its host, and receives the identity of a spare.
+   * Exits this JVM when its host exits, and receives the identity of a spare.
    *
    * @param sendHeartbeat sends a heartbeat to the host
    */
@@ -100,7 +100,7 @@ public final class ProcMain {
     }
 
     @Override
-    public void onEnd() {
+    public void onHostExited() {
       Runtime.getRuntime().halt(FAILED);
     }
 
@@ -114,7 +114,7 @@ public final class ProcMain {
     try {
       return ProcNode.start(
           host,
-          END_AT_ONCE
+          NO_SHUTDOWN_HOOK
               .withFallback(ProcConfig.ofHost(System.getenv()))
               .withFallback(ConfigFactory.defaultApplication()));
     } catch (RuntimeException e) {
@@ -136,7 +136,7 @@ public final class ProcMain {
   private static void run(ActorSystem<Void> system, ProcEnvironment environment) {
     environment.variables().forEach(System::setProperty);
     CompletableFuture<Integer> exitCode = new CompletableFuture<>();
-    NodeEnd end = NodeEnd.of(system, Duration.ofSeconds(END_S));
+    NodeEnd end = NodeEnd.of(system, Duration.ofSeconds(TERMINATION_TIMEOUT_S));
     end.whenOver().thenRun(() -> exit(environment, exitCode, end));
     ActorRef<ProcMessage> agent =
         ProcNode.startAgent(
@@ -158,7 +158,7 @@ public final class ProcMain {
 
   /** Actors that do not stop keep an ActorSystem from terminating. Halting the JVM kills them. */
   private static void haltLater(int code) {
-    CompletableFuture.delayedExecutor(END_S, TimeUnit.SECONDS)
+    CompletableFuture.delayedExecutor(TERMINATION_TIMEOUT_S, TimeUnit.SECONDS)
         .execute(() -> Runtime.getRuntime().halt(code));
   }
 

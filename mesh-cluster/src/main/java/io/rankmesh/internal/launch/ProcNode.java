@@ -94,10 +94,11 @@ final class ProcNode {
         ActorSystemSetup.create(BootstrapSetup.create(all), new ProcHost(host.address())));
   }
 
-  /** Starts the agent of the proc. {@code onEnd} receives the exit code. */
+  /** Starts the agent of the proc. {@code onTerminated} receives the exit code. */
   static ActorRef<ProcMessage> startAgent(
-      ActorSystem<?> system, ProcEnvironment environment, IntConsumer onEnd) {
-    return startAgent(system, environment, ProcessHandle.current().pid(), "mesh-proc", onEnd);
+      ActorSystem<?> system, ProcEnvironment environment, IntConsumer onTerminated) {
+    return startAgent(
+        system, environment, ProcessHandle.current().pid(), "mesh-proc", onTerminated);
   }
 
   /**
@@ -116,7 +117,7 @@ final class ProcNode {
       ProcEnvironment environment,
       long pid,
       String name,
-      IntConsumer onEnd) {
+      IntConsumer onTerminated) {
     Config config = system.settings().config();
     ProcSettings settings = ProcSettings.from(config);
     String node = system.address().toString();
@@ -135,7 +136,7 @@ final class ProcNode {
             NodeActors.receptionist(system, environment.host().address()),
             settings,
             SteadyClock.start(),
-            onEnd);
+            onTerminated);
     return system.systemActorOf(ProcAgent.create(setup), name, ProcSettings.AGENT_DISPATCHER);
   }
 }

@@ -19,7 +19,7 @@ import java.time.Duration;
  */
 final class Receptionist {
   /** A proc retries its join before this expires. */
-  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
 
   private Receptionist() {}
 
@@ -28,27 +28,27 @@ final class Receptionist {
         context ->
             Behaviors.receiveMessage(
                 message -> {
-                  controlPlane.tell(answeredHere(message, context));
+                  controlPlane.tell(withRelayedReply(message, context));
                   return Behaviors.same();
                 }));
   }
 
-  private static SystemMessage answeredHere(SystemMessage message, ActorContext<?> context) {
+  private static SystemMessage withRelayedReply(SystemMessage message, ActorContext<?> context) {
     if (message instanceof Join join) {
-      return join.withReplyTo(context.spawnAnonymous(answerTo(join.replyTo())).narrow());
+      return join.withReplyTo(context.spawnAnonymous(replyRelay(join.replyTo())).narrow());
     }
     return message instanceof ProcsStopped stopped
-        ? stopped.withReplyTo(context.spawnAnonymous(answerTo(stopped.replyTo())).narrow())
+        ? stopped.withReplyTo(context.spawnAnonymous(replyRelay(stopped.replyTo())).narrow())
         : message;
   }
 
   private record Expired() {}
 
   /** Forwards one reply to the proc. */
-  private static Behavior<Object> answerTo(ActorRef<?> proc) {
+  private static Behavior<Object> replyRelay(ActorRef<?> proc) {
     return Behaviors.setup(
         context -> {
-          context.setReceiveTimeout(ANSWER_TIMEOUT, new Expired());
+          context.setReceiveTimeout(REPLY_TIMEOUT, new Expired());
           return Behaviors.receiveMessage(
               message -> {
                 if (!(message instanceof Expired)) {

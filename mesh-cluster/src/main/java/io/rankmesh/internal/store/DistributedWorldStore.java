@@ -75,7 +75,7 @@ public record DistributedWorldStore(
   }
 
   private CompletionStage<Found> readHosts() {
-    return RecordCollector.collect(replicas.system(), settings.answerTimeout());
+    return RecordCollector.collect(replicas.system(), settings.replyTimeout());
   }
 
   /**
@@ -211,7 +211,7 @@ public record DistributedWorldStore(
    */
   public CompletionStage<Done> end() {
     LeadershipTerm unknown = new LeadershipTerm(new Epoch(0), "", "", false);
-    return replicas.writeToAll(LeadershipTerm.NAME, unknown, LeadershipTerm::atEnd);
+    return replicas.writeToAll(LeadershipTerm.NAME, unknown, LeadershipTerm::stopped);
   }
 
   private Instant forgotten() {

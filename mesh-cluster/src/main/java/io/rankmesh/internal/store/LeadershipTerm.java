@@ -36,7 +36,7 @@ public record LeadershipTerm(Epoch epoch, String owner, String executionId, bool
   }
 
   /** Returns this term, marked as belonging to a stopped system. */
-  LeadershipTerm atEnd() {
+  LeadershipTerm stopped() {
     return new LeadershipTerm(epoch, owner, executionId, true);
   }
 

@@ -43,7 +43,7 @@ public final class Replicas {
   private static final Duration SOON = Duration.ofMillis(50);
 
   private final ActorSystem<?> system;
-  private final Duration answerTimeout;
+  private final Duration replyTimeout;
   private final ControlPlaneMembers members;
   private final ActorRef<Replicator.Command> replicator;
 
@@ -54,7 +54,7 @@ public final class Replicas {
    */
   public Replicas(ActorSystem<?> system, StoreSettings settings, ControlPlaneMembers members) {
     this.system = system;
-    this.answerTimeout = settings.answerTimeout();
+    this.replyTimeout = settings.replyTimeout();
     this.members = members;
     ReplicatorSettings replication =
         ReplicatorSettings.apply(
@@ -150,7 +150,7 @@ public final class Replicas {
    */
   <T extends StoredData> CompletionStage<Done> writeToAll(
       StoredData.Name<T> name, T initial, UnaryOperator<T> change) {
-    return update(name, initial, change, new Replicator.WriteAll(answerTimeout))
+    return update(name, initial, change, new Replicator.WriteAll(replyTimeout))
         .handle((done, failure) -> Done.getInstance());
   }
 
@@ -225,9 +225,9 @@ public final class Replicas {
    */
   private <T> CompletionStage<T> untilMajority(Function<Duration, CompletionStage<T>> attempt) {
     AtomicReference<Duration> timeout =
-        new AtomicReference<>(answerTimeout.dividedBy(FIRST_ATTEMPT));
+        new AtomicReference<>(replyTimeout.dividedBy(FIRST_ATTEMPT));
     return Patterns.retry(
-        () -> attempt.apply(timeout.getAndSet(answerTimeout)),
+        () -> attempt.apply(timeout.getAndSet(replyTimeout)),
         Integer.MAX_VALUE,
         SOON,
         SOON,
@@ -247,7 +247,7 @@ public final class Replicas {
   }
 
   private <R> CompletionStage<R> ask(
-      akka.japi.function.Function<ActorRef<R>, Replicator.Command> question) {
-    return AskPattern.ask(replicator, question, answerTimeout.multipliedBy(4), system.scheduler());
+      akka.japi.function.Function<ActorRef<R>, Replicator.Command> request) {
+    return AskPattern.ask(replicator, request, replyTimeout.multipliedBy(4), system.scheduler());
   }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * The section {@code mesh.store}: settings for the replicated data of the control plane's nodes.
  *
  * @param directory where this node stores its data on the disk; empty if only in memory
- * @param answerTimeout how long to wait for the other nodes before a request is retried
+ * @param replyTimeout how long to wait for the other nodes before a request is retried
  * @param warningInterval interval between warnings while there is no majority
  * @param gossipInterval interval at which two nodes compare their data
  * @param endedKept how long the record of a stopped world is kept
@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public record StoreSettings(
     Optional<Path> directory,
-    Duration answerTimeout,
+    Duration replyTimeout,
     Duration warningInterval,
     Duration gossipInterval,
     Duration endedKept,

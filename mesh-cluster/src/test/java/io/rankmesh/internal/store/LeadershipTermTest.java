@@ -45,8 +45,9 @@ class LeadershipTermTest {
     LeadershipTerm next = after(NOW + 1);
 
     assertThat(first.merge(next)).isEqualTo(next).isEqualTo(next.merge(first));
-    assertThat(first.merge(first.atEnd()).ended()).isTrue();
-    assertThat(LeadershipTerm.after(Optional.of(first.atEnd()), NOW, "b", "walk").ended()).isTrue();
+    assertThat(first.merge(first.stopped()).ended()).isTrue();
+    assertThat(LeadershipTerm.after(Optional.of(first.stopped()), NOW, "b", "walk").ended())
+        .isTrue();
   }
 
   private LeadershipTerm after(long nowMs) {

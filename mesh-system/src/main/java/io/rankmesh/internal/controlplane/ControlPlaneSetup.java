@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  *
  * @param store loads the state of the previous control plane and stores the state for the next one
  * @param clock the source of time for deadlines
- * @param onEnd called once when the whole mesh has stopped
+ * @param onTerminated called once when the whole mesh has stopped
  * @param onFailure called once with the reason if this control plane can't act: another one has
  *     taken over, or the stored state belongs to another mesh. The node must then terminate, so
  *     that only one control plane is left.
@@ -18,5 +18,5 @@ public record ControlPlaneSetup(
     InstantSource clock,
     Membership membership,
     SystemSettings settings,
-    Runnable onEnd,
+    Runnable onTerminated,
     Consumer<Throwable> onFailure) {}

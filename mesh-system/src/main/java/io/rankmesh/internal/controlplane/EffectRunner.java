@@ -55,7 +55,7 @@ final class EffectRunner {
   private final Map<ActorRef<WorldEvent>, SnapshotFilter> subscribers = new LinkedHashMap<>();
 
   private final ActorRefResolver resolver;
-  private boolean hasEnded;
+  private boolean hasTerminated;
 
   EffectRunner(
       ActorContext<Command> context,
@@ -106,8 +106,8 @@ final class EffectRunner {
   }
 
   /** Returns whether everything has stopped, so that the control plane must terminate. */
-  boolean hasEnded() {
-    return hasEnded;
+  boolean hasTerminated() {
+    return hasTerminated;
   }
 
   /** Runs all effects in order. An effect that fails is logged and skipped. */
@@ -161,7 +161,7 @@ final class EffectRunner {
       setup.membership().down(down.node());
     } else if (effect instanceof Effect.TerminateSystem) {
       context.getLog().info("system: everything has stopped; the control plane is shutting down");
-      hasEnded = true;
+      hasTerminated = true;
     }
   }
 

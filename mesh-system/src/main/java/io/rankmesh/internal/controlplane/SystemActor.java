@@ -271,7 +271,9 @@ public final class SystemActor {
     return next();
   }
 
-  /** Returns the behaviour after an input, and handles delayed requests if they can be answered. */
+  /**
+   * Returns the behaviour after an input, and handles delayed requests if they can now be served.
+   */
   private Behavior<Command> next() {
     if (isRestoring && worlds.isRestored()) {
       isRestoring = false;
@@ -279,7 +281,9 @@ public final class SystemActor {
       waiting.forEach(context.getSelf()::tell);
       waiting.clear();
     }
-    return effects.hasEnded() ? Behaviors.stopped(setup.onEnd()::run) : Behaviors.same();
+    return effects.hasTerminated()
+        ? Behaviors.stopped(setup.onTerminated()::run)
+        : Behaviors.same();
   }
 
   // Takeover
@@ -419,7 +423,7 @@ public final class SystemActor {
     return commit(() -> join.replyTo().tell(reply));
   }
 
-  /** Lets each proc join as if it had sent its own request, and answers the host. */
+  /** Joins each proc as if it had sent its own request, and replies to the host. */
   private Behavior<Command> onJoinLocal(SystemMessage.JoinLocal join) {
     List<Integer> joined = new ArrayList<>();
     List<Integer> refused = new ArrayList<>();
@@ -550,7 +554,7 @@ public final class SystemActor {
   }
 
   private Behavior<Command> onHostSilent(StopTimedOut silent) {
-    context.getLog().warn("system: no answer to {}", silent.stop());
+    context.getLog().warn("system: no reply to {}", silent.stop());
     if (silent.stop() instanceof Effect.StopWorldOnHost stop) {
       worlds.stopTimedOut(stop);
     } else if (silent.stop() instanceof Effect.StopHost stop) {

@@ -86,7 +86,7 @@ public final class Child {
    * Records the exit of the child. Returns false if its exit was reported when it was declared
    * lost.
    */
-  boolean ended(ProcExit how) {
+  boolean exited(ProcExit how) {
     boolean isNews = exit.isEmpty();
     state = isNews ? stateAfter(how) : FAILED;
     exit = exit.or(() -> Optional.of(how));
@@ -98,9 +98,9 @@ public final class Child {
     if (how.isClean()) {
       return STOPPED;
     }
-    boolean endedByHost =
+    boolean isStoppedByHost =
         step != Step.STOPPED && (outcome instanceof Outcome.Signaled || insideHost);
-    return endedByHost
+    return isStoppedByHost
             || outcome instanceof Outcome.Abandoned
             || outcome instanceof Outcome.LeaseExpired
         ? KILLED

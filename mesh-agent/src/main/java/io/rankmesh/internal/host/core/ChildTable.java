@@ -32,7 +32,7 @@ import java.util.TreeSet;
 public final class ChildTable {
   private final int maxExited;
   private final Map<ProcId, Child> children = new TreeMap<>();
-  private final Deque<Child> ended = new ArrayDeque<>();
+  private final Deque<Child> exited = new ArrayDeque<>();
   private final Map<Long, Stop> stops = new LinkedHashMap<>();
   private long nextStop;
 
@@ -40,10 +40,10 @@ public final class ChildTable {
   private final Map<WorldId, StartHistory> histories = new HashMap<>();
 
   /** A stop of one world, or of all worlds, and the procs whose exit it waits for. */
-  private record Stop(Optional<WorldId> world, Set<ProcId> awaited, List<ProcTermination> ended) {}
+  private record Stop(Optional<WorldId> world, Set<ProcId> awaited, List<ProcTermination> exited) {}
 
   /** A completed stop, with the exit of each proc that it waited for. */
-  public record StopDone(long stop, List<ProcTermination> ended) {}
+  public record StopDone(long stop, List<ProcTermination> exited) {}
 
   /**
    * The effect of a proc's exit.
@@ -53,7 +53,7 @@ public final class ChildTable {
    * @param stops the stops that this exit completes
    * @param forgotten the oldest exited proc, if it was removed because the limit was exceeded
    */
-  public record Ended(boolean report, List<StopDone> stops, Optional<ProcStart> forgotten) {}
+  public record ExitEffect(boolean report, List<StopDone> stops, Optional<ProcStart> forgotten) {}
 
   /**
    * Creates an empty table.
@@ -95,13 +95,13 @@ public final class ChildTable {
   /** Returns this start of the proc; empty if it never began or is no longer kept. */
   public Optional<Child> find(ProcStart proc) {
     return running(proc)
-        .or(() -> ended.stream().filter(child -> child.proc().equals(proc)).findFirst());
+        .or(() -> exited.stream().filter(child -> child.proc().equals(proc)).findFirst());
   }
 
   /** Returns the newest start of the proc; empty if it never began or is no longer kept. */
   public Optional<Child> find(ProcId proc) {
     return running(proc)
-        .or(() -> ended.stream().filter(child -> child.proc().proc().equals(proc)).findFirst());
+        .or(() -> exited.stream().filter(child -> child.proc().proc().equals(proc)).findFirst());
   }
 
   /**
@@ -142,26 +142,26 @@ public final class ChildTable {
   }
 
   /** Records the exit of a proc. Returns its effect, or empty if this start was not running. */
-  public Optional<Ended> ended(ProcStart proc, ProcExit exit) {
-    return running(proc).map(child -> ended(child, exit));
+  public Optional<ExitEffect> exited(ProcStart proc, ProcExit exit) {
+    return running(proc).map(child -> exited(child, exit));
   }
 
-  private Ended ended(Child child, ProcExit exit) {
+  private ExitEffect exited(Child child, ProcExit exit) {
     ProcId proc = child.proc().proc();
-    boolean report = child.ended(exit);
+    boolean report = child.exited(exit);
     children.remove(proc);
-    history(proc.world()).ended(proc);
-    ended.addFirst(child);
+    history(proc.world()).exited(proc);
+    exited.addFirst(child);
     for (Stop stop : stops.values()) {
       if (stop.awaited().remove(proc)) {
-        stop.ended().add(new ProcTermination(proc, exit.outcome(), child.step()));
+        stop.exited().add(new ProcTermination(proc, exit.outcome(), child.step()));
       }
     }
-    return new Ended(report, complete(), forgetOldest());
+    return new ExitEffect(report, complete(), forgetOldest());
   }
 
   private Optional<ProcStart> forgetOldest() {
-    return ended.size() > maxExited ? Optional.of(ended.removeLast().proc()) : Optional.empty();
+    return exited.size() > maxExited ? Optional.of(exited.removeLast().proc()) : Optional.empty();
   }
 
   /**
@@ -187,7 +187,7 @@ public final class ChildTable {
     stops.forEach(
         (id, stop) -> {
           if (stop.awaited().isEmpty()) {
-            done.add(new StopDone(id, stop.ended()));
+            done.add(new StopDone(id, stop.exited()));
           }
         });
     done.forEach(stop -> stops.remove(stop.stop()).world().ifPresent(this::forgetStarts));
@@ -205,8 +205,8 @@ public final class ChildTable {
   }
 
   /** Returns how many of the procs that the stop waits for have exited. */
-  public int ended(long stop) {
-    return stops.containsKey(stop) ? stops.get(stop).ended().size() : 0;
+  public int exited(long stop) {
+    return stops.containsKey(stop) ? stops.get(stop).exited().size() : 0;
   }
 
   /**
@@ -233,7 +233,7 @@ public final class ChildTable {
   public List<HostProc> show(Instant now) {
     List<HostProc> procs = new ArrayList<>();
     children.values().forEach(child -> procs.add(child.show(now)));
-    ended.forEach(child -> procs.add(child.show(now)));
+    exited.forEach(child -> procs.add(child.show(now)));
     return procs.subList(0, Math.min(procs.size(), HostProcs.MAX_PROCS));
   }
 
@@ -274,7 +274,7 @@ public final class ChildTable {
     }
 
     /** Frees the local rank of a proc that has exited. */
-    void ended(ProcId proc) {
+    void exited(ProcId proc) {
       usedLocalRanks.clear(newest.get(proc).localRank());
     }
 

@@ -55,7 +55,7 @@ public final class SpawnPlanner {
   public record Running(ProcStart proc, long pid) {}
 
   /** A start that has exited or will never begin. */
-  public record Ended(ProcStart proc, ProcExit exit) {}
+  public record Exited(ProcStart proc, ProcExit exit) {}
 
   /**
    * The actions that a SpawnProc requires.
@@ -63,10 +63,10 @@ public final class SpawnPlanner {
    * @param start procs to start now
    * @param replace older starts to terminate, because newer ones wait for them
    * @param running running procs to report again
-   * @param ended exited starts to report, possibly again
+   * @param exited exited starts to report, possibly again
    */
   public record Plan(
-      List<Launch> start, List<ProcStart> replace, List<Running> running, List<Ended> ended) {
+      List<Launch> start, List<ProcStart> replace, List<Running> running, List<Exited> exited) {
     Plan() {
       this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
@@ -96,25 +96,25 @@ public final class SpawnPlanner {
       table.running(proc.proc()).ifPresent(older -> plan.replace().add(older.proc()));
     } else if (next.proc().start() < proc.start()) {
       waiting.put(proc.proc(), launch);
-      plan.ended().add(replaced(next, proc));
+      plan.exited().add(replaced(next, proc));
     } else if (next.proc().start() > proc.start()) {
-      plan.ended().add(replaced(launch, next.proc()));
+      plan.exited().add(replaced(launch, next.proc()));
     }
   }
 
   private void reportAgain(Launch launch, Plan plan) {
     Optional<Child> child = table.find(launch.proc());
     if (child.isEmpty()) {
-      plan.ended().add(notRunning(launch, new Outcome.Forgotten()));
+      plan.exited().add(notRunning(launch, new Outcome.Forgotten()));
     } else if (child.get().exit().isPresent()) {
-      plan.ended().add(new Ended(launch.proc(), child.get().exit().get()));
+      plan.exited().add(new Exited(launch.proc(), child.get().exit().get()));
     } else if (child.get().pid() > 0) {
       plan.running().add(new Running(launch.proc(), child.get().pid()));
     }
   }
 
   /** Begins the start, if any, that waited for the exit of this proc, and returns it. */
-  public Optional<Launch> ended(ProcId proc, Instant now) {
+  public Optional<Launch> exited(ProcId proc, Instant now) {
     Optional<Launch> next =
         Optional.ofNullable(waiting.get(proc))
             .filter(launch -> table.begin(launch.proc(), launch.isInsideHost(), now));
@@ -123,7 +123,7 @@ public final class SpawnPlanner {
   }
 
   /** Cancels this start if it is waiting for an older one to exit. */
-  public Optional<Ended> cancel(ProcStart proc) {
+  public Optional<Exited> cancel(ProcStart proc) {
     Optional<Launch> cancelled =
         Optional.ofNullable(waiting.get(proc.proc())).filter(next -> next.proc().equals(proc));
     cancelled.ifPresent(next -> waiting.remove(proc.proc()));
@@ -132,7 +132,7 @@ public final class SpawnPlanner {
   }
 
   /** Cancels the waiting starts of the world, or all waiting starts if {@code world} is empty. */
-  public List<Ended> stop(Optional<WorldId> world) {
+  public List<Exited> stop(Optional<WorldId> world) {
     List<Launch> cancelled =
         waiting.values().stream()
             .filter(next -> world.isEmpty() || world.get().equals(next.proc().proc().world()))
@@ -143,12 +143,12 @@ public final class SpawnPlanner {
     return cancelled.stream().map(next -> notRunning(next, new Outcome.NotStarted(why))).toList();
   }
 
-  private static Ended replaced(Launch launch, ProcStart by) {
+  private static Exited replaced(Launch launch, ProcStart by) {
     String why = "start " + by.start() + " has replaced start " + launch.proc().start();
     return notRunning(launch, new Outcome.NotStarted(why));
   }
 
-  private static Ended notRunning(Launch launch, Outcome outcome) {
-    return new Ended(launch.proc(), new ProcExit(outcome, List.of()));
+  private static Exited notRunning(Launch launch, Outcome outcome) {
+    return new Exited(launch.proc(), new ProcExit(outcome, List.of()));
   }
 }

@@ -160,7 +160,7 @@ public final class Sender {
    * Closes the link because the node's process has definitely exited. It handles no further
    * messages.
    */
-  public void onEnded(long uid, long now) {
+  public void onPeerExited(long uid, long now) {
     if (uid == peer) {
       closeForGood(now);
     }
@@ -211,7 +211,7 @@ public final class Sender {
    * Returns the statistics of the link.
    *
    * @param received number of messages that this node has received from the other
-   * @param duplicates number of those that were received again
+   * @param duplicates number of duplicates among them
    */
   public LinkStats stats(long received, long duplicates) {
     return new LinkStats(

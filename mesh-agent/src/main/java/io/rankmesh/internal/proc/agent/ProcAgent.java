@@ -167,8 +167,8 @@ public final class ProcAgent {
             Command.MessageReturned.class, returned -> onEvent(messaging.event(returned.message())))
         .onMessage(Command.ProcAbortTimeout.class, timer -> stop.end(0))
         .onMessage(Command.Kill.class, kill -> stop.kill())
-        .onSignal(ChildFailed.class, this::onEnded)
-        .onSignal(Terminated.class, this::onEnded)
+        .onSignal(ChildFailed.class, this::onActorTerminated)
+        .onSignal(Terminated.class, this::onActorTerminated)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
@@ -333,9 +333,11 @@ public final class ProcAgent {
         introspection.actors(setup.now()));
   }
 
-  private Behavior<Command> onEnded(Terminated signal) {
+  private Behavior<Command> onActorTerminated(Terminated signal) {
     watchers.forget(signal.getRef());
-    return actors.onEnded(signal, this::supervise) ? stop.terminateIfStopped() : stop.end(1);
+    return actors.onActorTerminated(signal, this::supervise)
+        ? stop.terminateIfStopped()
+        : stop.end(1);
   }
 
   /** Handles an event that was not caused by the termination of an actor of this proc. */

@@ -120,9 +120,9 @@ record ProcStop(
     callers.forEach(caller -> caller.tell(result));
     int code = result.running().isEmpty() ? exitCode : 1;
     if (callers.isEmpty() || setup.isOnMember()) {
-      setup.onEnd().accept(code);
+      setup.onTerminated().accept(code);
     } else {
-      confirm(result).whenComplete((ack, late) -> setup.onEnd().accept(code));
+      confirm(result).whenComplete((ack, late) -> setup.onTerminated().accept(code));
     }
     return Behaviors.stopped();
   }

@@ -31,7 +31,7 @@ final class ResourceWatchers {
 
   /** Replies when the resource has reached the status, or immediately if it already has. */
   void await(WaitRankStatus wait) {
-    if (!answered(wait)) {
+    if (!replyIfReached(wait)) {
       waiting.add(wait);
       watch(wait.replyTo());
     }
@@ -51,7 +51,7 @@ final class ResourceWatchers {
     streams.stream()
         .filter(stream -> stream.name().equals(state.name()))
         .forEach(stream -> stream.subscriber().tell(state));
-    waiting.removeIf(wait -> wait.name().equals(state.name()) && answered(wait));
+    waiting.removeIf(wait -> wait.name().equals(state.name()) && replyIfReached(wait));
   }
 
   void forget(ActorRef<?> watcher) {
@@ -59,7 +59,7 @@ final class ResourceWatchers {
     waiting.removeIf(wait -> wait.replyTo().equals(watcher));
   }
 
-  private boolean answered(WaitRankStatus wait) {
+  private boolean replyIfReached(WaitRankStatus wait) {
     boolean isReached = ledger.hasReached(wait.name(), wait.atLeast());
     if (isReached) {
       wait.replyTo().tell(ledger.rankStatus(wait.name()));

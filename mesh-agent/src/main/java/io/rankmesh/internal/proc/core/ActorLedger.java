@@ -232,7 +232,7 @@ public final class ActorLedger {
    *
    * @param why the error or, if the actor has not failed, the reason for the stop
    */
-  public void ended(ActorId actor, boolean hasFailed, String why, Instant now) {
+  public void terminated(ActorId actor, boolean hasFailed, String why, Instant now) {
     Entry entry = running.remove(actor);
     if (stopping && !aborted.contains(actor)) {
       stopped.add(actor);

@@ -102,7 +102,7 @@ public final class StackReader {
     this.now = System.nanoTime();
     this.asks =
         Casts.get(system).asks(world).stream()
-            .filter(question -> !question.actor().equals(ActorLedger.AGENT))
+            .filter(request -> !request.actor().equals(ActorLedger.AGENT))
             .toList();
     for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
       threads.put(thread.getThreadId(), thread);
@@ -148,7 +148,7 @@ public final class StackReader {
     String name = seen.actor().id().name();
     String message = observed.message().map(Class::getSimpleName).orElse("");
     Optional<AskProgress> owed = owed(name, seen.rank());
-    Optional<String> question = owed.map(AskProgress::message);
+    Optional<String> request = owed.map(AskProgress::message);
     Activity activity;
     if (isStuck(seen)) {
       Optional<ThreadInfo> thread = thread(seen);
@@ -161,14 +161,14 @@ public final class StackReader {
               thread.flatMap(this::waitsFor),
               thread.flatMap(this::lockedBy),
               thread.filter(info -> holders.containsKey(info.getThreadId())).isPresent(),
-              question);
+              request);
     } else {
       List<String> frames =
           messages >= RankActivity.LONG_QUEUE || owed.isPresent() ? frames(seen) : List.of();
       State state = observed.isBusy() ? State.WORKING : State.IDLE;
       activity =
           new Activity.Actor(
-              name, state, message, frames, Optional.empty(), Optional.empty(), false, question);
+              name, state, message, frames, Optional.empty(), Optional.empty(), false, request);
       time = owed.map(AskProgress::age).orElse(time);
     }
     return new RankActivity(
@@ -187,13 +187,13 @@ public final class StackReader {
   private Optional<AskProgress> owed(String actor, int rank) {
     List<AskProgress> newestFirst =
         asks.stream()
-            .filter(question -> question.actor().equals(actor))
+            .filter(request -> request.actor().equals(actor))
             .sorted(Comparator.comparing(AskProgress::age))
             .toList();
     return Stream.concat(
             newestFirst.stream().filter(AskProgress::isOpen),
-            newestFirst.stream().takeWhile(question -> !question.missing().isEmpty()))
-        .filter(question -> question.missing().contains(rank))
+            newestFirst.stream().takeWhile(request -> !request.missing().isEmpty()))
+        .filter(request -> request.missing().contains(rank))
         .findFirst();
   }
 

@@ -86,7 +86,7 @@ final class ActorErrors {
    * Stops the actor that ran the task. Returns false if the task does not belong to a user actor.
    * The error is then handled as usual.
    */
-  static boolean ended(Runnable task, Error error) {
+  static boolean terminated(Runnable task, Error error) {
     Optional<ActorRef> actor =
         ActorCells.runBy(task).filter(ref -> USERS.matcher(path(ref)).matches());
     actor.ifPresent(

@@ -271,7 +271,7 @@ public final class ActorLifecycle {
    * @param supervise handles the supervision event, and returns false if the proc can't continue
    * @return false if the proc can't continue
    */
-  public boolean onEnded(Terminated signal, Predicate<ActorSupervisionEvent> supervise) {
+  public boolean onActorTerminated(Terminated signal, Predicate<ActorSupervisionEvent> supervise) {
     ActorId actor = setup.proc().actor(signal.getRef().path().name(), 0);
     Child child = children.remove(actor);
     if (child == null) { // not a user actor
@@ -289,7 +289,7 @@ public final class ActorLifecycle {
     lastTerminated = Optional.of(new TerminatedActor(actor.name() + " " + cause, isExpected));
     boolean continues =
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
-    ledger.ended(actor, cause instanceof Cause.Failed, why, setup.now());
+    ledger.terminated(actor, cause instanceof Cause.Failed, why, setup.now());
     child.begun().completeExceptionally(new IllegalStateException(why)); // unless it had started
     for (StopRequest request : child.stops()) {
       timers.cancel(request);

@@ -89,7 +89,7 @@ final class ElasticPool extends ThreadPoolExecutor {
   @Override
   protected void afterExecute(Runnable task, Throwable failure) {
     worker.get().step();
-    if (failure instanceof Error error && ActorErrors.ended(task, error)) {
+    if (failure instanceof Error error && ActorErrors.terminated(task, error)) {
       // The error kills this thread, and the pool replaces it. The error is already logged.
       Thread.currentThread().setUncaughtExceptionHandler((thread, ignored) -> {});
     }

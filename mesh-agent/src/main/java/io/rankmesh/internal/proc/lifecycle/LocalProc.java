@@ -33,7 +33,7 @@ public final class LocalProc {
   private final ActorRef<Command> commands;
   private final ActorLifecycle actors;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
-  private volatile boolean hasEnded;
+  private volatile boolean hasTerminated;
 
   public LocalProc(
       ProcId id, ActorRef<ProcMessage> agent, ActorRef<Command> commands, ActorLifecycle actors) {
@@ -95,7 +95,7 @@ public final class LocalProc {
     pending.add(reply);
     reply.whenComplete((result, failure) -> pending.remove(reply));
     commands.tell(command.apply(reply));
-    if (hasEnded) {
+    if (hasTerminated) {
       end();
     }
     return reply;
@@ -103,7 +103,7 @@ public final class LocalProc {
 
   /** Fails all pending and later requests, because the agent has terminated and does not reply. */
   public void end() {
-    hasEnded = true;
+    hasTerminated = true;
     IllegalStateException failure = new IllegalStateException(id + ": the proc has terminated");
     pending.forEach(reply -> reply.completeExceptionally(failure));
   }

@@ -195,7 +195,7 @@ public final class Router {
 
   private synchronized void hold(MessageEnvelope envelope) {
     Route route = routes.get(procOf(envelope));
-    if (route != null) { // the route was opened meanwhile, and all buffered messages were sent
+    if (route != null) { // the route has just opened, and all buffered messages were sent
       post(route, new Outbox.Waiting(envelope, System.nanoTime()));
     } else if (closed) {
       returnToSender(envelope, new NoSuchName(proc));

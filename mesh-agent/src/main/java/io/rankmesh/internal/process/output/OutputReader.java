@@ -60,7 +60,7 @@ public final class OutputReader {
    */
   public static CompletableFuture<Void> start(
       String threadName, InputStream output, Consumer<String> lines) {
-    CompletableFuture<Void> ended = new CompletableFuture<>();
+    CompletableFuture<Void> exited = new CompletableFuture<>();
     OutputReader reader =
         new OutputReader(
             lines, CompletableFuture.delayedExecutor(CHECK_INTERVAL.toMillis(), MILLISECONDS));
@@ -69,13 +69,13 @@ public final class OutputReader {
           try {
             reader.readToEnd(output);
           } finally {
-            ended.complete(null);
+            exited.complete(null);
           }
         };
     Thread thread = new Thread(null, reading, threadName, STACK_BYTES);
     thread.setDaemon(true);
     thread.start();
-    return ended;
+    return exited;
   }
 
   // When a process has exited, the JDK closes its pipes as soon as it acquires the stream's

@@ -13,7 +13,7 @@ import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.internal.host.core.ChildTable.Ended;
+import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
@@ -78,7 +78,7 @@ class ChildEndsTest {
       table.stoppingBy(TRAIN0, step);
     }
 
-    assertThat(table.ended(TRAIN0, new ProcExit(outcome, List.of())).orElseThrow().report())
+    assertThat(table.exited(TRAIN0, new ProcExit(outcome, List.of())).orElseThrow().report())
         .isTrue();
 
     assertThat(table.find(TRAIN0.proc())).get().matches(child -> child.state().isOver());
@@ -99,10 +99,10 @@ class ChildEndsTest {
     assertThat(table.joined(TRAIN0)).isFalse();
     long stop = table.stop(Optional.of(TRAIN));
     table.stoppingBy(TRAIN0, Step.TERMINATED);
-    Ended ended = table.ended(TRAIN0, exit).orElseThrow();
+    ExitEffect exited = table.exited(TRAIN0, exit).orElseThrow();
 
-    assertThat(ended.report()).isFalse();
-    assertThat(ended.stops())
+    assertThat(exited.report()).isFalse();
+    assertThat(exited.stops())
         .containsExactly(
             new StopDone(
                 stop,
@@ -118,7 +118,7 @@ class ChildEndsTest {
     table.joined(TRAIN0);
 
     assertThat(table.giveUp(TRAIN0, GIVEN_UP)).isFalse();
-    assertThat(table.ended(TRAIN0, BAD).orElseThrow().report()).isTrue();
+    assertThat(table.exited(TRAIN0, BAD).orElseThrow().report()).isTrue();
   }
 
   @Test
@@ -128,8 +128,8 @@ class ChildEndsTest {
     table.begin(SERVE0, false, NOW.plusSeconds(2));
     table.launched(TRAIN1, 11);
     table.launched(TRAIN0, 10);
-    table.ended(TRAIN1, CLEAN);
-    table.ended(TRAIN0, TERM);
+    table.exited(TRAIN1, CLEAN);
+    table.exited(TRAIN0, TERM);
     table.begin(new ProcStart(TRAIN1.proc(), 6), false, NOW.plusSeconds(3));
 
     assertThat(table.show(NOW.plusSeconds(5)))
@@ -148,7 +148,7 @@ class ChildEndsTest {
     for (int rank = 0; rank <= KEPT; rank++) {
       ProcStart proc = new ProcStart(TRAIN.proc(rank), 5);
       begin(table, proc);
-      assertThat(table.ended(proc, wordy).orElseThrow().forgotten())
+      assertThat(table.exited(proc, wordy).orElseThrow().forgotten())
           .isEqualTo(rank < KEPT ? Optional.empty() : Optional.of(TRAIN0));
     }
 

@@ -13,7 +13,7 @@ import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.internal.host.core.ChildTable.Ended;
+import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
@@ -67,7 +67,7 @@ class ChildTableTest {
         }
       }
       if (this == ENDED) {
-        table.ended(TRAIN0, CLEAN);
+        table.exited(TRAIN0, CLEAN);
       }
       return table;
     }
@@ -100,9 +100,9 @@ class ChildTableTest {
     assertThat(stage.table().procs()).isEqualTo(isThere ? List.of(TRAIN0) : List.of());
     assertThat(begin(stage.table(), TRAIN0)).isEqualTo(again ? List.of(TRAIN0) : List.of());
     assertThat(begin(stage.table(), next)).isEqualTo(newer ? List.of(next) : List.of());
-    assertThat(stage.table().ended(TRAIN0, CLEAN).map(Ended::stops))
+    assertThat(stage.table().exited(TRAIN0, CLEAN).map(ExitEffect::stops))
         .isEqualTo(isThere ? Optional.of(done) : Optional.empty());
-    assertThat(stage.table().ended(other, CLEAN)).isEmpty();
+    assertThat(stage.table().exited(other, CLEAN)).isEmpty();
     for (Optional<WorldId> scope : List.of(Optional.of(TRAIN), Optional.<WorldId>empty())) {
       ChildTable stopped = stage.table();
       long stop = stopped.stop(scope);
@@ -199,7 +199,7 @@ class ChildTableTest {
     table.escalate(second, Step.TERMINATED);
 
     assertThat(end(TRAIN0, TERM))
-        .flatExtracting(StopDone::ended)
+        .flatExtracting(StopDone::exited)
         .extracting(ProcTermination::step)
         .containsExactly(Step.KILLED, Step.KILLED);
   }
@@ -237,7 +237,7 @@ class ChildTableTest {
     assertThat(table.joined(older)).isFalse();
     assertThat(table.giveUp(older, GIVEN_UP)).isFalse();
     assertThat(table.stoppingBy(older, Step.KILLED)).isFalse();
-    assertThat(table.ended(older, CLEAN)).isEmpty();
+    assertThat(table.exited(older, CLEAN)).isEmpty();
     assertThat(table.show(NOW)).containsExactly(new HostProc(TRAIN0, STARTING, 0, ZERO, ""));
   }
 
@@ -269,6 +269,6 @@ class ChildTableTest {
 
   private List<StopDone> end(ProcStart proc, ProcExit exit) {
     table.launched(proc, 4711);
-    return table.ended(proc, exit).map(Ended::stops).orElse(List.of());
+    return table.exited(proc, exit).map(ExitEffect::stops).orElse(List.of());
   }
 }

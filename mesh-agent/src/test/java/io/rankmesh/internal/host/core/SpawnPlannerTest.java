@@ -6,7 +6,7 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.internal.host.core.SpawnPlanner.Ended;
+import io.rankmesh.internal.host.core.SpawnPlanner.Exited;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.core.SpawnPlanner.Plan;
 import io.rankmesh.internal.host.core.SpawnPlanner.Running;
@@ -51,16 +51,16 @@ class SpawnPlannerTest {
     assertThat(again.running()).containsExactly(new Running(train(5).proc(), 4711));
     assertThat(again.start()).isEmpty();
     assertThat(again.replace()).isEmpty();
-    assertThat(again.ended()).isEmpty();
+    assertThat(again.exited()).isEmpty();
   }
 
   @Test
   @DisplayName("SA-19: a repeated SpawnProc reports the exit of an ended start again")
   void anExitIsReportedAgain() {
     running(train(5));
-    table.ended(train(5).proc(), BAD);
+    table.exited(train(5).proc(), BAD);
 
-    assertThat(spawn(train(5)).ended()).containsExactly(new Ended(train(5).proc(), BAD));
+    assertThat(spawn(train(5)).exited()).containsExactly(new Exited(train(5).proc(), BAD));
     assertThat(table.procs()).isEmpty();
   }
 
@@ -69,11 +69,11 @@ class SpawnPlannerTest {
   void aStartThatWasGivenUpIsReportedAgain() {
     running(train(5));
     table.giveUp(train(5).proc(), NEVER_JOINED);
-    Ended expected = new Ended(train(5).proc(), NEVER_JOINED);
+    Exited expected = new Exited(train(5).proc(), NEVER_JOINED);
 
-    assertThat(spawn(train(5)).ended()).containsExactly(expected);
-    table.ended(train(5).proc(), BAD);
-    assertThat(spawn(train(5)).ended()).containsExactly(expected);
+    assertThat(spawn(train(5)).exited()).containsExactly(expected);
+    table.exited(train(5).proc(), BAD);
+    assertThat(spawn(train(5)).exited()).containsExactly(expected);
   }
 
   @Test
@@ -82,13 +82,13 @@ class SpawnPlannerTest {
     for (int rank = 0; rank <= KEPT; rank++) {
       Launch launch = launch(TRAIN, rank, 5);
       running(launch);
-      table.ended(launch.proc(), BAD);
+      table.exited(launch.proc(), BAD);
     }
 
     Plan plan = spawn(train(5));
 
     assertThat(plan.start()).isEmpty();
-    assertThat(plan.ended()).containsExactly(over(train(5), new Outcome.Forgotten()));
+    assertThat(plan.exited()).containsExactly(over(train(5), new Outcome.Forgotten()));
   }
 
   @Test
@@ -98,7 +98,7 @@ class SpawnPlannerTest {
 
     Plan plan = spawn(train(4));
 
-    assertThat(plan.ended()).containsExactly(over(train(4), new Outcome.Forgotten()));
+    assertThat(plan.exited()).containsExactly(over(train(4), new Outcome.Forgotten()));
     assertThat(plan.replace()).isEmpty();
   }
 
@@ -111,14 +111,14 @@ class SpawnPlannerTest {
     assertThat(plan.replace()).containsExactly(train(5).proc());
     assertThat(plan.start()).isEmpty();
     assertThat(spawn(train(6))).isEqualTo(new Plan());
-    assertThat(planner.ended(train(5).proc().proc(), NOW)).isEmpty();
+    assertThat(planner.exited(train(5).proc().proc(), NOW)).isEmpty();
 
     table.stoppingBy(train(5).proc(), Step.KILLED);
-    table.ended(train(5).proc(), BAD);
+    table.exited(train(5).proc(), BAD);
 
-    assertThat(planner.ended(train(5).proc().proc(), NOW)).contains(train(6));
+    assertThat(planner.exited(train(5).proc().proc(), NOW)).contains(train(6));
     assertThat(table.procs()).containsExactly(train(6).proc());
-    assertThat(planner.ended(train(5).proc().proc(), NOW)).isEmpty();
+    assertThat(planner.exited(train(5).proc().proc(), NOW)).isEmpty();
   }
 
   @Test
@@ -130,12 +130,12 @@ class SpawnPlannerTest {
 
     Plan newer = spawn(train(8));
     assertThat(newer.replace()).isEmpty();
-    assertThat(newer.ended()).containsExactly(over(train(6), new Outcome.NotStarted(why + 6)));
-    assertThat(spawn(train(7)).ended())
+    assertThat(newer.exited()).containsExactly(over(train(6), new Outcome.NotStarted(why + 6)));
+    assertThat(spawn(train(7)).exited())
         .containsExactly(over(train(7), new Outcome.NotStarted(why + 7)));
 
-    table.ended(train(5).proc(), BAD);
-    assertThat(planner.ended(train(5).proc().proc(), NOW)).contains(train(8));
+    table.exited(train(5).proc(), BAD);
+    assertThat(planner.exited(train(5).proc().proc(), NOW)).contains(train(8));
   }
 
   @Test
@@ -150,8 +150,8 @@ class SpawnPlannerTest {
 
     assertThat(planner.stop(Optional.of(TRAIN)))
         .containsExactly(over(train(6), new Outcome.NotStarted("its world" + why)));
-    table.ended(train(5).proc(), BAD);
-    assertThat(planner.ended(train(5).proc().proc(), NOW)).isEmpty();
+    table.exited(train(5).proc(), BAD);
+    assertThat(planner.exited(train(5).proc().proc(), NOW)).isEmpty();
     assertThat(planner.stop(Optional.empty()))
         .containsExactly(over(serve, new Outcome.NotStarted("its host" + why)));
     assertThat(planner.stop(Optional.empty())).isEmpty();
@@ -176,14 +176,14 @@ class SpawnPlannerTest {
         wanted.add(launch.proc());
         Plan plan = spawn(launch);
         plan.start().forEach(b -> assertThat(begun.add(b.proc())).as("%s", b).isTrue());
-        plan.ended().forEach(o -> over.add(o.proc()));
+        plan.exited().forEach(o -> over.add(o.proc()));
       } else if (!table.procs().isEmpty()) {
         ProcStart proc = table.procs().get(random.nextInt(table.procs().size()));
         table.launched(proc, 4711);
-        table.ended(proc, BAD);
+        table.exited(proc, BAD);
         over.add(proc);
         planner
-            .ended(proc.proc(), NOW)
+            .exited(proc.proc(), NOW)
             .ifPresent(b -> assertThat(begun.add(b.proc())).as("%s", b).isTrue());
       }
       assertThat(table.procs()).extracting(ProcStart::proc).doesNotHaveDuplicates();
@@ -202,8 +202,8 @@ class SpawnPlannerTest {
     table.launched(launch.proc(), 4711);
   }
 
-  private static Ended over(Launch launch, Outcome outcome) {
-    return new Ended(launch.proc(), new ProcExit(outcome, List.of()));
+  private static Exited over(Launch launch, Outcome outcome) {
+    return new Exited(launch.proc(), new ProcExit(outcome, List.of()));
   }
 
   private static Launch train(long start) {

@@ -17,8 +17,8 @@ class StartHistoryTest {
   void aRankGetsItsPreviousLocalRankIfItIsFree() {
     assertThat(history.begin(start(3, 1))).isZero();
     assertThat(history.begin(start(4, 1))).isEqualTo(1);
-    history.ended(start(3, 1).proc());
-    history.ended(start(4, 1).proc());
+    history.exited(start(3, 1).proc());
+    history.exited(start(4, 1).proc());
 
     assertThat(history.begin(start(4, 2))).isEqualTo(1);
     assertThat(history.begin(start(5, 2))).isZero();

@@ -34,7 +34,7 @@ class ForManyTest {
     link.frames(); // is lost
 
     seal();
-    link.sender.onEnded(TestLink.RECEIVER, link.now);
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
 
     assertThat(link.returned)
         .containsExactly(
@@ -50,7 +50,7 @@ class ForManyTest {
     link.frames(); // is lost
 
     link.sender.onAck(sealed(link.sender.stats(0, 0).epoch()), link.now);
-    link.sender.onEnded(TestLink.RECEIVER, link.now);
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
 
     assertThat(link.returned).containsExactly(new Returned(1, new Unknown()));
   }

@@ -108,9 +108,9 @@ class SenderEndsTest {
   @DisplayName("RT-5: when the other process has ended, all messages are returned immediately")
   void returnsAllWhenTheProcessHasEnded() {
     fill();
-    link.sender.onEnded(OTHER, link.now);
+    link.sender.onPeerExited(OTHER, link.now);
     assertThat(link.returned).isEmpty();
-    link.sender.onEnded(TestLink.RECEIVER, link.now);
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
     assertAllReturned(REMOVED);
     link.post(8, 1);
     assertThat(link.returned.get(7)).isEqualTo(new Returned(8, REMOVED));
@@ -124,7 +124,7 @@ class SenderEndsTest {
       link.post(i, i % 2);
     }
     link.exchange();
-    link.sender.onEnded(TestLink.RECEIVER, link.now);
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
     assertThat(link.returned).extracting(Returned::message).containsExactly(1, 2, 3, 4, 5, 6);
   }
 
@@ -173,7 +173,7 @@ class SenderEndsTest {
   @DisplayName("RT-5: a new process at the address reopens a closed link")
   void reopensForANewProcess() {
     fill();
-    link.sender.onEnded(TestLink.RECEIVER, link.now);
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
     assertAllReturned(REMOVED);
     link.sender.onKnown(OTHER);
     link.receiver = new Receiver(OTHER, TestLink.LIMITS, link, link.now);
@@ -210,7 +210,7 @@ class SenderEndsTest {
   @DisplayName("RT-5: acks of an ended process are ignored")
   void ignoresAcksOfAnEndedProcess() {
     fill();
-    link.sender.onEnded(TestLink.RECEIVER, link.now);
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
     link.sender.onAck(ack(TestLink.RECEIVER, link.now + 1, 2), link.now);
     assertThat(link.sender.stats(0, 0).state()).isEqualTo(State.CLOSED);
   }

@@ -99,7 +99,7 @@ final class TwoNodes {
     ledger.step(() -> "ends " + uid);
     receiving.end();
     if (random.nextInt(3) == 0) {
-      sending.tell(sender -> sender.onEnded(uid, sending.now()));
+      sending.tell(sender -> sender.onPeerExited(uid, sending.now()));
     }
     timeline.in(randomTime(random.nextBoolean() ? 100 : 4000), () -> restart(uid));
   }

@@ -52,7 +52,7 @@ class ActorLedgerTest {
     assertThat(ledger.start("proc_agent", ACTOR, T0)).isPresent();
     assertThat(ledger.running()).containsExactly(A);
 
-    ledger.ended(A, false, "stopped", T0);
+    ledger.terminated(A, false, "stopped", T0);
     assertThat(ledger.start("a", ACTOR, T0)).isEmpty();
   }
 
@@ -60,7 +60,7 @@ class ActorLedgerTest {
   @DisplayName("PA-6, PA-7: the name of a resource stays in use permanently")
   void theNameOfAResourceStaysInUse() {
     running("a", RESOURCE);
-    ledger.ended(A, true, "boom", T0);
+    ledger.terminated(A, true, "boom", T0);
 
     assertThat(ledger.start("a", ACTOR, T0)).isPresent();
     assertThat(ledger.isInUse("a")).isTrue();
@@ -70,10 +70,10 @@ class ActorLedgerTest {
   @DisplayName("PA-18: the oldest ended actors are forgotten, but no resources")
   void theOldestEndedActorsAreForgotten() {
     running("a", RESOURCE);
-    ledger.ended(A, false, "stopped", T0);
+    ledger.terminated(A, false, "stopped", T0);
     for (String name : List.of("x", "y", "z")) {
       running(name, ACTOR);
-      ledger.ended(A.owner().actor(name, 0), false, "stopped", T0);
+      ledger.terminated(A.owner().actor(name, 0), false, "stopped", T0);
     }
 
     assertThat(Stream.of("a", "x", "y", "z").map(ResourceName::new))
@@ -94,7 +94,7 @@ class ActorLedgerTest {
     ledger.stop(A, "again", T0);
     ledger.interrupted(A, FIVE, T0);
     ledger.interrupted(A, FIVE, T0);
-    ledger.ended(A, false, "stopped", T0);
+    ledger.terminated(A, false, "stopped", T0);
     ledger.start("a", ACTOR, T0);
 
     assertThat(changes)
@@ -129,7 +129,7 @@ class ActorLedgerTest {
   @DisplayName("PA-7: a stop marks a failed actor as stopped and has no effect on an unknown actor")
   void aStopOfAFailedActorMarksItStopped() {
     running("a", ACTOR);
-    ledger.ended(A, true, "boom", T0);
+    ledger.terminated(A, true, "boom", T0);
 
     ledger.stop(A, "a test", T0);
     ledger.stop(B, "a test", T0);
@@ -142,7 +142,7 @@ class ActorLedgerTest {
   void anActorThatThrowsWhileItStopsHasStopped() {
     running("a", ACTOR);
     ledger.stop(A, "a test", T0);
-    ledger.ended(A, true, "boom", T0);
+    ledger.terminated(A, true, "boom", T0);
 
     assertThat(status()).isEqualTo(new Status.Stopped());
   }
@@ -156,7 +156,7 @@ class ActorLedgerTest {
     running("a", ACTOR);
     ActorSupervisionEvent event = new ActorSupervisionEvent(A, new Cause.Failed("boom", ""), T0);
     events.record(event);
-    ledger.ended(A, true, "boom", T0);
+    ledger.terminated(A, true, "boom", T0);
 
     Status failed = new Status.Failed("because of supervision events: [failed: boom]");
     assertThat(ledger.state(NAME, T0))
@@ -241,13 +241,13 @@ class ActorLedgerTest {
     running("a", ACTOR);
     running("b", ACTOR);
     running("c", ACTOR);
-    ledger.ended(A.owner().actor("c", 0), false, "stopped", T0);
+    ledger.terminated(A.owner().actor("c", 0), false, "stopped", T0);
 
     ledger.stopAll("a test", T0);
-    ledger.ended(B, false, "stopped", T0);
+    ledger.terminated(B, false, "stopped", T0);
     assertThat(ledger.isStopped()).isFalse();
     ledger.abortAll(FIVE, T0);
-    ledger.ended(A, false, "interrupted", T0);
+    ledger.terminated(A, false, "interrupted", T0);
 
     assertThat(ledger.isStopped()).isTrue();
     assertThat(ledger.stopped()).containsExactly(B);

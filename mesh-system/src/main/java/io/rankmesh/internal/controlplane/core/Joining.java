@@ -23,7 +23,7 @@ import java.util.Optional;
  * procs that are outdated or no longer belong to their world.
  */
 record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions evictions) {
-  private static final String END = "stop this proc";
+  private static final String STOP_IT = "stop this proc";
 
   JoinReply join(JoinRequest request, Instant now) {
     Optional<Refusal> refusal = refusal(request);
@@ -96,10 +96,10 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
       return refuse(proc, "its world is reserved", "join under another world name");
     }
     if (state.isRemoved(request.member())) {
-      return refuse(proc, "its node " + request.node() + " was removed from the cluster", END);
+      return refuse(proc, "its node " + request.node() + " was removed from the cluster", STOP_IT);
     }
-    if (state.isStopping(world) && !isStoppedAgain(request)) {
-      return refuse(proc, "its world is being stopped", END);
+    if (state.isStopping(world) && !awaitsStopRequest(request)) {
+      return refuse(proc, "its world is being stopped", STOP_IT);
     }
     return request.lifecycle() == ProcLifecycle.DETACHED
         ? refusalOfDetached(request)
@@ -110,7 +110,7 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
    * Returns whether the proc belongs to a world that was stopping at the time of the failover. The
    * proc may join so that the stop request can be resent to it.
    */
-  private boolean isStoppedAgain(JoinRequest request) {
+  private boolean awaitsStopRequest(JoinRequest request) {
     WorldId world = request.proc().world();
     return state.shutdown(world).filter(WorldShutdown::isRestored).isPresent()
         && state
@@ -136,14 +136,14 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
     if (proc.world().equals(WorldId.USER)) {
       return refuse(proc, "procs of world user are detached", "join with lifecycle DETACHED");
     }
-    if (start <= state.endedStart(proc.world())) {
-      return refuse(proc, "the world it was started for has stopped", END);
+    if (start <= state.newestStartOfStopped(proc.world())) {
+      return refuse(proc, "the world it was started for has stopped", STOP_IT);
     }
     Optional<WorldState> world = state.world(proc.world());
     if (world
         .filter(w -> w.request().isPresent() && !w.shape().contains(proc.rank()))
         .isPresent()) {
-      return refuse(proc, "its rank is outside the world's shape " + world.get().shape(), END);
+      return refuse(proc, "its rank is outside the world's shape " + world.get().shape(), STOP_IT);
     }
     Optional<ProcSlot> slot = world.flatMap(w -> w.slot(proc));
     if (isOlder(request) || slot.filter(s -> start < s.start()).isPresent()) {
@@ -162,7 +162,7 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
   }
 
   private static Optional<Refusal> replaced(ProcId proc) {
-    return refuse(proc, "a newer start has replaced it", END);
+    return refuse(proc, "a newer start has replaced it", STOP_IT);
   }
 
   private static Optional<Refusal> refuse(ProcId proc, String reason, String next) {

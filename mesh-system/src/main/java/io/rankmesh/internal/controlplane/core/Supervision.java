@@ -100,7 +100,7 @@ record Supervision(
     Optional<WorldState> world =
         state
             .world(proc.world())
-            .filter(w -> !state.isStopping(w.id()) && start > state.endedStart(w.id()));
+            .filter(w -> !state.isStopping(w.id()) && start > state.newestStartOfStopped(w.id()));
     Optional<ProcSlot> newer = world.flatMap(w -> w.slot(proc));
     if (newer.isPresent() && !exit.isClean() && exit.at().isPresent()) {
       String node = newer.get().host().map(HostNode::node).orElse("");
@@ -159,7 +159,7 @@ record Supervision(
       if (!state.hosts().isHost(node.address())) {
         state.emit(new Effect.DownNode(node));
       }
-      routing.ended(List.of(lost.get()));
+      routing.procsTerminated(List.of(lost.get()));
       healthChanged(lost.get(), now);
     }
   }
@@ -178,7 +178,7 @@ record Supervision(
   void nodeReported(ClusterNode node, ProcHealth health, Instant now) {
     List<ProcSupervisionState> changed = state.ledger().updateNode(node, health);
     if (SupervisionLedger.isFinal(health)) {
-      routing.ended(changed);
+      routing.procsTerminated(changed);
     }
     changed.forEach(proc -> healthChanged(proc, now));
   }

@@ -97,7 +97,8 @@ final class Takeover {
                         new WorldRecord.SystemEnding(state.nextVersion(), id, system.ending()))
                 .orElseGet(() -> new WorldRecord.Draining(state.nextVersion(), id, drains())));
       } else {
-        records.add(new WorldRecord.Ended(state.nextVersion(), id, state.endedStart(id), now));
+        records.add(
+            new WorldRecord.Ended(state.nextVersion(), id, state.newestStartOfStopped(id), now));
       }
     }
     return records;
@@ -196,7 +197,7 @@ final class Takeover {
       if (record instanceof WorldRecord.Created created) {
         restore(created, now);
       } else if (record instanceof WorldRecord.Ended ended) {
-        state.ended(ended.world(), ended.newestStart());
+        state.worldStopped(ended.world(), ended.newestStart());
       } else if (record instanceof WorldRecord.SystemEnding system) {
         shutdowns.restore(WorldId.SYSTEM, system.ending(), now);
       } else if (record instanceof WorldRecord.Draining draining) {

@@ -311,7 +311,7 @@ public final class Worlds {
 
   /** Handles a request to terminate procs that has timed out. */
   public void terminateTimedOut(Effect.TerminateProcs end) {
-    requests.silent(end);
+    requests.timedOut(end);
   }
 
   /**

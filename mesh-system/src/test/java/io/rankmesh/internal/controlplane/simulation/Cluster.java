@@ -117,7 +117,7 @@ final class Cluster {
     boolean allReachable = true;
     for (Member member : List.copyOf(members.values())) {
       boolean was = member.isUnreachable();
-      member.look(isHeard(member), clock.now());
+      member.look(hasHeartbeat(member), clock.now());
       if (was != member.isUnreachable()) {
         clock.say("%s is %s", member.node, was ? "reachable again" : "unreachable");
       }
@@ -131,7 +131,7 @@ final class Cluster {
     }
   }
 
-  private boolean isHeard(Member member) {
+  private boolean hasHeartbeat(Member member) {
     if (!member.node.isRunning()) {
       return false;
     }

@@ -85,8 +85,8 @@ final class ClusterView {
   }
 
   private boolean isSilent(Member member) {
-    boolean isHeard = member.node.isRunning() && network.isOpenBothWays(node, member.node);
-    if (isHeard || member.node == node) {
+    boolean hasHeartbeat = member.node.isRunning() && network.isOpenBothWays(node, member.node);
+    if (hasHeartbeat || member.node == node) {
       silentSince.remove(member.node.id);
       return false;
     }

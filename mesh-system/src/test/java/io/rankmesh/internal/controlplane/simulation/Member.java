@@ -17,8 +17,8 @@ final class Member {
   }
 
   /** Returns whether the reachability of the node has changed. */
-  void look(boolean isHeard, long now) {
-    if (isHeard) {
+  void look(boolean hasHeartbeat, long now) {
+    if (hasHeartbeat) {
       silentSince = -1;
       unreachableSince = -1;
     } else if (silentSince < 0) {

@@ -22,7 +22,7 @@ final class SimulatedProc {
   private final ProcBehavior behavior;
   private ProcExit.Outcome outcome = new ProcExit.Outcome.Signaled(9);
   private boolean alive = true;
-  private long endedAt;
+  private long exitedAt;
   private boolean isUp;
   private boolean isStopping;
   private long knownEpoch;
@@ -63,7 +63,7 @@ final class SimulatedProc {
   }
 
   boolean endedBefore(long millis) {
-    return !alive && endedAt < millis;
+    return !alive && exitedAt < millis;
   }
 
   boolean isRunning() {
@@ -233,7 +233,7 @@ final class SimulatedProc {
   private void ended() {
     if (alive) {
       alive = false;
-      endedAt = mesh.clock.now();
+      exitedAt = mesh.clock.now();
       mesh.clock.say("%s has ended: it %s", this, outcome);
       mesh.checker.processes.ended(this);
       host.node.later(5, () -> host.childEnded(this, new ProcExit(outcome, List.of())));

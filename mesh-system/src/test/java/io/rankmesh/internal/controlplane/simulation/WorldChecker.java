@@ -25,7 +25,7 @@ final class WorldChecker {
   private final Mesh mesh;
   private final Map<String, WorldHistory> histories = new LinkedHashMap<>();
   private final Map<WorldId, WorldHistory> newest = new HashMap<>();
-  private final Map<WorldId, Long> endedStart = new HashMap<>();
+  private final Map<WorldId, Long> newestStartOfStopped = new HashMap<>();
   private int drainsWanted;
   private boolean isEverythingStopWanted;
   private boolean hasSystemEnded;
@@ -105,7 +105,7 @@ final class WorldChecker {
       created(created);
     } else if (record instanceof WorldRecord.Ended ended) {
       end(newest.get(ended.world()));
-      endedStart.merge(ended.world(), ended.newestStart(), Math::max);
+      newestStartOfStopped.merge(ended.world(), ended.newestStart(), Math::max);
     } else if (record instanceof WorldRecord.SystemEnding) {
       check(isEverythingStopWanted, "the system is ending and nobody asked for it");
     }
@@ -145,7 +145,9 @@ final class WorldChecker {
       history.isEnded = true;
       history.kept.ifPresent(
           record ->
-              record.starts().forEach(s -> endedStart.merge(record.world(), s.start(), Math::max)));
+              record
+                  .starts()
+                  .forEach(s -> newestStartOfStopped.merge(record.world(), s.start(), Math::max)));
       if (!history.isStopWanted) {
         evicted(history);
       }
@@ -170,7 +172,7 @@ final class WorldChecker {
   }
 
   void begun(SimulatedProc proc) {
-    if (proc.start.start() <= endedStart.getOrDefault(proc.id().world(), -1L)) {
+    if (proc.start.start() <= newestStartOfStopped.getOrDefault(proc.id().world(), -1L)) {
       return; // a host that was paused starts a rank of an earlier world of this name
     }
     WorldHistory history = newest.get(proc.id().world());
@@ -207,7 +209,7 @@ final class WorldChecker {
   boolean mayStop(SimulatedProc proc, long newerStart) {
     WorldHistory history = newest.get(proc.id().world());
     long start = proc.start.start();
-    boolean isOfEndedWorld = start <= endedStart.getOrDefault(proc.id().world(), -1L);
+    boolean isOfEndedWorld = start <= newestStartOfStopped.getOrDefault(proc.id().world(), -1L);
     return isOfEndedWorld
         || isEverythingStopWanted
         || history.isStopWanted

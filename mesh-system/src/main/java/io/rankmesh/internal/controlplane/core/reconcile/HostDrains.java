@@ -141,7 +141,7 @@ public final class HostDrains {
     if (restartsLost(world)) {
       requests.move(world, slots, Map.of(), now);
     } else {
-      restarts.end(slots);
+      restarts.terminate(slots);
     }
   }
 

@@ -92,7 +92,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
   }
 
   /** Returns whether the newest start of the rank has terminated. */
-  boolean hasEnded(ProcSlot slot) {
+  boolean hasTerminated(ProcSlot slot) {
     return slot.isLost()
         || slot.hasCompleted()
         || slot.joined().isPresent() && state.ledger().isGone(slot.proc());
@@ -116,7 +116,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
   }
 
   /** Asks the hosts to stop these ranks gracefully. */
-  void end(Collection<ProcSlot> slots) {
+  void terminate(Collection<ProcSlot> slots) {
     Map<HostNode, List<ProcStart>> byHost = new LinkedHashMap<>();
     slots.forEach(
         slot ->
@@ -200,7 +200,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
     state.changed(world);
     if (!running.isEmpty()) {
       running.forEach(slot -> world.restarts().request(slot, Optional.empty()));
-      end(running);
+      terminate(running);
       return;
     }
     world.rendezvous(Optional.empty());
@@ -217,7 +217,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
   /** Returns the ranks whose newest start was requested from a host and has not terminated. */
   List<ProcSlot> running(WorldState world) {
     return world.slots().stream()
-        .filter(slot -> slot.host().isPresent() && !slot.isStopped() && !hasEnded(slot))
+        .filter(slot -> slot.host().isPresent() && !slot.isStopped() && !hasTerminated(slot))
         .toList();
   }
 

@@ -114,7 +114,7 @@ public record RequestedRestarts(
   private boolean isRestarted(WorldState world, ProcSlot slot, long newestStart) {
     return slot.isStopped()
         || world.restarts().isRequested(slot)
-        || slot.start() > newestStart && !restarts.hasEnded(slot);
+        || slot.start() > newestStart && !restarts.hasTerminated(slot);
   }
 
   /**
@@ -128,7 +128,7 @@ public record RequestedRestarts(
     if (slot.get().host().isEmpty()) {
       return Optional.of("was not started by a host");
     }
-    if (restarts.hasEnded(slot.get())) {
+    if (restarts.hasTerminated(slot.get())) {
       return moves ? Optional.of("has terminated and can only be restarted") : Optional.empty();
     }
     if (wanted.isPresent() && slot.get().host().equals(wanted)) {
@@ -145,7 +145,8 @@ public record RequestedRestarts(
         ? world.slots().stream()
             .filter(
                 slot ->
-                    chosen.contains(slot) || slot.joined().isPresent() && !restarts.hasEnded(slot))
+                    chosen.contains(slot)
+                        || slot.joined().isPresent() && !restarts.hasTerminated(slot))
             .filter(slot -> !world.restarts().isRequested(slot))
             .toList()
         : chosen;
@@ -218,7 +219,7 @@ public record RequestedRestarts(
       WorldState world, List<ProcSlot> slots, Map<ProcSlot, HostNode> targets, Instant now) {
     List<ProcSlot> running = new ArrayList<>();
     for (ProcSlot slot : slots) {
-      if (restarts.hasEnded(slot)) {
+      if (restarts.hasTerminated(slot)) {
         restarts.stopped(world, slot);
       } else {
         Optional<Integer> hostRank =
@@ -228,7 +229,7 @@ public record RequestedRestarts(
       }
     }
     state.changed(world);
-    restarts.end(running);
+    restarts.terminate(running);
     evictions.review(world, now);
   }
 
@@ -244,7 +245,7 @@ public record RequestedRestarts(
   }
 
   /** Resends a request that has timed out, for the procs that have not exited. */
-  public void silent(Effect.TerminateProcs end) {
+  public void timedOut(Effect.TerminateProcs end) {
     if (state.hosts().contains(end.host())) {
       state
           .world(end.procs().world())
@@ -258,7 +259,7 @@ public record RequestedRestarts(
   }
 
   private void resendTermination(WorldState world, HostNode host, RankSet ranks) {
-    restarts.end(
+    restarts.terminate(
         ranks.stream()
             .mapToObj(rank -> world.slot(world.id().proc(rank)))
             .flatMap(Optional::stream)

@@ -118,7 +118,7 @@ public record WorldResizes(
                 world.slots().stream()
                     .filter(slot -> !after.contains(slot.proc().rank()))
                     .filter(slot -> slot.joined().isPresent() && slot.host().isEmpty())
-                    .filter(slot -> !restarts.hasEnded(slot))
+                    .filter(slot -> !restarts.hasTerminated(slot))
                     .findFirst()
                     .map(
                         slot ->
@@ -258,7 +258,7 @@ public record WorldResizes(
     List<ProcSlot> leaving = world.leaving();
     boolean wereStarted = leaving.stream().anyMatch(slot -> !slot.isStopped());
     leaving.stream()
-        .filter(slot -> slot.isStopped() || restarts.hasEnded(slot))
+        .filter(slot -> slot.isStopped() || restarts.hasTerminated(slot))
         .forEach(slot -> restarts.removed(world, slot));
     List<ProcSlot> ending = new ArrayList<>(world.leaving());
     if (world.restartsJointly() && wereStarted) {
@@ -266,7 +266,7 @@ public record WorldResizes(
     }
     ending.removeIf(world.restarts()::isRequested);
     ending.forEach(slot -> world.restarts().request(slot, Optional.empty()));
-    restarts.end(ending);
+    restarts.terminate(ending);
   }
 
   private ResizeReply progress(WorldState world) {
@@ -309,12 +309,12 @@ public record WorldResizes(
   }
 
   private boolean isRestarted(WorldState world, ProcSlot slot) {
-    return restarts.hasEnded(slot) && world.restarts().isWaiting(slot);
+    return restarts.hasTerminated(slot) && world.restarts().isWaiting(slot);
   }
 
   /** Returns whether the rank has terminated and will not be restarted. */
   private boolean isFinal(WorldState world, ProcSlot slot) {
-    return restarts.hasEnded(slot) && !world.restarts().isWaiting(slot);
+    return restarts.hasTerminated(slot) && !world.restarts().isWaiting(slot);
   }
 
   /** Returns whether the rank has failed. A program's later exit does not fail the resize. */

@@ -50,7 +50,7 @@ public record Routing(MeshState state) {
    * Handles procs that have terminated together, and notifies the procs that know their addresses.
    * If a world is being stopped, they receive one notification when it has stopped instead.
    */
-  public void ended(List<ProcSupervisionState> gone) {
+  public void procsTerminated(List<ProcSupervisionState> gone) {
     gone.forEach(last -> state.addresses().forgetSubscriber(last.proc()));
     for (ProcSupervisionState last : gone) {
       if (!state.isStopping(last.proc().world())) {
@@ -69,7 +69,7 @@ public record Routing(MeshState state) {
   }
 
   /** Notifies the procs that know addresses in a world that is being removed. */
-  public void ends(WorldState world) {
+  public void worldRemoved(WorldState world) {
     unbind(
         state.addresses().subscribersOf(world.id()),
         world.id(),

@@ -360,7 +360,7 @@ public final class Shutdowns {
   }
 
   private void remove(WorldState world, WorldShutdown shutdown) {
-    routing.ends(world);
+    routing.worldRemoved(world);
     state.remove(world);
     if (!shutdown.isEviction()) {
       world.hosts().byRank().values().stream()

@@ -36,7 +36,7 @@ public final class MeshState {
   private final AddressBook addresses = new AddressBook();
   private final HostPool hosts = new HostPool();
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
-  private final Map<WorldId, Long> endedWorlds = new Latest<>();
+  private final Map<WorldId, Long> stoppedWorlds = new Latest<>();
   private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
   private Set<WorldId> changed = new TreeSet<>();
   private List<Effect> effects = new ArrayList<>();
@@ -133,7 +133,7 @@ public final class MeshState {
   public void remove(WorldState world) {
     changed(world);
     worlds.remove(world.id());
-    ended(world.id(), world.newestStart());
+    worldStopped(world.id(), world.newestStart());
     ledger.remove(world.id());
     addresses.unbind(world.id());
     world.hosts().byRank().values().forEach(hosts::release);
@@ -211,14 +211,14 @@ public final class MeshState {
   }
 
   /** Records that a world has stopped, with the newest start number of its procs. */
-  public void ended(WorldId world, long newestStart) {
-    endedWorlds.merge(world, newestStart, Math::max);
+  public void worldStopped(WorldId world, long newestStart) {
+    stoppedWorlds.merge(world, newestStart, Math::max);
     startUsed(newestStart);
   }
 
   /** Returns the newest start number of the stopped worlds with this name, or -1. */
-  public long endedStart(WorldId world) {
-    return endedWorlds.getOrDefault(world, -1L);
+  public long newestStartOfStopped(WorldId world) {
+    return stoppedWorlds.getOrDefault(world, -1L);
   }
 
   /**

@@ -160,7 +160,7 @@ public final class WorldRestarts {
   private void decide(int rank, Respawn limits, Instant now) {
     Instant from = now.minus(limits.window());
     deaths.getOrDefault(rank, new ArrayList<>()).removeIf(death -> death.at().isBefore(from));
-    if (ends(rank, limits, from) > limits.maxRestarts()) {
+    if (deathCount(rank, limits, from) > limits.maxRestarts()) {
       givenUp.add(rank);
     } else {
       waiting.add(rank);
@@ -168,7 +168,7 @@ public final class WorldRestarts {
   }
 
   /** Returns how many deaths since {@code from} count toward the limit of a rank. */
-  private long ends(int rank, Respawn limits, Instant from) {
+  private long deathCount(int rank, Respawn limits, Instant from) {
     // Ranks that are lost at the same time, such as those of a host, cause one joint restart.
     List<Death> counted = limits.isJoint() ? deaths() : deaths.getOrDefault(rank, List.of());
     Stream<Instant> recent = counted.stream().map(Death::at).filter(at -> !at.isBefore(from));
@@ -186,10 +186,10 @@ public final class WorldRestarts {
       return Optional.empty();
     }
     Instant from = counted.get(counted.size() - 1).at().minus(limits.window());
-    int ends = (int) ends(rank, limits, from);
+    int deathCount = (int) deathCount(rank, limits, from);
     return Optional.of(
         new WorldProblems.Restarts(
-            Math.min(ends, limits.maxRestarts()), limits.maxRestarts(), limits.window()));
+            Math.min(deathCount, limits.maxRestarts()), limits.maxRestarts(), limits.window()));
   }
 
   /** Records that the rank has rejoined. */
@@ -237,12 +237,12 @@ public final class WorldRestarts {
   /** Returns why ranks were abandoned: one line for each, or one for ranks that restart jointly. */
   public List<String> givenUp(WorldState world) {
     if (hasGivenUp() && world.restartsJointly()) {
-      String ends =
+      String reasons =
           deaths().stream()
               .map(death -> "proc " + world.id().proc(death.rank()) + " " + death.reason())
               .distinct()
               .collect(Collectors.joining("; "));
-      return List.of("world %s has exceeded its restart limit: %s".formatted(world.id(), ends));
+      return List.of("world %s has exceeded its restart limit: %s".formatted(world.id(), reasons));
     }
     return givenUp.stream()
         .map(

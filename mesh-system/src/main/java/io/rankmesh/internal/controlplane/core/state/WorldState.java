@@ -47,7 +47,7 @@ public final class WorldState {
   private int completed;
 
   /** The ranks whose newest start has terminated, and those of them whose program has completed. */
-  private final BitSet endedRanks = new BitSet();
+  private final BitSet terminatedRanks = new BitSet();
 
   private final BitSet completedRanks = new BitSet();
   private Optional<Rendezvous> rendezvous = Optional.empty();
@@ -117,7 +117,7 @@ public final class WorldState {
 
   /** Records that the newest start of a rank has terminated. */
   public void ended(int rank, ProcHealth health) {
-    endedRanks.set(rank);
+    terminatedRanks.set(rank);
     restarts.ended(rank);
     completedRanks.set(rank, health instanceof ProcHealth.Completed);
   }
@@ -206,7 +206,7 @@ public final class WorldState {
     assumed = 0;
     completed = 0;
     slots.values().forEach(slot -> count(slot, 1));
-    endedRanks.clear(shape.size(), Math.max(shape.size(), endedRanks.length()));
+    terminatedRanks.clear(shape.size(), Math.max(shape.size(), terminatedRanks.length()));
     completedRanks.clear(shape.size(), Math.max(shape.size(), completedRanks.length()));
   }
 
@@ -361,7 +361,7 @@ public final class WorldState {
     }
     if (before == null || before.start() != slot.start()) {
       starts = Optional.empty();
-      endedRanks.clear(slot.proc().rank().value());
+      terminatedRanks.clear(slot.proc().rank().value());
       completedRanks.clear(slot.proc().rank().value());
     }
     if (slot.joined().isPresent()) {
@@ -426,7 +426,7 @@ public final class WorldState {
     }
     int size = request.get().shape().size();
     WorldStatus next =
-        runsPrograms() && endedRanks.cardinality() == size && !restarts.isWaiting()
+        runsPrograms() && terminatedRanks.cardinality() == size && !restarts.isWaiting()
             ? completedRanks.cardinality() == size
                 ? new WorldStatus.Completed()
                 : new WorldStatus.Failed()

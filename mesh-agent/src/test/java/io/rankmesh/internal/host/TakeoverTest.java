@@ -29,7 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A host that another control plane takes over, with a manual clock. */
-class TakeOverTest {
+class TakeoverTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
   private static final Epoch OLD = TestHost.EPOCH;
   private static final Epoch NEW = new Epoch(6);

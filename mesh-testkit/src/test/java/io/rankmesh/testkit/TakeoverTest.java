@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Saves before actions, and the takeover by another control plane (SA-19). */
-class TakeOverTest {
+class TakeoverTest {
   private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
   private static final ProcId PROC = TRAIN.proc(0);
 
