@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +22,12 @@ class ContractTest {
               Pattern.compile("^\\| ([A-Z]{2}-\\d+) \\|", Pattern.MULTILINE),
               CHECKOUT.resolve("docs/behaviours.md"))
           .toList();
+  private static final Pattern CITATION =
+      Pattern.compile(
+          ROWS.stream()
+              .map(row -> row.substring(0, 2))
+              .distinct()
+              .collect(Collectors.joining("|", "\\b((?:", ")-\\d+)\\b")));
 
   @Test
   void eachRowHasItsOwnNumber() {
@@ -30,23 +36,34 @@ class ContractTest {
 
   @Test
   void testsNameEachRowAndNoOther() throws IOException {
-    String sections =
-        ROWS.stream().map(row -> row.substring(0, 2)).distinct().collect(Collectors.joining("|"));
-    Pattern number = Pattern.compile("\\b((?:" + sections + ")-\\d+)\\b");
-    Set<String> named = new TreeSet<>();
+    assertThat(filesOfAllModules("src/test/java").stream().flatMap(ContractTest::citedRows))
+        .hasSameElementsAs(ROWS);
+  }
+
+  @Test
+  void mainCodeAndResourcesCiteNoRow() throws IOException {
+    List<Path> files = filesOfAllModules("src/main");
+
+    assertThat(files).isNotEmpty();
+    assertThat(files.stream().flatMap(file -> citedRows(file).map(row -> file + " cites " + row)))
+        .isEmpty();
+  }
+
+  private static Stream<String> citedRows(Path file) {
+    return numbers(CITATION, file);
+  }
+
+  private static List<Path> filesOfAllModules(String directory) throws IOException {
+    List<Path> found = new ArrayList<>();
     for (Path module : list(CHECKOUT)) {
-      Path tests = module.resolve("src/test/java");
-      if (Files.isDirectory(tests)) {
-        try (Stream<Path> files = Files.walk(tests)) {
-          files
-              .filter(Files::isRegularFile)
-              .flatMap(file -> numbers(number, file))
-              .forEach(named::add);
+      Path root = module.resolve(directory);
+      if (Files.isDirectory(root)) {
+        try (Stream<Path> files = Files.walk(root)) {
+          files.filter(Files::isRegularFile).forEach(found::add);
         }
       }
     }
-
-    assertThat(named).containsExactlyInAnyOrderElementsOf(ROWS);
+    return found;
   }
 
   private static List<Path> list(Path directory) throws IOException {
@@ -57,7 +74,11 @@ class ContractTest {
 
   private static Stream<String> numbers(Pattern pattern, Path file) {
     try {
-      return pattern.matcher(Files.readString(file)).results().map(hit -> hit.group(1));
+      // Accepts any bytes, because resources may be binary.
+      return pattern
+          .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+          .results()
+          .map(hit -> hit.group(1));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
