@@ -11,7 +11,7 @@ import akka.cluster.typed.Subscribe;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.ClusterEntry;
-import io.rankmesh.internal.launch.NodeEnd;
+import io.rankmesh.internal.launch.NodeTermination;
 import io.rankmesh.internal.process.ParentWatch;
 import java.net.BindException;
 import java.time.Duration;
@@ -112,33 +112,35 @@ public final class MeshProgram {
     Behavior<SelfUp> announcer = announcer(name, wasUp);
     ActorSystem<SelfUp> system =
         start(name, announcer, systemName(config), entry.config(), Instant.now().plus(portTimeout));
-    NodeEnd end = NodeEnd.of(system, NodeEnd.phaseTimeout(system));
-    Mesh mesh = mesh(system, parts.andThen(started -> join(name, system, entry, end)));
+    NodeTermination termination = NodeTermination.of(system, NodeTermination.phaseTimeout(system));
+    Mesh mesh = mesh(system, parts.andThen(started -> join(name, system, entry, termination)));
     warnIfInit(name, config);
     CompletableFuture<Done> restart = entry.whenRestart();
     restart.thenRun(system::terminate);
     mesh.whenTerminated().thenRun(system::terminate);
 
-    end.whenOver().toCompletableFuture().join();
+    termination.whenOver().toCompletableFuture().join();
     if (restart.isDone() && !interrupted.get()) {
       entry.forget();
       return OptionalInt.empty();
     }
     CompletableFuture<Done> ended = mesh.whenTerminated();
     boolean requested = ended.isDone() && !ended.isCompletedExceptionally();
-    boolean mayRetry = end.isRemoved() || entry.discovers() && end.isJoinUnsuccessful();
+    boolean mayRetry =
+        termination.isRemoved() || entry.discovers() && termination.isJoinUnsuccessful();
     if (!requested && !interrupted.get() && !wasUp.get() && mayRetry) {
-      System.err.println(name + ": restarting, because " + end.why());
+      System.err.println(name + ": restarting, because " + termination.why());
       return OptionalInt.empty();
     }
     if (requested) {
       entry.forgetMembers();
     }
     if (!requested && !interrupted.get()) {
-      System.err.println(name + " at " + mesh.address() + ": " + end.why() + "; restart it");
+      System.err.println(
+          name + " at " + mesh.address() + ": " + termination.why() + "; restart it");
     }
     int code = requested ? 0 : FAILED;
-    if (!interrupted.get() && !end.isComplete()) {
+    if (!interrupted.get() && !termination.isComplete()) {
       System.err.println(name + ": exiting although actors of its procs have not stopped");
       Runtime.getRuntime().halt(code);
     }
@@ -217,16 +219,16 @@ public final class MeshProgram {
   }
 
   private static void join(
-      String name, ActorSystem<SelfUp> system, ClusterEntry entry, NodeEnd end) {
+      String name, ActorSystem<SelfUp> system, ClusterEntry entry, NodeTermination termination) {
     Cluster.get(system).subscriptions().tell(Subscribe.create(system, SelfUp.class));
     String listens = name + " listens at " + system.address();
     if (entry.discovers()) {
       String source = system.settings().config().getString(NodeConfig.DISCOVERY);
       System.out.println(listens + ", looks for " + source);
-      AddressSource.parse(source).addresses(system).thenAccept(end::joins);
+      AddressSource.parse(source).addresses(system).thenAccept(termination::joins);
     } else if (!entry.seeds().isEmpty()) {
       System.out.println(listens + ", joins " + String.join(", ", entry.seeds()));
-      end.joins(entry.seeds());
+      termination.joins(entry.seeds());
     }
     entry.start(system, name);
   }

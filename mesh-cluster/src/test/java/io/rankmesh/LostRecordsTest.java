@@ -13,7 +13,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.internal.launch.NodeEnd;
+import io.rankmesh.internal.launch.NodeTermination;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.testing.Waiting;
@@ -86,7 +86,7 @@ class LostRecordsTest {
       get(Mesh.get(nodes.client()).createWorld(WorldSpec.named("kept").shape("slot=2")));
       Waiting.until("the copy of the record", () -> hasCopy(host));
       ActorSystem<Void> second = wrong.control();
-      NodeEnd end = NodeEnd.of(second, Duration.ZERO);
+      NodeTermination end = NodeTermination.of(second, Duration.ZERO);
       Nodes.joinTo(Nodes.address(first), second);
       Waiting.until("two nodes", () -> isUp(second));
 

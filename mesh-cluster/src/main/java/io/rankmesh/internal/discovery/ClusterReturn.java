@@ -1,6 +1,6 @@
 package io.rankmesh.internal.discovery;
 
-import io.rankmesh.internal.downing.ProcessProbe.Answer;
+import io.rankmesh.internal.downing.ProcessProbe.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ final class ClusterReturn {
   private final FormerCluster former;
   private final List<String> leaseHolders;
   private final DiscoverySettings settings;
-  private final Map<String, Answer> before = new HashMap<>();
+  private final Map<String, Result> before = new HashMap<>();
   private final Map<String, Long> sinceNs = new HashMap<>();
 
   /**
@@ -58,15 +58,15 @@ final class ClusterReturn {
    * @param hasExited whether a member has certainly exited; a refused connection does not prove
    *     that
    */
-  Survivors survivors(Map<String, Answer> ports, Predicate<String> hasExited, long nowNs) {
+  Survivors survivors(Map<String, Result> ports, Predicate<String> hasExited, long nowNs) {
     List<String> open = new ArrayList<>();
     List<String> silent = new ArrayList<>();
     new TreeMap<>(ports)
         .forEach(
             (node, port) -> {
-              Answer answer = interpret(node, port, hasExited);
+              Result answer = interpret(node, port, hasExited);
               if (mayRun(node, answer, nowNs)) {
-                (answer == Answer.OPEN ? open : silent).add(node);
+                (answer == Result.OPEN ? open : silent).add(node);
               }
             });
     List<String> missing = former.missing(open, settings.nodes());
@@ -75,24 +75,24 @@ final class ClusterReturn {
         waitingReason(silent, missing));
   }
 
-  private Answer interpret(String node, Answer port, Predicate<String> hasExited) {
-    if (port != Answer.OPEN && before.get(node) == Answer.REFUSED) {
-      return Answer.REFUSED; // a probe has no answer while it connects again
+  private Result interpret(String node, Result port, Predicate<String> hasExited) {
+    if (port != Result.OPEN && before.get(node) == Result.REFUSED) {
+      return Result.REFUSED; // a probe has no answer while it connects again
     }
     boolean mayHoldLease =
-        port == Answer.REFUSED && leaseHolders.contains(node) && !hasExited.test(node);
-    return mayHoldLease ? Answer.NONE : port;
+        port == Result.REFUSED && leaseHolders.contains(node) && !hasExited.test(node);
+    return mayHoldLease ? Result.NONE : port;
   }
 
-  private boolean mayRun(String node, Answer answer, long nowNs) {
+  private boolean mayRun(String node, Result answer, long nowNs) {
     if (answer != before.put(node, answer)) {
       sinceNs.put(node, nowNs);
     }
-    long limitNs = settings.silence().toNanos() * (answer == Answer.OPEN ? ADMISSION : 1);
+    long limitNs = settings.silence().toNanos() * (answer == Result.OPEN ? ADMISSION : 1);
     if (leaseHolders.contains(node)) {
       limitNs = Math.max(limitNs, settings.grace().toNanos());
     }
-    return answer != Answer.REFUSED && nowNs - sinceNs.get(node) < limitNs;
+    return answer != Result.REFUSED && nowNs - sinceNs.get(node) < limitNs;
   }
 
   private Optional<String> waitingReason(List<String> silent, List<String> missing) {

@@ -15,7 +15,7 @@ import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.downing.ProcessProbe;
-import io.rankmesh.internal.downing.ProcessProbe.Answer;
+import io.rankmesh.internal.downing.ProcessProbe.Result;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -142,8 +142,8 @@ public final class SeedJoiner {
   }
 
   private ClusterReturn.Survivors survivors() {
-    Map<String, Answer> ports = new HashMap<>();
-    probes.forEach((node, probe) -> ports.put(node, hasTcpPorts ? probe.ask() : Answer.OPEN));
+    Map<String, Result> ports = new HashMap<>();
+    probes.forEach((node, probe) -> ports.put(node, hasTcpPorts ? probe.ask() : Result.OPEN));
     return clusterReturn.survivors(ports, node -> probes.get(node).hasExited(), System.nanoTime());
   }
 

@@ -36,7 +36,7 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
     if (probe == null) {
       probe = ProcessProbe.of(node);
     }
-    boolean isRefused = probe.ask() == ProcessProbe.Answer.REFUSED;
+    boolean isRefused = probe.ask() == ProcessProbe.Result.REFUSED;
     boolean hasHeartbeat = super.isAvailable();
     if (hasHeartbeat) {
       lastHeartbeatNs = System.nanoTime();

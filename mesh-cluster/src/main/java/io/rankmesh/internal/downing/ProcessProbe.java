@@ -33,7 +33,7 @@ public final class ProcessProbe {
   private final Connection connection = new Connection();
 
   /** How the node's machine has responded. */
-  public enum Answer {
+  public enum Result {
     /** The port accepts connections. */
     OPEN,
     /** No process listens on the port, or a firewall rejects connections to it. */
@@ -108,7 +108,7 @@ public final class ProcessProbe {
    * A refused connection alone proves nothing, because a firewall refuses in the same way.
    */
   public boolean hasExited() {
-    if (!isOnThisMachine() || ask() != Answer.REFUSED) {
+    if (!isOnThisMachine() || ask() != Result.REFUSED) {
       return false;
     }
     try (SocketChannel socket = SocketChannel.open()) {
@@ -124,21 +124,21 @@ public final class ProcessProbe {
     return isFound() && node.join().isOnThisMachine();
   }
 
-  /** Returns the current response of the node's machine; initially {@link Answer#NONE}. */
-  public Answer ask() {
+  /** Returns the current response of the node's machine; initially {@link Result#NONE}. */
+  public Result ask() {
     if (!isFound()) {
       resolveAgain();
-      return Answer.NONE;
+      return Result.NONE;
     }
     try {
       // If the process has closed the connection, the second call opens a new one.
-      return isOpen() || isFound() && isOpen() ? Answer.OPEN : Answer.NONE;
+      return isOpen() || isFound() && isOpen() ? Result.OPEN : Result.NONE;
     } catch (ConnectException e) {
       connection.run();
-      return Answer.REFUSED;
+      return Result.REFUSED;
     } catch (IOException e) {
       connection.run();
-      return Answer.NONE;
+      return Result.NONE;
     }
   }
 

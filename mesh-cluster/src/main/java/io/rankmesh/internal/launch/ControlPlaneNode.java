@@ -123,13 +123,13 @@ final class ControlPlaneNode {
     CoordinatedShutdown.get(system)
         .runAll(
             cause instanceof WorldStore.OtherSystem
-                ? new NodeEnd.Refused(cause.getMessage())
+                ? new NodeTermination.Refused(cause.getMessage())
                 : CoordinatedShutdown.clusterDowningReason());
   }
 
   private void terminateEverywhere() {
     isTerminatingLast.set(true);
-    Instant latest = Instant.now().plus(NodeEnd.phaseTimeout(system));
+    Instant latest = Instant.now().plus(NodeTermination.phaseTimeout(system));
     store.end().thenAccept(done -> terminateLast(latest));
   }
 

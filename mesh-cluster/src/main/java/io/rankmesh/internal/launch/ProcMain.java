@@ -136,8 +136,9 @@ public final class ProcMain {
   private static void run(ActorSystem<Void> system, ProcEnvironment environment) {
     environment.variables().forEach(System::setProperty);
     CompletableFuture<Integer> exitCode = new CompletableFuture<>();
-    NodeEnd end = NodeEnd.of(system, Duration.ofSeconds(TERMINATION_TIMEOUT_S));
-    end.whenOver().thenRun(() -> exit(environment, exitCode, end));
+    NodeTermination termination =
+        NodeTermination.of(system, Duration.ofSeconds(TERMINATION_TIMEOUT_S));
+    termination.whenOver().thenRun(() -> exit(environment, exitCode, termination));
     ActorRef<ProcMessage> agent =
         ProcNode.startAgent(
             system,
@@ -152,7 +153,7 @@ public final class ProcMain {
         environment.proc(),
         () -> {
           agent.tell(new ResourceMessage.StopAll("its process received a signal"));
-          end.whenOver().toCompletableFuture().join();
+          termination.whenOver().toCompletableFuture().join();
         });
   }
 
@@ -163,9 +164,11 @@ public final class ProcMain {
   }
 
   private static void exit(
-      ProcEnvironment environment, CompletableFuture<Integer> exitCode, NodeEnd end) {
+      ProcEnvironment environment,
+      CompletableFuture<Integer> exitCode,
+      NodeTermination termination) {
     if (!exitCode.isDone()) {
-      System.err.println("proc " + environment.proc() + ": exiting, because " + end.why());
+      System.err.println("proc " + environment.proc() + ": exiting, because " + termination.why());
     }
     System.exit(exitCode.getNow(FAILED));
   }

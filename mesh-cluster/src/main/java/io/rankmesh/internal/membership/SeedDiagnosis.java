@@ -140,18 +140,18 @@ public final class SeedDiagnosis {
   }
 
   private CompletableFuture<Optional<String>> addressProblem(Address seed) {
-    return firstToAnswer(List.of(seed))
+    return firstToRespond(List.of(seed))
         .exceptionallyCompose(
-            noAnswer ->
+            noResponse ->
                 CompletableFuture.supplyAsync(() -> addresses(seed), blocking)
-                    .thenCompose(this::firstToAnswer))
+                    .thenCompose(this::firstToRespond))
         .thenApply(
             found ->
                 found.equals(seed)
                     ? Optional.<String>empty()
                     : Optional.of("whose node has a different address; use " + found))
         .exceptionally(
-            noAnswer ->
+            noResponse ->
                 Optional.of(
                     "which does not respond; a seed must be the address that its node prints when it"
                         + " is up, and the node must be able to connect to "
@@ -314,7 +314,7 @@ public final class SeedDiagnosis {
   }
 
   /** Completes with the first address at which a node responds. Fails if none does. */
-  private CompletableFuture<Address> firstToAnswer(List<Address> addresses) {
+  private CompletableFuture<Address> firstToRespond(List<Address> addresses) {
     CompletableFuture<Address> first = new CompletableFuture<>();
     CompletableFuture<?>[] attempts =
         addresses.stream()
@@ -327,7 +327,7 @@ public final class SeedDiagnosis {
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(attempts)
         .whenComplete(
-            (all, noAnswer) ->
+            (all, noResponse) ->
                 first.completeExceptionally(new NoSuchElementException("no node responds")));
     return first;
   }

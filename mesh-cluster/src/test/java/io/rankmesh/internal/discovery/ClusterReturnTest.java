@@ -2,7 +2,7 @@ package io.rankmesh.internal.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.downing.ProcessProbe.Answer;
+import io.rankmesh.internal.downing.ProcessProbe.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,19 +23,19 @@ class ClusterReturnTest {
             Optional.empty(), List.of(), nodes, 1000, Duration.ofNanos(10), Duration.ofNanos(600)));
   }
 
-  private List<String> survivors(Map<String, Answer> ports, long nowNs) {
+  private List<String> survivors(Map<String, Result> ports, long nowNs) {
     return decision.survivors(ports, node -> false, nowNs).nodes();
   }
 
-  private Optional<String> reason(Map<String, Answer> ports) {
+  private Optional<String> reason(Map<String, Result> ports) {
     return decision.survivors(ports, node -> false, 0).waitingReason();
   }
 
   @ParameterizedTest
   @DisplayName("SA-25: it gives up a host that may hold a lease only after the grace period")
   @EnumSource
-  void waitsForLeases(Answer answer) {
-    Map<String, Answer> host = Map.of("holder", answer);
+  void waitsForLeases(Result answer) {
+    Map<String, Result> host = Map.of("holder", answer);
 
     assertThat(survivors(host, 0)).containsExactly("holder");
     assertThat(survivors(host, 599)).containsExactly("holder");
@@ -45,7 +45,7 @@ class ClusterReturnTest {
   @Test
   @DisplayName("SA-25: a restarted control plane node contacts the members that may still run")
   void contactsTheSurvivors() {
-    Map<String, Answer> ports = Map.of("h1", Answer.REFUSED, "h2", Answer.OPEN, "h3", Answer.NONE);
+    Map<String, Result> ports = Map.of("h1", Result.REFUSED, "h2", Result.OPEN, "h3", Result.NONE);
 
     assertThat(survivors(ports, 0)).containsExactly("h2", "h3");
   }
@@ -53,7 +53,7 @@ class ClusterReturnTest {
   @Test
   @DisplayName("SA-25: it waits for nobody if all known members have exited")
   void waitsForNobodyWhenAllHaveExited() {
-    Map<String, Answer> ports = Map.of("h1", Answer.REFUSED, "holder", Answer.REFUSED);
+    Map<String, Result> ports = Map.of("h1", Result.REFUSED, "holder", Result.REFUSED);
 
     assertThat(decision.survivors(ports, "holder"::equals, 0))
         .isEqualTo(new ClusterReturn.Survivors(List.of(), Optional.empty()));
@@ -62,7 +62,7 @@ class ClusterReturnTest {
   @Test
   @DisplayName("SA-25: it waits for an unreachable member until that has downed itself")
   void waitsForUnreachableMembers() {
-    Map<String, Answer> ports = Map.of("h1", Answer.NONE, "h2", Answer.REFUSED);
+    Map<String, Result> ports = Map.of("h1", Result.NONE, "h2", Result.REFUSED);
 
     assertThat(survivors(ports, 0)).containsExactly("h1");
     assertThat(survivors(ports, 9)).containsExactly("h1");
@@ -71,15 +71,15 @@ class ClusterReturnTest {
 
   @Test
   void aRefusalLastsUntilThePortOpens() {
-    assertThat(survivors(Map.of("h1", Answer.REFUSED), 0)).isEmpty();
-    assertThat(survivors(Map.of("h1", Answer.NONE), 1)).isEmpty();
-    assertThat(survivors(Map.of("h1", Answer.OPEN), 2)).containsExactly("h1");
+    assertThat(survivors(Map.of("h1", Result.REFUSED), 0)).isEmpty();
+    assertThat(survivors(Map.of("h1", Result.NONE), 1)).isEmpty();
+    assertThat(survivors(Map.of("h1", Result.OPEN), 2)).containsExactly("h1");
   }
 
   @Test
   @DisplayName("SA-25: it gives up a port at which no member replies")
   void givesUpAnotherProgram() {
-    Map<String, Answer> other = Map.of("h1", Answer.OPEN);
+    Map<String, Result> other = Map.of("h1", Result.OPEN);
 
     assertThat(survivors(other, 0)).containsExactly("h1");
     assertThat(survivors(other, 49)).containsExactly("h1");
@@ -90,20 +90,20 @@ class ClusterReturnTest {
   @DisplayName("SA-25: a control plane that has grown beyond --nodes needs its former majority")
   void needsTheMajorityOfAGrownControlPlane() {
     decision = decision(new FormerCluster(List.of("s2", "s3"), List.of()), 1);
-    Map<String, Answer> none = Map.of("s2", Answer.REFUSED, "s3", Answer.REFUSED);
+    Map<String, Result> none = Map.of("s2", Result.REFUSED, "s3", Result.REFUSED);
 
     assertThat(reason(none).orElseThrow()).contains("no reply from s2, s3", "--force-new-cluster");
     assertThat(survivors(none, 1000)).containsExactly("s2", "s3");
-    assertThat(survivors(Map.of("s2", Answer.OPEN, "s3", Answer.REFUSED), 1001))
+    assertThat(survivors(Map.of("s2", Result.OPEN, "s3", Result.REFUSED), 1001))
         .containsExactly("s2");
   }
 
   @Test
   @DisplayName("SY-8: the reason names the unreachable members")
   void namesTheUnreachableMembers() {
-    assertThat(reason(Map.of("h1", Answer.OPEN))).isEmpty();
-    assertThat(reason(Map.of("h1", Answer.NONE)).orElseThrow()).contains("unreachable nodes h1");
-    assertThat(reason(Map.of("holder", Answer.REFUSED)).orElseThrow())
+    assertThat(reason(Map.of("h1", Result.OPEN))).isEmpty();
+    assertThat(reason(Map.of("h1", Result.NONE)).orElseThrow()).contains("unreachable nodes h1");
+    assertThat(reason(Map.of("holder", Result.REFUSED)).orElseThrow())
         .contains("holder, whose ranks may still be running", "--force-new-cluster");
   }
 }

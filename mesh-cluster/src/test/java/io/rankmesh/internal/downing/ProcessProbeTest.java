@@ -2,7 +2,7 @@ package io.rankmesh.internal.downing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.downing.ProcessProbe.Answer;
+import io.rankmesh.internal.downing.ProcessProbe.Result;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -23,15 +23,15 @@ class ProcessProbeTest {
   void anEndedProcess() throws IOException {
     ServerSocket process = listener();
     ProcessProbe probe = probe(process);
-    Waiting.until("the connection", () -> probe.ask() == Answer.OPEN);
+    Waiting.until("the connection", () -> probe.ask() == Result.OPEN);
     Socket connection = process.accept();
     assertThat(probe.isOnThisMachine()).isTrue();
 
     process.close();
-    assertThat(probe.ask()).as("the connection is still open").isEqualTo(Answer.OPEN);
+    assertThat(probe.ask()).as("the connection is still open").isEqualTo(Result.OPEN);
     connection.close();
 
-    Waiting.until("the refusal", () -> probe.ask() == Answer.REFUSED);
+    Waiting.until("the refusal", () -> probe.ask() == Result.REFUSED);
     Waiting.until("the free port", probe::hasExited);
   }
 
@@ -42,7 +42,7 @@ class ProcessProbeTest {
       process.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       ProcessProbe probe = new ProcessProbe("127.0.0.1", process.getLocalPort());
 
-      Waiting.until("the refusal", () -> probe.ask() == Answer.REFUSED);
+      Waiting.until("the refusal", () -> probe.ask() == Result.REFUSED);
 
       assertThat(probe.hasExited()).isFalse();
     }
@@ -53,7 +53,7 @@ class ProcessProbeTest {
   void aLostConnection() throws IOException {
     try (ServerSocket process = listener()) {
       ProcessProbe probe = probe(process);
-      Waiting.until("the connection", () -> probe.ask() == Answer.OPEN);
+      Waiting.until("the connection", () -> probe.ask() == Result.OPEN);
       process.accept().close();
 
       Waiting.until("the next connection", () -> isAcceptedAgain(process, probe));
@@ -61,7 +61,7 @@ class ProcessProbeTest {
   }
 
   private static boolean isAcceptedAgain(ServerSocket process, ProcessProbe probe) {
-    assertThat(probe.ask()).isNotEqualTo(Answer.REFUSED);
+    assertThat(probe.ask()).isNotEqualTo(Result.REFUSED);
     try {
       process.setSoTimeout(1);
       process.accept();

@@ -21,9 +21,9 @@ import java.util.stream.StreamSupport;
  * Tracks the termination of a node, whether requested or not. A node that its cluster has removed
  * terminates even if some of its actors do not stop, and reports why.
  */
-public final class NodeEnd {
+public final class NodeTermination {
   /** Setting for the time that actors have to stop. */
-  private static final String ACTORS_END =
+  private static final String ACTOR_STOP_TIMEOUT =
       "akka.coordinated-shutdown.phases.actor-system-terminate.timeout";
 
   /** Maximum time until a node that has refused this one replies with its version. */
@@ -52,7 +52,7 @@ public final class NodeEnd {
   private volatile List<String> seeds = List.of();
   private volatile Optional<String> conflict = Optional.empty();
 
-  private NodeEnd(ActorSystem<?> system) {
+  private NodeTermination(ActorSystem<?> system) {
     this.shutdown = CoordinatedShutdown.get(system);
     this.system = system;
     this.terminated = system.getWhenTerminated().toCompletableFuture();
@@ -72,12 +72,13 @@ public final class NodeEnd {
    *
    * @param rest time that termination may take in addition to the time for the actors
    */
-  public static NodeEnd of(ActorSystem<?> system, Duration rest) {
-    NodeEnd end = new NodeEnd(system);
-    long patienceMs = system.settings().config().getDuration(ACTORS_END).plus(rest).toMillis();
+  public static NodeTermination of(ActorSystem<?> system, Duration rest) {
+    NodeTermination end = new NodeTermination(system);
+    long patienceMs =
+        system.settings().config().getDuration(ACTOR_STOP_TIMEOUT).plus(rest).toMillis();
     end.shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-        "mesh-node-end",
+        "mesh-node-termination",
         () -> {
           end.over.completeOnTimeout(Done.getInstance(), patienceMs, TimeUnit.MILLISECONDS);
           return end.shutdown
@@ -97,12 +98,12 @@ public final class NodeEnd {
 
   /** Finds out whether the cluster has refused this node because of its version. */
   private CompletableFuture<Done> findConflict() {
-    List<CompletableFuture<Void>> answers =
+    List<CompletableFuture<Void>> replies =
         seeds.stream()
             .map(seed -> MeshVersion.conflict(system, seed, VERSION_TIMEOUT))
-            .map(answer -> answer.thenAccept(found -> conflict = found.or(() -> conflict)))
+            .map(reply -> reply.thenAccept(found -> conflict = found.or(() -> conflict)))
             .toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+    return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> Done.getInstance());
   }
 

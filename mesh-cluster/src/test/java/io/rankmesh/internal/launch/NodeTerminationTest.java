@@ -25,7 +25,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** One node that forms a cluster by itself. */
-class NodeEndTest {
+class NodeTerminationTest {
   private final CompletableFuture<Void> up = new CompletableFuture<>();
   private final CountDownLatch release = new CountDownLatch(1);
   private final ActorSystem<Object> node =
@@ -43,7 +43,7 @@ class NodeEndTest {
                       }
                       """)
                       .withFallback(ConfigFactory.defaultApplication())));
-  private final NodeEnd end = NodeEnd.of(node, Duration.ofMillis(100));
+  private final NodeTermination end = NodeTermination.of(node, Duration.ofMillis(100));
   private final Cluster cluster = Cluster.get(node);
 
   @AfterEach
