@@ -18,7 +18,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Actors of JVM procs, which are no members of the cluster, and Akka's own features. */
+/** Actors of JVM procs, which do not join the cluster, and Akka's own features. */
 @Tag("faults")
 class DeathWatchTest {
   @AutoClose private static LocalMesh local;
