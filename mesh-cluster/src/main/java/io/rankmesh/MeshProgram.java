@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Runs a node of a mesh as a program of its own, as {@code mesh host} and {@code mesh system} do.
+ * Runs a node of a mesh as a standalone program, as {@code mesh host} and {@code mesh system} do.
  *
  * <p>An application can provide its own hosts. Their procs have the application's class path, and
  * thus its actor types:
@@ -43,12 +43,12 @@ public final class MeshProgram {
    * Environment variable that makes the node exit with its parent process, even a killed one. The
    * parent sets it to any value, and keeps the standard input of the node open.
    */
-  public static final String END_WITH_PARENT = "MESH_END_WITH_PARENT";
+  public static final String EXIT_WITH_PARENT = "MESH_EXIT_WITH_PARENT";
 
   private static final String SEEDS = "akka.cluster.seed-nodes";
   private static final int FAILED = 1;
 
-  /** How long a restarting node waits until its last ActorSystem has released the port. */
+  /** How long a restarting node waits until its previous ActorSystem has released the port. */
   private static final Duration PORT_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration PORT_INTERVAL = Duration.ofMillis(100);
@@ -60,31 +60,31 @@ public final class MeshProgram {
    * cluster removed the node, or because this process received SIGTERM or SIGINT. A node that is
    * removed before it was up restarts.
    *
-   * <p>Prints the address of the node to stdout when the node is up, and the reason of an
+   * <p>Prints the address of the node to stdout when the node is up, and the reason for an
    * unexpected termination to stderr. A node without seeds creates a new cluster, unless it
-   * {@linkplain NodeConfig#discover finds} the other nodes. With seeds, the node has the name of
+   * {@linkplain NodeConfig#discover finds} the other nodes. With seeds, the node takes the name of
    * their ActorSystem, so it can join the cluster of an application. Halts the JVM if actors do not
    * stop in time.
    *
    * @param name name of the node in its output, such as {@code host}
    * @param config a complete configuration from {@link NodeConfig}
    * @return the exit code for this process: 0 if the mesh stopped the node, otherwise 1
-   * @throws IllegalStateException if the node can't start, for example because its port is in use
-   * @throws IllegalArgumentException if a setting is invalid or an actor type can't be loaded
+   * @throws IllegalStateException if the node cannot start, for example because its port is in use
+   * @throws IllegalArgumentException if a setting is invalid or an actor type cannot be loaded
    */
   public static int run(String name, Config config) {
     return run(name, config, system -> {});
   }
 
   /**
-   * Runs a node as {@link #run(String, Config)} does, with additional parts.
+   * Runs a node like {@link #run(String, Config)}, with additional components.
    *
-   * @param parts starts them when the mesh has started on this node and before it joins the
-   *     cluster, each time that the node restarts in this JVM. They stop with the ActorSystem. An
-   *     exception terminates the node.
+   * @param parts starts the components after the mesh has started on this node and before the node
+   *     joins the cluster. Called again each time the node restarts in this JVM. They stop with the
+   *     ActorSystem. An exception terminates the node.
    */
   public static int run(String name, Config config, Consumer<ActorSystem<?>> parts) {
-    if (System.getenv(END_WITH_PARENT) != null) {
+    if (System.getenv(EXIT_WITH_PARENT) != null) {
       ParentWatch.whenParentExits(System.in, () -> Runtime.getRuntime().halt(FAILED));
     }
     AtomicBoolean interrupted = new AtomicBoolean();
@@ -150,8 +150,8 @@ public final class MeshProgram {
   /**
    * Starts the ActorSystem.
    *
-   * @param waitForPort until when to try again while the port is in use
-   * @throws IllegalStateException if the node can't start; the message states the reason
+   * @param waitForPort deadline for retries while the port is in use
+   * @throws IllegalStateException if the node cannot start; the message states the reason
    */
   static ActorSystem<SelfUp> start(
       String name,

@@ -16,10 +16,9 @@ import java.util.Map;
  * Configuration of a program whose only purpose is to be a node of a mesh: the mesh's own programs,
  * and procs with their own JVM.
  *
- * <p>System properties and the application's own configuration have the highest priority. Then
- * follow {@code mesh-fast.conf}, if selected, {@code mesh-program.conf} and the defaults of the
- * libraries. An application that embeds a mesh keeps its own configuration and does not need this
- * class.
+ * <p>System properties and the application's own configuration take precedence, followed by {@code
+ * mesh-fast.conf}, if selected, {@code mesh-program.conf} and the libraries' defaults. An
+ * application that embeds a mesh keeps its own configuration and does not need this class.
  *
  * <p>By default, the node uses mutual TLS with {@linkplain TlsKeys#ofUser the user's keys}.
  */
@@ -36,15 +35,16 @@ public final class NodeConfig {
   private static final List<String> DETECTIONS = List.of("normal", "fast", "patient");
 
   /**
-   * The first seed node forms a new cluster if no other seed node answers within this time. If the
-   * time is too short, a node that restarts under load stays outside its old cluster for good.
+   * The first seed node forms a new cluster if no other seed node replies within this time. If the
+   * time is too short, a node that restarts under load stays outside its old cluster permanently.
    */
   private static final Config FIRST_SEED =
       ConfigFactory.parseString("akka.cluster.seed-node-timeout = 5s");
 
   /**
-   * Tens of nodes may look for each other at the same time, also on one machine. With the interval
-   * of {@code mesh-program.conf}, their gossip would need more CPU time than a small machine has.
+   * Dozens of nodes may look for each other at the same time, even on one machine. With the
+   * interval of {@code mesh-program.conf}, their gossip would need more CPU time than a small
+   * machine has.
    */
   private static final Config DISCOVERED =
       ConfigFactory.parseString("akka.cluster.gossip-interval = 1s");
@@ -72,8 +72,8 @@ public final class NodeConfig {
   }
 
   /**
-   * Returns the configuration of an application that only attaches to a mesh. The application is no
-   * cluster node and starts faster.
+   * Returns the configuration of an application that only attaches to a mesh. The application does
+   * not join the cluster, so it starts faster.
    */
   public static NodeConfig detached() {
     NodeConfig config = new NodeConfig();
@@ -98,9 +98,10 @@ public final class NodeConfig {
   }
 
   /**
-   * Sets the addresses of nodes to join, {@code akka://mesh@127.0.0.1:25520}, instead of a source
-   * ({@link #discover}). Seeds with another system name belong to an application. The node then
-   * uses Akka's split brain resolver and cluster settings ({@code mesh-embedded.conf}).
+   * Sets the addresses of nodes to join, such as {@code akka://mesh@127.0.0.1:25520}, instead of
+   * {@linkplain #discover discovering} them. Seeds with a different system name belong to an
+   * application. The node then uses Akka's split brain resolver and cluster settings ({@code
+   * mesh-embedded.conf}).
    */
   public NodeConfig seeds(List<String> seeds) {
     values.put(DiscoverySettings.SEEDS, seeds);
@@ -115,10 +116,10 @@ public final class NodeConfig {
    *
    * @param source {@code dns:NAME} for the addresses of a DNS name, {@code config:NAME} for a
    *     service under {@code akka.discovery.config.services}, or {@code kubernetes:SELECTOR} for
-   *     the pods with some labels, which needs {@code akka-discovery-kubernetes-api} on the class
-   *     path; with {@code :PORT} at the end if addresses are listed without a port, and it is not
-   *     25520
-   * @throws IllegalArgumentException if the source has another form
+   *     the pods that match a label selector, which needs {@code akka-discovery-kubernetes-api} on
+   *     the class path. Append {@code :PORT} if the source lists no ports and the port is not
+   *     25520.
+   * @throws IllegalArgumentException if the source is malformed
    */
   public NodeConfig discover(String source) {
     AddressSource.parse(source);
@@ -144,8 +145,8 @@ public final class NodeConfig {
   }
 
   /**
-   * Leaves the transport to Akka's settings, whose default is plain TCP. Everyone who can connect
-   * to the node can then control the mesh.
+   * Leaves the transport to Akka's settings, whose default is plain TCP. Anyone who can connect to
+   * the node can then control the mesh.
    */
   public NodeConfig insecure() {
     values.put(TLS, OFF);
@@ -156,7 +157,7 @@ public final class NodeConfig {
    * Returns the complete configuration, on top of {@code application}. Creates the user's keys if
    * the node needs them and they do not exist.
    *
-   * @throws IllegalArgumentException if a value is invalid or the keys can't be used
+   * @throws IllegalArgumentException if a value is invalid or the keys cannot be used
    */
   public Config over(Config application) {
     values.put("akka.cluster.roles", roles);
@@ -215,8 +216,8 @@ public final class NodeConfig {
   }
 
   /**
-   * A cluster that the nodes create themselves works only with a majority of the control plane
-   * nodes, so two of them can't work at the same time.
+   * A self-formed cluster needs a majority of the control plane nodes, so two such clusters cannot
+   * be active at the same time.
    */
   private Config admission(Config all) {
     int nodes = DiscoverySettings.nodes(all);

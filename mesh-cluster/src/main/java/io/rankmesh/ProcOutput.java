@@ -57,7 +57,7 @@ public final class ProcOutput {
               String why =
                   log instanceof ProcLog.None none
                       ? none.why()
-                      : Inspection.silence(timeout) + " from its host at " + node;
+                      : Inspection.timeoutText(timeout) + " from its host at " + node;
               throw new MeshException("proc " + proc() + ": " + why);
             })
         .toCompletableFuture();

@@ -105,7 +105,7 @@ class AttachedEventsTest {
     var subscription = mesh.events(SnapshotFilter.all(), event -> {});
     Waiting.until("the subscription", subscription::isDone);
 
-    assertThat(get(mesh.admin().shutdown()).unanswered()).isEmpty();
+    assertThat(get(mesh.admin().shutdown()).unresponsive()).isEmpty();
     shortLived.system().terminate();
     get(shortLived.system().getWhenTerminated());
 

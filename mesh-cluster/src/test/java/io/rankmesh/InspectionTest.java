@@ -106,8 +106,8 @@ class InspectionTest {
     assertThat(get(inspection).system()).isEqualTo(snapshot);
     assertThat(get(inspection).procs()).containsOnly(Map.entry(rank(0), said));
     assertThat(get(inspection).hosts()).containsOnly(Map.entry(node, procs));
-    assertThat(get(inspection).silence()).isEqualTo("no reply within 300 ms");
-    assertThat(Inspection.silence(Duration.ofSeconds(2))).isEqualTo("no reply within 2 s");
+    assertThat(get(inspection).timeoutText()).isEqualTo("no reply within 300 ms");
+    assertThat(Inspection.timeoutText(Duration.ofSeconds(2))).isEqualTo("no reply within 2 s");
     agent.expectNoMessage();
   }
 

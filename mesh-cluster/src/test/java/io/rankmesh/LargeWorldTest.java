@@ -51,7 +51,7 @@ class LargeWorldTest {
 
     ShutdownReport outcome = get(world.stop());
 
-    assertThat(outcome.unanswered()).isEmpty();
+    assertThat(outcome.unresponsive()).isEmpty();
     assertThat(outcome.stopped()).hasSize(size).doesNotHaveDuplicates();
     assertThat(get(mesh.snapshot(SnapshotFilter.all())).worlds()).isEmpty();
   }

@@ -100,7 +100,7 @@ class LinksTest {
     assertThat(get(links))
         .isEqualTo(
             new MeshLinks(List.of(ofHost, ofProc), List.of(NOWHERE, HUNG), Duration.ofMillis(300)));
-    assertThat(get(links).silence()).isEqualTo("no reply within 300 ms");
+    assertThat(get(links).timeoutText()).isEqualTo("no reply within 300 ms");
     agent.expectNoMessage(Duration.ZERO);
     host.expectNoMessage(Duration.ZERO);
     silent.expectMessageClass(IntrospectMessage.Links.class);

@@ -72,7 +72,7 @@ class SeveralNodesTest {
 
     assertThat(postedBetweenHosts() - before).isEqualTo(2 * 10 * RANKS);
     MeshLinks links = get(mesh.admin().links());
-    assertThat(links.silent()).isEmpty();
+    assertThat(links.unresponsive()).isEmpty();
     assertThat(links.nodes()).extracting(NodeLinks::lost).containsOnly(0L);
     assertThat(links.nodes().stream().flatMap(node -> node.links().stream()))
         .allSatisfy(link -> assertThat(link.returned()).isEmpty());

@@ -246,7 +246,7 @@ class WorldTest {
     ShutdownReport outcome = get(world.stop());
     assertThat(outcome.actorsStopped()).hasSize(2);
     assertThat(outcome.actorsAborted()).isEmpty();
-    assertThat(outcome.unanswered()).isEmpty();
+    assertThat(outcome.unresponsive()).isEmpty();
     assertThat(create("phoenix", "slot=1").procs()).hasSize(1);
   }
 

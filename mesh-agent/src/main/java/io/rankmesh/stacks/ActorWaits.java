@@ -111,8 +111,8 @@ public final class ActorWaits {
                     actor,
                     one.shortest(),
                     one.longest(),
-                    one.fewestMessages(),
-                    one.mostMessages()));
+                    one.minMessages(),
+                    one.maxMessages()));
   }
 
   /** Returns whether each actor of this entry waits for another one. */

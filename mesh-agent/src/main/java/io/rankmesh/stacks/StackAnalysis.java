@@ -138,8 +138,8 @@ public final class StackAnalysis {
                           one.activity().withFrames(frames),
                           one.shortest(),
                           one.longest(),
-                          one.fewestMessages(),
-                          one.mostMessages()))
+                          one.minMessages(),
+                          one.maxMessages()))
               .toList();
       smaller = merge(stacks.world(), List.of(new WorldStacks(stacks.world(), cut, latest)));
     }
@@ -201,8 +201,8 @@ public final class StackAnalysis {
         all.get(0).activity(),
         all.stream().map(RankActivity::shortest).min(Duration::compareTo).orElseThrow(),
         all.stream().map(RankActivity::longest).max(Duration::compareTo).orElseThrow(),
-        all.stream().mapToInt(RankActivity::fewestMessages).min().orElseThrow(),
-        all.stream().mapToInt(RankActivity::mostMessages).max().orElseThrow());
+        all.stream().mapToInt(RankActivity::minMessages).min().orElseThrow(),
+        all.stream().mapToInt(RankActivity::maxMessages).max().orElseThrow());
   }
 
   /**
@@ -215,11 +215,11 @@ public final class StackAnalysis {
         activity instanceof Activity.Program program
             ? new Activity.Program(
                 program.command(),
-                program.doing(),
+                program.activity(),
                 program.isSuspended(),
                 program.lastLine().replaceAll("\\d+", "0"))
             : activity;
-    return List.of(kind, one.hasLongQueue() ? Integer.toString(one.mostMessages()).length() : 0);
+    return List.of(kind, one.hasLongQueue() ? Integer.toString(one.maxMessages()).length() : 0);
   }
 
   /**
@@ -249,7 +249,7 @@ public final class StackAnalysis {
       case BUSY -> 4;
       case WAITING -> 7;
       case BLOCKED -> 8;
-      case WORKING, IDLE -> one.hasLongQueue() ? 5 : actor.unanswered().isPresent() ? 6 : 10;
+      case WORKING, IDLE -> one.hasLongQueue() ? 5 : actor.pendingAsk().isPresent() ? 6 : 10;
     };
   }
 
@@ -273,7 +273,7 @@ public final class StackAnalysis {
     return one.hasLongQueue()
         || activity instanceof Activity.Actor actor
             && actor.state() != Activity.State.WORKING
-            && (actor.state() != Activity.State.IDLE || actor.unanswered().isPresent())
+            && (actor.state() != Activity.State.IDLE || actor.pendingAsk().isPresent())
             && one.longest().compareTo(time) >= 0;
   }
 

@@ -74,7 +74,7 @@ class ChainedRanksTest {
           WorldStacks stacks = stacks(world);
           RankActivity first = stacks.activities().get(0);
           assertThat(first.ranks()).isEqualTo(RankSet.range(3, 4));
-          assertThat(((Activity.Actor) first.activity()).unanswered()).contains("Fetch");
+          assertThat(((Activity.Actor) first.activity()).pendingAsk()).contains("Fetch");
           assertThat(((Activity.Actor) first.activity()).frames())
               .singleElement()
               .asString()

@@ -238,11 +238,11 @@ class HangingRanksTest {
             stacks(spec(Way.ANSWER)).asks().stream()
                 .anyMatch(question -> question.missing().equals(CULPRIT_ONLY)));
 
-    RankActivity first = first(Way.ANSWER, actor -> actor.unanswered().isPresent());
+    RankActivity first = first(Way.ANSWER, actor -> actor.pendingAsk().isPresent());
     List<AskProgress> open =
         stacks(spec(Way.ANSWER)).asks().stream().filter(AskProgress::isOpen).toList();
 
-    assertThat(actor(first).unanswered()).contains("Step");
+    assertThat(actor(first).pendingAsk()).contains("Step");
     assertThat(open).singleElement().extracting(AskProgress::missing).isEqualTo(CULPRIT_ONLY);
     assertThat(open.get(0).asked()).isEqualTo(8);
   }
@@ -276,7 +276,7 @@ class HangingRanksTest {
     assertThat(frames(first)).anyMatch(frame -> frame.contains("Hanging.onStep(Hanging.java:"));
     Waiting.until(
         "150 messages in the mailbox",
-        () -> stacks(spec(Way.MAILBOX)).activities().get(0).mostMessages() == 150);
+        () -> stacks(spec(Way.MAILBOX)).activities().get(0).maxMessages() == 150);
   }
 
   @Test
@@ -299,7 +299,7 @@ class HangingRanksTest {
                                 && program.lastLine().equals("step 1")));
 
     assertThat(first.ranks()).isEqualTo(RankSet.range(1, 2));
-    assertThat(((Activity.Program) first.activity()).doing()).startsWith("waits");
+    assertThat(((Activity.Program) first.activity()).activity()).startsWith("waits");
     assertThat(StackAnalysis.outliers(stacks(spec))).isEmpty();
     kill(spec);
   }

@@ -124,7 +124,8 @@ final class ApiHandlers {
               return part.hasMore() && lines.size() < MAX_LINES
                   ? readLog(output, part.next(), lines)
                   : CompletableFuture.completedFuture(
-                      new Report("", new Json().with("lines", lines).with("exited", part.ended())));
+                      new Report(
+                          "", new Json().with("lines", lines).with("exited", part.exited())));
             });
   }
 

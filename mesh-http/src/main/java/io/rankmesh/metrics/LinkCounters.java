@@ -30,7 +30,7 @@ final class LinkCounters {
 
   /** Adds what the counters have grown by since the previous call. */
   void update(MeshLinks links) {
-    Set<String> unresponsive = new HashSet<>(links.silent());
+    Set<String> unresponsive = new HashSet<>(links.unresponsive());
     Map<Counter, Long> current = new HashMap<>(previous);
     current.keySet().removeIf(counter -> !unresponsive.contains(counter.node()));
     for (NodeLinks node : links.nodes()) {
@@ -68,6 +68,6 @@ final class LinkCounters {
         Metric.ENVELOPES_WAITING.with(),
         waiting,
         Metric.NODES_UNRESPONSIVE.with(),
-        (double) links.silent().size());
+        (double) links.unresponsive().size());
   }
 }

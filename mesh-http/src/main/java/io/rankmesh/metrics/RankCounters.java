@@ -31,7 +31,7 @@ final class RankCounters {
           NODE_REMOVED,
           "NOT_STARTED",
           "SIGNALED",
-          "SILENT");
+          "UNRESPONSIVE");
 
   /** In access order: the world with the latest event is last. */
   private final Map<WorldId, World> worlds = new LinkedHashMap<>(16, 0.75f, true);

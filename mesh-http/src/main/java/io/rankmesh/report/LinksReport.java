@@ -23,12 +23,12 @@ public final class LinksReport {
         remarks.add(node.node() + ": lost " + node.lost() + " envelopes that had no sender");
       }
     }
-    links.silent().forEach(node -> remarks.add(node + ": " + links.silence()));
+    links.unresponsive().forEach(node -> remarks.add(node + ": " + links.timeoutText()));
     boolean none = links.nodes().stream().allMatch(node -> node.links().isEmpty());
     return new Report(
         Words.blocks(
             List.of(none ? "there are no links" : table.text(), String.join("\n", remarks))),
-        new Json().with("nodes", links.nodes()).with("unresponsiveNodes", links.silent()));
+        new Json().with("nodes", links.nodes()).with("unresponsiveNodes", links.unresponsive()));
   }
 
   private static void row(Table table, String node, LinkStats link) {

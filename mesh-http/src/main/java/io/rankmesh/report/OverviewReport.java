@@ -146,7 +146,7 @@ public final class OverviewReport {
         .filter(
             ranks -> ranks.first().rank().value() <= rank && rank <= ranks.last().rank().value())
         .findFirst()
-        .map(ranks -> RankState.PENDING.word() + ": " + Words.firstLine(ranks.doing()));
+        .map(ranks -> RankState.PENDING.word() + ": " + Words.firstLine(ranks.activity()));
   }
 
   /** The ranks of a world on one host, with the state of each. */
@@ -229,7 +229,8 @@ public final class OverviewReport {
     world.pending().stream()
         .limit(MAX_HOSTS)
         .map(
-            ranks -> "STARTING  " + WorldReport.text(ranks) + ": " + Words.firstLine(ranks.doing()))
+            ranks ->
+                "STARTING  " + WorldReport.text(ranks) + ": " + Words.firstLine(ranks.activity()))
         .forEach(lines::add);
     lines.addAll(hosts(world));
     for (StacksReport.Outlier outlier : outliers(world)) {
@@ -267,7 +268,7 @@ public final class OverviewReport {
   private List<StacksReport.Outlier> outliers(WorldSnapshot world) {
     Map<Integer, RankState> states = states(world);
     Set<String> pending =
-        world.pending().stream().map(PendingRanks::doing).collect(Collectors.toSet());
+        world.pending().stream().map(PendingRanks::activity).collect(Collectors.toSet());
     return stacks(world).map(StacksReport::outliers).orElse(List.of()).stream()
         .filter(
             outlier ->

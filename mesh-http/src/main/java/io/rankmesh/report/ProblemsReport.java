@@ -133,8 +133,7 @@ public final class ProblemsReport {
         .restarts()
         .map(
             r ->
-                "%s of %s restarts used in %s"
-                    .formatted(r.used(), r.most(), Words.time(r.window())))
+                "%s of %s restarts used in %s".formatted(r.used(), r.max(), Words.time(r.window())))
         .ifPresent(parts::add);
     RankSet unplaced = withoutHost(world);
     if (!unplaced.isEmpty()) {
@@ -159,7 +158,7 @@ public final class ProblemsReport {
     boolean isRestarting =
         problems
             .restarts()
-            .filter(restarts -> restarts.used() < restarts.most() || problems.keptUntil().isEmpty())
+            .filter(restarts -> restarts.used() < restarts.max() || problems.keptUntil().isEmpty())
             .isPresent();
     if (!isRestarting || world.status().isOver()) {
       return RankSet.none();
@@ -185,7 +184,7 @@ public final class ProblemsReport {
                     restarts ->
                         new Json()
                             .with("used", restarts.used())
-                            .with("max", restarts.most())
+                            .with("max", restarts.max())
                             .with("windowMs", restarts.window().toMillis())))
         .with("withoutHost", withoutHost(world).toString())
         .with("keptUntil", problems.keptUntil().map(Instant::toString));

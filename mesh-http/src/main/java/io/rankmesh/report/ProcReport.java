@@ -46,7 +46,7 @@ public final class ProcReport {
       Optional<ProcSnapshot> agent) {
     Optional<String> cause() {
       return child
-          .map(HostProc::end)
+          .map(HostProc::exit)
           .filter(end -> !end.isEmpty())
           .or(() -> WorldReport.cause(info.health()));
     }
@@ -142,7 +142,7 @@ public final class ProcReport {
           proc.info().pid(),
           proc.uptime().map(Words::time).orElse("-"),
           proc.agent().map(ProcReport::actorCount).orElse("-"),
-          proc.status(inspection.silence()));
+          proc.status(inspection.timeoutText()));
     }
     for (PendingRanks ranks : pending) {
       table.row(WorldReport.text(ranks), "-", "-", "-", "-", firstLine(ranks));
@@ -150,7 +150,7 @@ public final class ProcReport {
     String none = worlds.isEmpty() ? "there are no worlds" : "there are no procs";
     String unresponsive =
         unresponsiveHosts.stream()
-            .map(host -> host.host() + " at " + host.node() + ": " + inspection.silence())
+            .map(host -> host.host() + " at " + host.node() + ": " + inspection.timeoutText())
             .collect(Collectors.joining("\n"));
     return new Report(
         Words.blocks(
@@ -168,9 +168,9 @@ public final class ProcReport {
 
   /** Returns the state of pending ranks in one line, without stderr output. */
   static String firstLine(PendingRanks ranks) {
-    String line = ranks.doing().lines().findFirst().orElse("");
+    String line = ranks.activity().lines().findFirst().orElse("");
     int stderr = line.lastIndexOf("; ");
-    return ranks.doing().contains("\n") && stderr > 0 ? line.substring(0, stderr) : line;
+    return ranks.activity().contains("\n") && stderr > 0 ? line.substring(0, stderr) : line;
   }
 
   private Report tree() {
@@ -246,7 +246,7 @@ public final class ProcReport {
         new Tree("world " + world.world() + " is " + world.status() + ", shape " + world.shape());
     for (HostInfo host : world.hosts()) {
       HostProcs reply = inspection.hosts().get(host.node());
-      String state = reply == null ? ": " + inspection.silence() : ", pid " + reply.pid();
+      String state = reply == null ? ": " + inspection.timeoutText() : ", pid " + reply.pid();
       tree.add(branch(host.host() + "  " + host.node() + state, procs, Optional.of(host)));
     }
     if (procs.stream().anyMatch(proc -> proc.host().isEmpty())) {
@@ -270,7 +270,7 @@ public final class ProcReport {
 
   private Tree tree(Proc proc) {
     String up = proc.uptime().map(time -> ", up " + Words.time(time)).orElse("");
-    String status = proc.status(inspection.silence());
+    String status = proc.status(inspection.timeoutText());
     Tree tree = new Tree(proc.info().proc() + "  pid " + proc.info().pid() + up + ", " + status);
     actors(proc).forEach(actor -> tree.add(tree(actor)));
     long shown = actors(proc).stream().filter(ProcReport::isRunning).count();

@@ -75,7 +75,7 @@ public final class RankReport {
     int first = pending.first().rank().value();
     return IntStream.range(first, first + pending.count())
         .mapToObj(pending.first().world()::proc)
-        .map(proc -> new Row(proc, PENDING, () -> json(proc, pending.doing())));
+        .map(proc -> new Row(proc, PENDING, () -> json(proc, pending.activity())));
   }
 
   /** Returns the same keys as for a joined rank. */

@@ -149,7 +149,7 @@ public final class StacksReport {
     }
     if (group.activity() instanceof Activity.Program program) {
       String line = program.lastLine().isEmpty() ? "" : "\n    last output: " + program.lastLine();
-      return ": " + program.command() + " " + program.doing() + line;
+      return ": " + program.command() + " " + program.activity() + line;
     }
     return ": " + ((Activity.Other) group.activity()).what();
   }
@@ -203,16 +203,16 @@ public final class StacksReport {
       parts.add(doing(actor.state()) + " for " + time + what);
     }
     actor
-        .unanswered()
+        .pendingAsk()
         .ifPresent(ask -> parts.add("has not replied to " + ask + (isIdle ? " for " + time : "")));
     if (isIdle) {
       String last = message.isEmpty() ? "" : ", last message " + message;
-      boolean hasTime = actor.unanswered().isEmpty() && actor.state() == State.IDLE;
+      boolean hasTime = actor.pendingAsk().isEmpty() && actor.state() == State.IDLE;
       parts.add(doing(actor.state()) + last + (hasTime ? " " + time + " ago" : ""));
     }
     if (group.hasLongQueue()) {
-      parts.add(range(group.fewestMessages(), group.mostMessages()) + " messages in its mailbox");
-    } else if (actor.state() == State.IDLE && group.fewestMessages() > 0) {
+      parts.add(range(group.minMessages(), group.maxMessages()) + " messages in its mailbox");
+    } else if (actor.state() == State.IDLE && group.minMessages() > 0) {
       parts.add("waiting for a dispatcher thread");
     }
     return String.join(", ", parts)
@@ -310,7 +310,7 @@ public final class StacksReport {
       json.with("actor", actor.name())
           .with("state", actor.state())
           .with("message", actor.message())
-          .with("pendingAsk", actor.unanswered())
+          .with("pendingAsk", actor.pendingAsk())
           .with("awaitsReplyFrom", awaitedReplies(group, actor))
           .with("holdsUp", optionalNames(waits.heldUpBy(group)))
           .with("waitsFor", actor.waitsFor())
@@ -318,8 +318,8 @@ public final class StacksReport {
           .with("frames", actor.frames())
           .with("shortestMs", group.shortest().toMillis())
           .with("longestMs", group.longest().toMillis())
-          .with("minMessages", group.fewestMessages())
-          .with("maxMessages", group.mostMessages());
+          .with("minMessages", group.minMessages())
+          .with("maxMessages", group.maxMessages());
     } else if (group.activity() instanceof Activity.UserThread thread) {
       json.with("thread", thread.name())
           .with("state", thread.state())
@@ -328,7 +328,7 @@ public final class StacksReport {
           .with("frames", thread.frames());
     } else if (group.activity() instanceof Activity.Program program) {
       json.with("command", program.command())
-          .with("activity", program.doing())
+          .with("activity", program.activity())
           .with("lastLine", program.lastLine());
     } else if (group.activity() instanceof Activity.Other other) {
       json.with("activity", other.what()).with("needsAttention", other.needsAttention());

@@ -120,7 +120,7 @@ public final class SystemProjection {
       for (PendingRanks ranks : state.pending()) {
         int first = ranks.first().rank().value();
         for (int rank = first; rank < first + ranks.count(); rank++) {
-          pending.put(rank, ranks.doing());
+          pending.put(rank, ranks.activity());
         }
       }
     }
@@ -289,7 +289,7 @@ public final class SystemProjection {
         PendingRanks previous = runs.isEmpty() ? null : runs.get(runs.size() - 1);
         if (previous != null
             && previous.last().rank().value() == rank - 1
-            && previous.doing().equals(doing)) {
+            && previous.activity().equals(doing)) {
           runs.set(
               runs.size() - 1, new PendingRanks(previous.first(), previous.count() + 1, doing));
         } else {

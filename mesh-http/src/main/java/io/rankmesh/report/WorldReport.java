@@ -116,7 +116,7 @@ public final class WorldReport {
         .with("first", ranks.first())
         .with("last", ranks.last())
         .with("count", ranks.count())
-        .with("activity", ranks.doing());
+        .with("activity", ranks.activity());
   }
 
   private static String text(WorldSnapshot world) {
@@ -172,7 +172,7 @@ public final class WorldReport {
       ranks.row(proc.proc(), health, proc.pid(), proc.node(), Words.labels(proc.labels()));
     }
     for (PendingRanks pending : world.pending()) {
-      ranks.row(text(pending), pending.doing(), "-", "-", "-");
+      ranks.row(text(pending), pending.activity(), "-", "-", "-");
     }
     return ranks.text();
   }

@@ -21,7 +21,7 @@ public final class WorldStopReport {
   /** Returns the report of a stop of all worlds, all hosts and the control plane. */
   public static Report ofMesh(ShutdownReport outcome) {
     String hosts =
-        outcome.unanswered().isEmpty() ? "\nthe hosts and the control plane have stopped" : "";
+        outcome.unresponsive().isEmpty() ? "\nthe hosts and the control plane have stopped" : "";
     return report(outcome, true, table(outcome) + hosts);
   }
 
@@ -36,7 +36,7 @@ public final class WorldStopReport {
             .with("actorsAborted", sorted(outcome.actorsAborted()))
             .with(
                 "exited",
-                outcome.ended().stream()
+                outcome.exited().stream()
                     .sorted(Comparator.comparing(ProcTermination::proc, MeshName.ORDER))
                     .map(
                         exit ->
@@ -45,8 +45,8 @@ public final class WorldStopReport {
                                 .with("step", exit.step())
                                 .with("outcome", exit.outcome().toString()))
                     .toList())
-            .with("unresponsive", outcome.unanswered()),
-        outcome.unanswered().stream()
+            .with("unresponsive", outcome.unresponsive()),
+        outcome.unresponsive().stream()
             .map(who -> who + ": no reply; it may still be running")
             .toList());
   }
@@ -69,7 +69,8 @@ public final class WorldStopReport {
   }
 
   private static long terminations(ShutdownReport outcome, WorldId world, Step step) {
-    return count(outcome.ended(), exit -> exit.proc().world().equals(world) && exit.step() == step);
+    return count(
+        outcome.exited(), exit -> exit.proc().world().equals(world) && exit.step() == step);
   }
 
   private static <T> long count(List<T> all, Predicate<T> wanted) {

@@ -31,7 +31,7 @@ public sealed interface Activity {
    * @param waitsFor the lock or condition that its thread waits for, and who holds the lock
    * @param lockedBy the actor that holds this lock, if known for certain
    * @param blocksOthers whether it holds a lock that other threads wait for
-   * @param unanswered type of a request that it has not replied to
+   * @param pendingAsk type of a request that it has not replied to
    */
   record Actor(
       String name,
@@ -41,7 +41,7 @@ public sealed interface Activity {
       Optional<String> waitsFor,
       Optional<ActorId> lockedBy,
       boolean blocksOthers,
-      Optional<String> unanswered)
+      Optional<String> pendingAsk)
       implements Activity {
     public Actor {
       frames = List.copyOf(frames);
@@ -65,11 +65,11 @@ public sealed interface Activity {
    * A process, as seen by the operating system of its host.
    *
    * @param command name of the process, or of the child that it is waiting for
-   * @param doing for example {@code reads /data/part-7}
+   * @param activity for example {@code reads /data/part-7}
    * @param isSuspended whether a signal or debugger has stopped it
    * @param lastLine the last line of its output; empty if there is none
    */
-  record Program(String command, String doing, boolean isSuspended, String lastLine)
+  record Program(String command, String activity, boolean isSuspended, String lastLine)
       implements Activity {}
 
   /**
@@ -96,7 +96,7 @@ public sealed interface Activity {
           actor.waitsFor(),
           actor.lockedBy(),
           actor.blocksOthers(),
-          actor.unanswered());
+          actor.pendingAsk());
     }
     if (this instanceof UserThread thread && thread.frames().size() > depth) {
       return new UserThread(

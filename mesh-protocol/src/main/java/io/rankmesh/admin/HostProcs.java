@@ -22,7 +22,7 @@ public record HostProcs(String node, long pid, List<HostProc> procs) implements 
    *
    * @param pid operating system process id. For a LOCAL proc, that of the host; 0 before the start.
    * @param age time since the host began to start the proc
-   * @param end how the proc exited, in one line; empty until then
+   * @param exit how the proc exited, in one line; empty until then
    */
-  public record HostProc(ProcStart proc, ChildState state, long pid, Duration age, String end) {}
+  public record HostProc(ProcStart proc, ChildState state, long pid, Duration age, String exit) {}
 }

@@ -26,12 +26,12 @@ public record Inspection(
   }
 
   /** Returns the text for a missing report, such as {@code no reply within 2 s}. */
-  public String silence() {
-    return silence(timeout);
+  public String timeoutText() {
+    return timeoutText(timeout);
   }
 
   /** Returns the text for a missing report, given the timeout. */
-  public static String silence(Duration timeout) {
+  public static String timeoutText(Duration timeout) {
     long millis = timeout.toMillis();
     return "no reply within " + (millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms");
   }

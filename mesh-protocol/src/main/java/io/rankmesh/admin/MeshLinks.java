@@ -14,10 +14,10 @@ import java.util.stream.Stream;
  * links.
  *
  * @param nodes reports from the nodes, sorted by address
- * @param silent addresses of nodes that did not reply, sorted
+ * @param unresponsive addresses of nodes that did not reply, sorted
  * @param timeout time that nodes had to reply
  */
-public record MeshLinks(List<NodeLinks> nodes, List<String> silent, Duration timeout) {
+public record MeshLinks(List<NodeLinks> nodes, List<String> unresponsive, Duration timeout) {
   /** Creates the result of a query to the nodes with the given addresses. */
   public static MeshLinks of(Set<String> asked, Collection<NodeLinks> replies, Duration timeout) {
     Set<String> answered = replies.stream().map(NodeLinks::node).collect(Collectors.toSet());
@@ -29,19 +29,21 @@ public record MeshLinks(List<NodeLinks> nodes, List<String> silent, Duration tim
 
   /** Returns the addresses of all nodes, including unresponsive ones, sorted. */
   public List<String> addresses() {
-    return Stream.concat(nodes.stream().map(NodeLinks::node), silent.stream()).sorted().toList();
+    return Stream.concat(nodes.stream().map(NodeLinks::node), unresponsive.stream())
+        .sorted()
+        .toList();
   }
 
   /** Returns the links of the nodes with these addresses. */
   public MeshLinks of(Collection<String> addresses) {
     return new MeshLinks(
         nodes.stream().filter(node -> addresses.contains(node.node())).toList(),
-        silent.stream().filter(addresses::contains).toList(),
+        unresponsive.stream().filter(addresses::contains).toList(),
         timeout);
   }
 
   /** Returns the text for an unresponsive node, such as {@code no reply within 2 s}. */
-  public String silence() {
-    return Inspection.silence(timeout);
+  public String timeoutText() {
+    return Inspection.timeoutText(timeout);
   }
 }

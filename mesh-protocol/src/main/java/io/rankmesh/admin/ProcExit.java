@@ -97,7 +97,7 @@ public record ProcExit(
     }
 
     /** The process did not respond to its host for the given time, so the host killed it. */
-    record Silent(Duration after) implements Outcome {
+    record Unresponsive(Duration after) implements Outcome {
       @Override
       public String toString() {
         return "did not respond to its host for " + after.toMillis() + " ms and was killed";

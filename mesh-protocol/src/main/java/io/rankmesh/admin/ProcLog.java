@@ -14,10 +14,10 @@ public sealed interface ProcLog extends MeshSerializable {
    *
    * @param first number of the first line in {@code lines}, counted from 0 at the start of the proc
    * @param hasMore true when more lines are already available
-   * @param ended true when the proc has exited. If {@code hasMore} is false too, the output is
+   * @param exited true when the proc has exited. If {@code hasMore} is false too, the output is
    *     complete.
    */
-  record Lines(ProcId proc, long first, List<String> lines, boolean hasMore, boolean ended)
+  record Lines(ProcId proc, long first, List<String> lines, boolean hasMore, boolean exited)
       implements ProcLog {
     /** Returns the line number at which to continue reading. */
     public long next() {

@@ -10,16 +10,16 @@ import java.time.Duration;
  * @param shortest the shortest time that one of the ranks has been doing this; for an idle actor,
  *     the time since its last message; zero if unknown
  * @param longest the longest such time
- * @param fewestMessages length of the shortest mailbox of these actors
- * @param mostMessages length of the longest mailbox
+ * @param minMessages length of the shortest mailbox of these actors
+ * @param maxMessages length of the longest mailbox
  */
 public record RankActivity(
     RankSet ranks,
     Activity activity,
     Duration shortest,
     Duration longest,
-    int fewestMessages,
-    int mostMessages) {
+    int minMessages,
+    int maxMessages) {
   /** Mailbox length at which an actor is considered to be falling behind. */
   public static final int LONG_QUEUE = 100;
 
@@ -30,6 +30,6 @@ public record RankActivity(
 
   /** Returns whether an actor has so many messages in its mailbox that it cannot keep up. */
   public boolean hasLongQueue() {
-    return mostMessages >= LONG_QUEUE;
+    return maxMessages >= LONG_QUEUE;
   }
 }

@@ -13,16 +13,16 @@ import java.util.function.Function;
  * @param stopped procs whose actors stopped or were aborted
  * @param actorsStopped actors that stopped in time
  * @param actorsAborted actors that were still running when their timeout expired
- * @param ended how the processes of the procs terminated, as reported by their hosts
- * @param unanswered procs and hosts that did not reply; they may still be running
+ * @param exited how the processes of the procs terminated, as reported by their hosts
+ * @param unresponsive procs and hosts that did not reply; they may still be running
  */
 public record ShutdownReport(
     List<WorldId> worlds,
     List<MeshName> stopped,
     List<ActorId> actorsStopped,
     List<ActorId> actorsAborted,
-    List<ProcTermination> ended,
-    List<String> unanswered) {
+    List<ProcTermination> exited,
+    List<String> unresponsive) {
   /** Combines the reports of several worlds, or the parts of one report. */
   public static ShutdownReport join(List<ShutdownReport> parts) {
     return new ShutdownReport(
@@ -30,8 +30,8 @@ public record ShutdownReport(
         all(parts, ShutdownReport::stopped),
         all(parts, ShutdownReport::actorsStopped),
         all(parts, ShutdownReport::actorsAborted),
-        all(parts, ShutdownReport::ended),
-        all(parts, ShutdownReport::unanswered).stream().distinct().toList());
+        all(parts, ShutdownReport::exited),
+        all(parts, ShutdownReport::unresponsive).stream().distinct().toList());
   }
 
   private static <T> List<T> all(

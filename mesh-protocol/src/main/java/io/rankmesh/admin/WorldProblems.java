@@ -31,9 +31,9 @@ public record WorldProblems(
    * The restarts within a period.
    *
    * @param used number of restarts so far
-   * @param most maximum number of restarts within {@code window}
+   * @param max maximum number of restarts within {@code window}
    */
-  public record Restarts(int used, int most, Duration window) {}
+  public record Restarts(int used, int max, Duration window) {}
 
   public static WorldProblems none() {
     return NONE;

@@ -106,9 +106,9 @@ public record WorldSnapshot(
    *
    * @param first the lowest rank
    * @param count number of ranks, at least 1
-   * @param doing the phase, as text
+   * @param activity the phase, as text
    */
-  public record PendingRanks(ProcId first, int count, String doing) {
+  public record PendingRanks(ProcId first, int count, String activity) {
     public PendingRanks {
       if (count < 1) {
         throw new IllegalArgumentException("count at " + first + " must be >= 1, was " + count);
@@ -126,7 +126,7 @@ public record WorldSnapshot(
      */
     @Override
     public String toString() {
-      return (count == 1 ? first.toString() : first + " to " + last()) + ": " + doing;
+      return (count == 1 ? first.toString() : first + " to " + last()) + ": " + activity;
     }
   }
 }

@@ -120,7 +120,7 @@ public final class RootCauses {
   private static Instant began(FailureGroup group) {
     Instant at = group.first().at();
     if (group.first().health() instanceof ProcHealth.Exited exited
-        && exited.exit().outcome() instanceof ProcExit.Outcome.Silent silent) {
+        && exited.exit().outcome() instanceof ProcExit.Outcome.Unresponsive silent) {
       return at.minus(silent.after());
     }
     return group.first().health() instanceof ProcHealth.Expired ? at.minus(HOST_DETECTION) : at;

@@ -177,7 +177,7 @@ class RootCausesTest {
   @Test
   @DisplayName("FA-1: a process that stood still has failed before those that waited for it")
   void aSilentProcessIsTheCause() {
-    ProcExit.Outcome silent = new ProcExit.Outcome.Silent(Duration.ofSeconds(20));
+    ProcExit.Outcome silent = new ProcExit.Outcome.Unresponsive(Duration.ofSeconds(20));
 
     WorldProblems problems =
         RootCauses.of(

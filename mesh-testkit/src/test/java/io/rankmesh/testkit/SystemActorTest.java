@@ -148,7 +148,7 @@ class SystemActorTest {
     plane.system.tell(new HostReport.ProcExited(TRAIN.proc(1), plane.start(), exit(3)));
 
     assertThat(plane.snapshot().worlds().get(0).pending())
-        .extracting(WorldSnapshot.PendingRanks::doing)
+        .extracting(WorldSnapshot.PendingRanks::activity)
         .containsExactly(
             "started as pid 4711 on h, not joined yet",
             "lost before it joined: it exited with code 3");
@@ -166,7 +166,7 @@ class SystemActorTest {
 
     host.expectMessage(new Ack());
     assertThat(plane.snapshot().worlds().get(0).pending())
-        .extracting(WorldSnapshot.PendingRanks::doing)
+        .extracting(WorldSnapshot.PendingRanks::activity)
         .containsExactly("lost before it joined: it exited with code 3");
   }
 

@@ -110,7 +110,7 @@ class SystemStopTest {
     plane.expectNoMessage(caller);
 
     plane.timePasses(Duration.ofMillis(1));
-    assertThat(outcome(caller).unanswered()).containsExactly("proc train[0] on n", "host on h");
+    assertThat(outcome(caller).unresponsive()).containsExactly("proc train[0] on n", "host on h");
     assertThat(plane.snapshot().worlds()).isEmpty();
   }
 
@@ -143,7 +143,7 @@ class SystemStopTest {
     assertThat(plane.ends).hasValue(0);
     stop.replyTo().tell(stopped());
 
-    assertThat(outcome(caller).unanswered()).isEmpty();
+    assertThat(outcome(caller).unresponsive()).isEmpty();
     caller.expectTerminated(plane.system);
     assertThat(plane.ends).hasValue(1);
   }
@@ -157,7 +157,7 @@ class SystemStopTest {
     assertThat(plane.ends).hasValue(0);
 
     plane.timePasses(Duration.ofMillis(1));
-    assertThat(outcome(caller).unanswered()).containsExactly("proc train[0] on n", "host on h");
+    assertThat(outcome(caller).unresponsive()).containsExactly("proc train[0] on n", "host on h");
     caller.expectTerminated(plane.system);
     assertThat(plane.ends).hasValue(1);
   }

@@ -24,7 +24,7 @@ class PrimeSieveTest {
 
     ShutdownReport report = Waiting.get(world.stop());
     assertThat(report.actorsStopped()).hasSize(count);
-    assertThat(report.unanswered()).isEmpty();
+    assertThat(report.unresponsive()).isEmpty();
     assertThat(Waiting.get(mesh.mesh().snapshot(SnapshotFilter.all())).worlds()).isEmpty();
   }
 }

@@ -37,7 +37,7 @@ final class NodeProcess {
     return Map.of(
         FactLog.DIRECTORY, run.toString(),
         PlantedFault.VARIABLE, plant.name(),
-        MeshProgram.END_WITH_PARENT, "yes");
+        MeshProgram.EXIT_WITH_PARENT, "yes");
   }
 
   long pid() {

@@ -58,7 +58,7 @@ class WorldLifecycleIT {
         .containsExactly(CASTS, CASTS);
 
     ShutdownReport report = get(world.stop());
-    assertThat(report.ended()).hasSize(2);
+    assertThat(report.exited()).hasSize(2);
     assertThat(report.actorsAborted()).isEmpty();
     assertThat(procs).noneMatch(Processes::isRunning);
   }

@@ -93,7 +93,7 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
   }
 
   private static Activity silent(HostProcess process, Activity seen) {
-    String doing = seen instanceof Activity.Program program ? program.doing() : "has exited";
+    String doing = seen instanceof Activity.Program program ? program.activity() : "has exited";
     return new Activity.Other(
         "does not respond to its host; process " + process.pid() + " " + doing, true);
   }

@@ -102,7 +102,7 @@ final class ProcMonitor {
     }
     return killed.remove(proc)
         ? new ProcExit(
-            new ProcExit.Outcome.Silent(detection.removedAfter()),
+            new ProcExit.Outcome.Unresponsive(detection.removedAfter()),
             exit.stderrTail(),
             exit.hasOutput(),
             exit.at())

@@ -138,7 +138,7 @@ class ProgramEndsTest {
 
   private void expectState(ChildState state, Outcome outcome) {
     assertThat(host.list())
-        .extracting(HostProc::state, HostProc::end)
+        .extracting(HostProc::state, HostProc::exit)
         .containsExactly(tuple(state, outcome.toString()));
   }
 

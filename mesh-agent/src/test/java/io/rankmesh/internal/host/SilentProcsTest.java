@@ -41,7 +41,7 @@ class SilentProcsTest extends HostTest {
     host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
     var exit = host.exits.receiveMessage();
     assertThat(exit.proc()).isEqualTo(PROC.proc());
-    assertThat(exit.exit().outcome()).isEqualTo(new Outcome.Silent(lostAfter));
+    assertThat(exit.exit().outcome()).isEqualTo(new Outcome.Unresponsive(lostAfter));
   }
 
   @Test

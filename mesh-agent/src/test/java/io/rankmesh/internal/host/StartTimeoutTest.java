@@ -75,7 +75,7 @@ class StartTimeoutTest {
     host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED, "no license"));
     assertThat(process.isAlive()).isTrue();
     assertThat(host.list())
-        .extracting(HostProc::state, HostProc::end)
+        .extracting(HostProc::state, HostProc::exit)
         .containsExactly(tuple(ChildState.STOPPING, NEVER_JOINED.toString()));
     TestProbe<HostStopResult> stop = host.stopWorld(TRAIN, TestHost.LONG);
     assertThat(host.procs()).hasSize(1);

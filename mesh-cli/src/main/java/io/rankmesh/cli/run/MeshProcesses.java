@@ -83,7 +83,7 @@ final class MeshProcesses implements AutoCloseable {
     command.addAll(arguments);
     try {
       ProcessBuilder builder = builder(command);
-      builder.environment().put(MeshProgram.END_WITH_PARENT, "true");
+      builder.environment().put(MeshProgram.EXIT_WITH_PARENT, "true");
       Process process = launch(builder);
       ConcurrentLinkedDeque<String> errors = new ConcurrentLinkedDeque<>();
       outputs.add(forward(name, process.inputReader(), stdout, new ConcurrentLinkedDeque<>()));

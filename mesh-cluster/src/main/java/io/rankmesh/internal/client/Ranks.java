@@ -102,7 +102,7 @@ public record Ranks(List<Integer> chosen) {
     int first = run.first().rank().value();
     return chosen.stream()
         .filter(rank -> rank >= first && rank - first < run.count())
-        .map(rank -> new PendingRanks(run.first().world().proc(rank), 1, run.doing()));
+        .map(rank -> new PendingRanks(run.first().world().proc(rank), 1, run.activity()));
   }
 
   /**

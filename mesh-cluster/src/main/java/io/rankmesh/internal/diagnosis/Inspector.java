@@ -194,7 +194,7 @@ public final class Inspector {
               IntStream.range(first, first + pending.count())
                   .filter(rank -> !known.contains(rank)));
       if (!ranks.isEmpty()) {
-        others.add(new RankActivity(ranks, new Activity.Other(pending.doing(), true)));
+        others.add(new RankActivity(ranks, new Activity.Other(pending.activity(), true)));
       }
     }
     List<WorldStacks> all = new ArrayList<>(replies);
@@ -250,7 +250,7 @@ public final class Inspector {
         ? new Reply.Failure<>(
             FailureKind.PROC_LOST, TerminationCause.ofProc(proc.proc(), proc.health(), proc.proc()))
         : new Reply.Failure<>(
-            FailureKind.NO_REPLY, proc.proc() + ": " + Inspection.silence(timeout));
+            FailureKind.NO_REPLY, proc.proc() + ": " + Inspection.timeoutText(timeout));
   }
 
   /** Returns the agents of the hosts of these worlds and of idle hosts, by node address. */

@@ -432,7 +432,7 @@ public final class LogStream {
             .toList();
     if (!silent.isEmpty()) {
       Duration time = client.settings().inspectTimeout().multipliedBy(MAX_SILENCE);
-      String silence = Inspection.silence(time);
+      String silence = Inspection.timeoutText(time);
       return fail(
           new MeshException(
               "world %s: output is missing: %s from host %s"

@@ -66,7 +66,7 @@ public record OutputLookup(ControlPlaneClient client, ProcId proc) {
     }
     List<PendingRanks> pending = new Ranks(List.of(proc.rank().value())).pending(world);
     if (!pending.isEmpty()) {
-      return pending.get(0).doing();
+      return pending.get(0).activity();
     }
     List<String> silent =
         world.hosts().stream()
@@ -76,6 +76,6 @@ public record OutputLookup(ControlPlaneClient client, ProcId proc) {
     Duration timeout = client.settings().inspectTimeout();
     return silent.isEmpty()
         ? "it exited too long ago, or was not started by a host"
-        : Inspection.silence(timeout) + " from " + String.join(", ", silent);
+        : Inspection.timeoutText(timeout) + " from " + String.join(", ", silent);
   }
 }

@@ -58,7 +58,7 @@ class InspectedRanksTest {
         .extracting(proc -> proc.proc().rank().toString())
         .containsExactly(words(joined));
     assertThat(world.pending())
-        .allMatch(run -> run.count() == 1 && run.doing().equals("starting"))
+        .allMatch(run -> run.count() == 1 && run.activity().equals("starting"))
         .extracting(run -> run.first().rank().toString())
         .containsExactly(words(pending));
     assertThat(world.hosts()).hasSize(3);

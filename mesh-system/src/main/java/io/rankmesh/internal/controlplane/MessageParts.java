@@ -57,8 +57,8 @@ final class MessageParts {
     List<List<MeshName>> stopped = runs(whole.stopped(), PART_OF_A_STOP);
     List<List<ActorId>> actorsStopped = runs(whole.actorsStopped(), PART_OF_A_STOP);
     List<List<ActorId>> actorsAborted = runs(whole.actorsAborted(), PART_OF_A_STOP);
-    List<List<ProcTermination>> ended = runs(whole.ended(), PART_OF_A_STOP);
-    List<List<String>> unanswered = runs(whole.unanswered(), PART_OF_A_STOP);
+    List<List<ProcTermination>> ended = runs(whole.exited(), PART_OF_A_STOP);
+    List<List<String>> unanswered = runs(whole.unresponsive(), PART_OF_A_STOP);
     int count =
         Stream.of(worlds, stopped, actorsStopped, actorsAborted, ended, unanswered)
             .mapToInt(List::size)

@@ -155,7 +155,7 @@ class ChildEndsTest {
     assertThat(table.show(NOW)).hasSize(KEPT);
     assertThat(table.find(TRAIN.proc(0))).isEmpty();
     assertThat(table.show(NOW).get(0).proc().proc()).isEqualTo(TRAIN.proc(KEPT));
-    assertThat(table.show(NOW)).allMatch(proc -> proc.end().length() < 210);
+    assertThat(table.show(NOW)).allMatch(proc -> proc.exit().length() < 210);
   }
 
   private static void begin(ChildTable table, ProcStart proc) {

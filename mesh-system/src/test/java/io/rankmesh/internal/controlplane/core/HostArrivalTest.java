@@ -163,7 +163,7 @@ class HostArrivalTest {
 
     scene.poolHosts("b");
     assertThat(scene.spawned()).containsExactly("a: train[0]", "b: train[1]");
-    assertThat(scene.snapshot(TRAIN).pending().get(2).doing()).isEqualTo("waiting for a host");
+    assertThat(scene.snapshot(TRAIN).pending().get(2).activity()).isEqualTo("waiting for a host");
   }
 
   @Test

@@ -88,7 +88,8 @@ class LateMessagesTest {
 
     assertThat(scene.snapshot(TRAIN).procs().get(0).health())
         .isEqualTo(new ProcHealth.Expired(true));
-    assertThat(scene.snapshot(TRAIN).pending().get(0).doing()).startsWith("lost before it joined");
+    assertThat(scene.snapshot(TRAIN).pending().get(0).activity())
+        .startsWith("lost before it joined");
     assertThat(scene.snapshot(TRAIN).hosts()).isEmpty();
     assertThat(scene.spawned()).as("each rank is scheduled once").hasSize(1);
   }

@@ -70,7 +70,7 @@ class ProcLossTest {
     assertThat(scene.events())
         .filteredOn(WorldEvent.ProcLost.class::isInstance)
         .containsExactly(new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(3))));
-    assertThat(scene.snapshot(TRAIN).pending().get(1).doing())
+    assertThat(scene.snapshot(TRAIN).pending().get(1).activity())
         .isEqualTo("lost before it joined: it exited with code 3");
     assertThat(scene.all(Effect.DownNode.class)).isEmpty();
   }
@@ -195,7 +195,7 @@ class ProcLossTest {
         new ProcExit(new ProcExit.Outcome.Signaled(9), List.of("loading", "out of memory"));
     scene.worlds.procExited(FIRST, scene.startOf(FIRST), exit, scene.now);
 
-    assertThat(scene.snapshot(TRAIN).pending().get(0).doing())
+    assertThat(scene.snapshot(TRAIN).pending().get(0).activity())
         .startsWith("lost before it joined: it was killed by signal 9")
         .endsWith("\n  loading\n  out of memory");
   }
@@ -217,7 +217,7 @@ class ProcLossTest {
         .isInstanceOfSatisfying(
             JoinReply.Refused.class,
             refused -> assertThat(refused.refusal().reason()).startsWith(why));
-    assertThat(scene.snapshot(TRAIN).pending().get(0).doing())
+    assertThat(scene.snapshot(TRAIN).pending().get(0).activity())
         .startsWith(why)
         .endsWith("\n  no license");
   }

@@ -149,7 +149,7 @@ class SnapshotsTest {
   void aScheduledRankNamesItsHost() {
     scene.arrives(dedicatedHost("h0", TRAIN, 0));
     scene.create(TRAIN, 1, 1);
-    assertThat(scene.snapshot(TRAIN).pending().get(0).doing())
+    assertThat(scene.snapshot(TRAIN).pending().get(0).activity())
         .isEqualTo("scheduled on h0, no process reported yet");
 
     join(0, GPU);

@@ -39,7 +39,7 @@ class SpawnAnswerTest {
     assertThat(scene.snapshot(TRAIN).pending())
         .hasSize(1)
         .allMatch(run -> run.count() == 2)
-        .extracting(run -> run.doing())
+        .extracting(run -> run.activity())
         .containsExactly(
             "lost before it joined: it could not be started: host on p: it is stopping; start them"
                 + " on another host");

@@ -146,7 +146,7 @@ class StopEverythingTest {
         .extracting(Effect.Reply::caller)
         .containsExactly(new Caller(1), new Caller(2));
     ShutdownReport outcome = scene.all(Effect.Reply.class).get(1).report();
-    assertThat(outcome.unanswered())
+    assertThat(outcome.unresponsive())
         .containsExactlyInAnyOrder("proc train[0] on node-train[0]", "host on idle", "host on p");
   }
 

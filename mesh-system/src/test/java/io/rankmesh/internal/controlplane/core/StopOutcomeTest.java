@@ -70,8 +70,8 @@ class StopOutcomeTest {
     scene.stopAndWait(1, TRAIN);
     scene.hostAnswers("p", Optional.of(TRAIN), end(FIRST), end(SECOND), end(EVAL.proc(0)));
 
-    assertThat(outcome(1).ended()).containsExactly(end(FIRST), end(SECOND));
-    assertThat(outcome(1).unanswered()).isEmpty();
+    assertThat(outcome(1).exited()).containsExactly(end(FIRST), end(SECOND));
+    assertThat(outcome(1).unresponsive()).isEmpty();
   }
 
   @Test
@@ -97,7 +97,7 @@ class StopOutcomeTest {
     scene.graceIsOver(TRAIN);
 
     assertThat(outcome(1).stopped()).containsExactly(FIRST);
-    assertThat(outcome(1).unanswered())
+    assertThat(outcome(1).unresponsive())
         .containsExactly("proc train[1] on node-train[1]", "host on p");
   }
 
@@ -118,7 +118,7 @@ class StopOutcomeTest {
                 new Deadline.StopGrace(TRAIN), Scene.LIMITS.stopMargin().minusSeconds(1)));
 
     scene.graceIsOver(TRAIN);
-    assertThat(outcome(1).unanswered())
+    assertThat(outcome(1).unresponsive())
         .containsExactly("proc train[1] on node-train[1]", "host on p");
   }
 
@@ -145,7 +145,7 @@ class StopOutcomeTest {
     scene.hostAnswers("p", Optional.of(TRAIN));
 
     assertThat(outcome(1).stopped()).containsExactly(SECOND);
-    assertThat(outcome(1).unanswered()).isEmpty();
+    assertThat(outcome(1).unresponsive()).isEmpty();
   }
 
   @Test
@@ -176,7 +176,7 @@ class StopOutcomeTest {
 
     scene.graceIsOver(TRAIN);
     assertThat(outcome(1).worlds()).containsExactly(EVAL, TRAIN);
-    assertThat(outcome(1).unanswered()).containsExactly("host on p");
+    assertThat(outcome(1).unresponsive()).containsExactly("host on p");
   }
 
   @Test
@@ -187,7 +187,7 @@ class StopOutcomeTest {
     scene.graceIsOver(EVAL);
     scene.graceIsOver(TRAIN);
 
-    assertThat(outcome(1).unanswered()).containsExactly("host on p");
+    assertThat(outcome(1).unresponsive()).containsExactly("host on p");
   }
 
   @Test

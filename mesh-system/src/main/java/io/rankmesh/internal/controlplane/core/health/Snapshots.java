@@ -108,6 +108,6 @@ public record Snapshots(MeshState state) {
   }
 
   private static boolean continues(PendingRanks run, int first, String doing) {
-    return run.doing().equals(doing) && run.first().rank().value() + run.count() == first;
+    return run.activity().equals(doing) && run.first().rank().value() + run.count() == first;
   }
 }

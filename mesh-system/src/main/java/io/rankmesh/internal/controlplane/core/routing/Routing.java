@@ -109,7 +109,7 @@ public record Routing(MeshState state) {
         && (exited.exit().outcome() instanceof Outcome.Exited
             || exited.exit().outcome() instanceof Outcome.Signaled
             || exited.exit().outcome() instanceof Outcome.OutOfMemory
-            || exited.exit().outcome() instanceof Outcome.Silent
+            || exited.exit().outcome() instanceof Outcome.Unresponsive
             || exited.exit().outcome() instanceof Outcome.LeaseExpired
             || exited.exit().outcome() instanceof Outcome.Forgotten);
   }
