@@ -75,10 +75,7 @@ class ChainedRanksTest {
           RankActivity first = stacks.activities().get(0);
           assertThat(first.ranks()).isEqualTo(RankSet.range(3, 4));
           assertThat(((Activity.Actor) first.activity()).pendingAsk()).contains("Fetch");
-          assertThat(((Activity.Actor) first.activity()).frames())
-              .singleElement()
-              .asString()
-              .startsWith("Chained.java:");
+          assertThat(((Activity.Actor) first.activity()).state()).isEqualTo(Activity.State.IDLE);
           assertThat(ActorWaits.of(stacks).deadlock()).isEmpty();
         });
   }
