@@ -2,6 +2,7 @@ package io.rankmesh.it;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.Source;
 import com.tngtech.archunit.core.domain.properties.CanBeAnnotated;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,7 +26,7 @@ final class AkkaVisibility {
     return isAkka(type)
         && ((type.getPackageName() + ".").contains(".internal.")
             || isAnnotated(type)
-            || isRestricted(MIRROR.classSymbol(type.reflect()))
+            || isScala(type) && isRestricted(MIRROR.classSymbol(type.reflect()))
             || type.getEnclosingClass().filter(AkkaVisibility::isInternal).isPresent());
   }
 
@@ -34,7 +35,7 @@ final class AkkaVisibility {
     if (!isAkka(member.getOwner())) {
       return false;
     }
-    List<SymbolApi> declarations = declarations(member);
+    List<SymbolApi> declarations = isScala(member.getOwner()) ? declarations(member) : List.of();
     return isAnnotated(member)
         || !declarations.isEmpty() && declarations.stream().allMatch(AkkaVisibility::isRestricted);
   }
@@ -50,6 +51,10 @@ final class AkkaVisibility {
 
   private static boolean isAkka(JavaClass type) {
     return type.getName().startsWith("akka.");
+  }
+
+  private static boolean isScala(JavaClass type) {
+    return type.getSource().flatMap(Source::getFileName).orElse("").endsWith(".scala");
   }
 
   private static boolean isAnnotated(CanBeAnnotated declaration) {
