@@ -10,7 +10,6 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.internal.membership.SeedDiagnosis;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -14,6 +14,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshException;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.proc.ProcSettings;
 import java.time.Duration;
 import java.util.ArrayList;

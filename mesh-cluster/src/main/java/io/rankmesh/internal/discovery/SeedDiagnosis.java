@@ -1,4 +1,4 @@
-package io.rankmesh.internal.membership;
+package io.rankmesh.internal.discovery;
 
 import akka.actor.ActorSelection;
 import akka.actor.Address;
