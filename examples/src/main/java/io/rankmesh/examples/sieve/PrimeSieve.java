@@ -22,9 +22,11 @@ import picocli.CommandLine.Option;
     description =
         "Finds the first N primes with a chain of N actors. Each actor holds one prime, drops its"
             + " multiples, and forwards all other numbers to the next actor.",
-    showDefaultValues = true,
-    mixinStandardHelpOptions = true)
+    showDefaultValues = true)
 public final class PrimeSieve implements Callable<Integer> {
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  private boolean help;
+
   @Option(names = "--shape", description = "Shape of the world.")
   private String shape = "host=2,slot=2";
 

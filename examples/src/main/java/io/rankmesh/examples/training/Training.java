@@ -28,10 +28,12 @@ import picocli.CommandLine.Option;
       "Trains a logistic regression by gradient descent, with a share of the samples on each rank.",
       "Exits with 1 if the loss differs from that of single-threaded training."
     },
-    showDefaultValues = true,
-    mixinStandardHelpOptions = true)
+    showDefaultValues = true)
 public final class Training implements Callable<Integer> {
   private static final double MAX_RELATIVE_ERROR = 1e-12;
+
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  private boolean help;
 
   @Option(names = "--shape", description = "Shape of the world.")
   private String shape = "host=2,slot=2";

@@ -32,14 +32,16 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "word-count",
     description = "Counts the words in text files, like `wc -w` in the C locale.",
-    showDefaultValues = true,
-    mixinStandardHelpOptions = true)
+    showDefaultValues = true)
 public final class WordCount implements Callable<Integer> {
   private static final Duration COUNT_TIMEOUT = Duration.ofHours(24);
   private static final int TOP = 10;
 
   @Parameters(paramLabel = "PATH", description = "A file or directory that all hosts can read.")
   private Path path;
+
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  private boolean help;
 
   @Option(names = "--shape", description = "Shape of the world.")
   private String shape = "host=2,slot=2";
