@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  * MeshMetrics.polling(system, Duration.ofSeconds(15)).bindTo(registry);
  * }</pre>
  *
- * <p>Meters never block: they report the result of the latest refresh, and {@code mesh.metrics.age}
+ * <p>Meters never block: they report the result of the latest refresh, and {@code mesh.refresh.age}
  * reports its age. A refresh removes the gauges that it cannot read within {@code
  * mesh.metrics.timeout}, and all meters of worlds that no longer exist. Counters start when this
  * object is created.

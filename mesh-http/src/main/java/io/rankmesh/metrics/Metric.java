@@ -9,7 +9,7 @@ import java.util.function.DoubleSupplier;
 
 /** The metrics of a mesh. docs/reference/http.md lists them under their Prometheus names. */
 enum Metric {
-  AGE("mesh.metrics.age", "Time since these metrics were last refreshed."),
+  AGE("mesh.refresh.age", "Time since these metrics were last refreshed."),
   CONTROL_PLANE_UP("mesh.control.plane.up", "1 if the control plane replies to this node, else 0."),
   CONTROL_PLANE_EPOCH("mesh.control.plane.epoch", "Increases at each start and failover."),
   HOSTS("mesh.hosts", "Hosts by state."),

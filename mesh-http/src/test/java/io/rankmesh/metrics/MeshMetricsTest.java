@@ -77,7 +77,7 @@ class MeshMetricsTest {
   void reportsItsAge() {
     try (MeshMetrics metrics = MeshMetrics.onDemand(system)) {
       metrics.bindTo(registry);
-      Gauge age = registry.get("mesh.metrics.age").gauge();
+      Gauge age = registry.get("mesh.refresh.age").gauge();
       assertThat(registry.getMeters()).containsExactly(age);
 
       Waiting.get(metrics.refresh());
@@ -113,7 +113,7 @@ class MeshMetricsTest {
       assertThat(registry.getMeters())
           .filteredOn(Gauge.class::isInstance)
           .extracting(meter -> meter.getId().getName())
-          .containsExactlyInAnyOrder("mesh.control.plane.up", "mesh.metrics.age");
+          .containsExactlyInAnyOrder("mesh.control.plane.up", "mesh.refresh.age");
     }
   }
 }
