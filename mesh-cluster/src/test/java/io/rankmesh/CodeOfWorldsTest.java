@@ -96,8 +96,7 @@ class CodeOfWorldsTest {
 
   @Test
   void codeIsRefusedIfTheProcsCannotUseIt() {
-    isRefused(
-        JVM.local().code(classes), "world train: its procs run inside the JVMs of their hosts");
+    isRefused(JVM.local().code(classes), "world train: its procs run inside their hosts' JVMs");
     WorldSpec program = JVM.program("python3").code(classes);
     isRefused(program.code(classes, classes), "program python3: two files are named classes");
     isRefused(

@@ -1,5 +1,6 @@
 package io.rankmesh.metrics;
 
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Counts the rank exits and restarts of each existing world from its events. Thread-safe. */
 final class RankCounters {
@@ -22,16 +24,10 @@ final class RankCounters {
 
   /** These start at 0, because a rate misses the first increment of a new series. */
   private static final List<String> CAUSES =
-      List.of(
-          "ABANDONED",
-          COMPLETED,
-          "EXITED",
-          "FORGOTTEN",
-          "NEVER_JOINED",
-          NODE_REMOVED,
-          "NOT_STARTED",
-          "SIGNALED",
-          "UNRESPONSIVE");
+      Stream.concat(
+              Stream.of(COMPLETED, NODE_REMOVED),
+              Stream.of(ProcExit.Outcome.class.getPermittedSubclasses()).map(Words::constantOf))
+          .toList();
 
   /** In access order: the world with the latest event is last. */
   private final Map<WorldId, World> worlds = new LinkedHashMap<>(16, 0.75f, true);

@@ -62,10 +62,11 @@ public final class Words {
 
   /** Returns the type of a value as a constant, for example {@code CONNECTION_FAILURE}. */
   public static String constant(Object value) {
-    return value
-        .getClass()
-        .getSimpleName()
-        .replaceAll("(?<=[a-z])(?=[A-Z])", "_")
-        .toUpperCase(Locale.ROOT);
+    return constantOf(value.getClass());
+  }
+
+  /** Returns the name of a class as {@link #constant} does for its instances. */
+  public static String constantOf(Class<?> type) {
+    return type.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
   }
 }

@@ -12,7 +12,7 @@ import akka.management.javadsl.ManagementRouteProviderSettings;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigUtil;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.Bootstrapper;
 import io.rankmesh.internal.discovery.DiscoverySettings;
@@ -42,12 +42,12 @@ public final class ManagementBootstrapper implements Bootstrapper {
     if (isReturning) {
       settings.put(BOOTSTRAP + ".join-decider.class", ReturningJoinDecider.class.getName());
     }
-    // Any library on the class path can register routes, such as those that down members.
-    Map<String, String> routes =
-        Map.of("cluster-bootstrap", config.getString(ROUTES + ".cluster-bootstrap"));
-    return ConfigFactory.parseMap(settings)
-        .withFallback(config)
-        .withValue(ROUTES, ConfigValueFactory.fromMap(routes));
+    // Any library on the class path can register routes, such as those that down members. Akka
+    // Management skips a route without a class.
+    config.getObject(ROUTES).keySet().stream()
+        .filter(route -> !route.equals("cluster-bootstrap"))
+        .forEach(route -> settings.put(ROUTES + "." + ConfigUtil.joinPath(route), ""));
+    return ConfigFactory.parseMap(settings).withFallback(config);
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class ReturningJoinDecider implements JoinDecider {
 
   private JoinDecision forward(JoinDecision decision, SeedNodesInformation info) {
     if (Cluster.get(system).selfMember().status() != MemberStatus.removed()) {
-      return decision; // Cluster Bootstrap stops, and Akka ignores the join of a member
+      return JoinSelf.getInstance(); // stops Cluster Bootstrap; Akka ignores the join of a member
     }
     List<String> seeds =
         decision instanceof JoinOtherSeedNodes

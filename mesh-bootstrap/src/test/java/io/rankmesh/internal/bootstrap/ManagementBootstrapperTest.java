@@ -9,6 +9,10 @@ import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.http.javadsl.server.Directives;
 import akka.http.javadsl.server.Route;
+import akka.management.cluster.bootstrap.ClusterBootstrapSettings;
+import akka.management.cluster.bootstrap.JoinDecider;
+import akka.management.cluster.bootstrap.JoinSelf;
+import akka.management.cluster.bootstrap.SeedNodesInformation;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
 import akka.remote.artery.tcp.ConfigSSLEngineProvider;
@@ -30,6 +34,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +47,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import scala.collection.immutable.Set$;
+import scala.jdk.javaapi.FutureConverters;
 
 /** A control plane node and a host that find each other with Cluster Bootstrap, over TLS. */
 class ManagementBootstrapperTest {
@@ -94,6 +101,29 @@ class ManagementBootstrapperTest {
   void refusesChanges(String method) throws Exception {
     assertThat(request(tls(true), method, SEED_NODES)).startsWith("HTTP/1.1 405");
     assertThat(request(tls(true), method, "/cluster/members/" + PORT)).startsWith("HTTP/1.1 404");
+  }
+
+  @ParameterizedTest
+  @DisplayName("SY-8: the management port serves no route from the reference.conf of a library")
+  @ValueSource(strings = {"/alive", "/ready"})
+  void servesNoOtherRoute(String path) throws Exception {
+    assertThat(request(tls(true), "GET", path)).startsWith("HTTP/1.1 404");
+  }
+
+  @Test
+  @DisplayName("SY-8: Cluster Bootstrap stops probing on a node that has joined by other means")
+  void aMemberStopsProbing() {
+    akka.actor.ActorSystem member = controlPlane.classicSystem();
+    JoinDecider decider =
+        new ReturningJoinDecider(
+            member, ClusterBootstrapSettings.apply(member.settings().config(), member.log()));
+    LocalDateTime now = LocalDateTime.now();
+    SeedNodesInformation noReplies =
+        new SeedNodesInformation(now, now, Set$.MODULE$.empty(), Set$.MODULE$.empty());
+
+    assertThat(
+            Waiting.get(FutureConverters.asJava(decider.decide(noReplies)).toCompletableFuture()))
+        .isSameAs(JoinSelf.getInstance());
   }
 
   @Test

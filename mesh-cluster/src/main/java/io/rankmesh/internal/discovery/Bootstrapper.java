@@ -24,8 +24,9 @@ public interface Bootstrapper {
   /**
    * Returns the configuration of the node with the settings of Cluster Bootstrap.
    *
-   * @param isReturning whether the node may have former members. Cluster Bootstrap then publishes
-   *     its decisions as {@link SeedJoiner.Seeds} instead of carrying them out.
+   * @param isReturning whether the node joins by other means, as a restarted node does. Cluster
+   *     Bootstrap then publishes its decisions as {@link SeedJoiner.Seeds} instead of carrying them
+   *     out.
    * @throws IllegalArgumentException if a setting is invalid; names its path
    */
   Config configure(Config config, boolean isReturning);

@@ -116,7 +116,10 @@ public final class SeedJoiner {
   }
 
   private Behavior<Command> onSeeds(Seeds latest) {
-    seeds = latest;
+    if (!latest.equals(seeds)) {
+      seeds = latest;
+      join(seedNodes(survivors())); // even the same nodes: one may have created a cluster
+    }
     return Behaviors.same();
   }
 

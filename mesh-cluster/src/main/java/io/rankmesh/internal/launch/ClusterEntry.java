@@ -78,7 +78,7 @@ public final class ClusterEntry {
     if (usesSeedJoiner() && (discovers() || isCreator())) {
       node = SeedJoiner.WITHOUT_TIMEOUT.withFallback(node);
     }
-    return discovers() ? bootstrapper.get().configure(node, usesSeedJoiner()) : node;
+    return discovers() ? bootstrapper.get().configure(node, usesSeedJoiner() || isForced) : node;
   }
 
   /** Returns the nodes that this node tries to join: its seeds, and the members that it knew. */

@@ -46,8 +46,9 @@ class SimulationTest {
     }
 
     assertThat(seen)
-        .contains("SpawnProcs", "StopProc", "StopWorldOnHost", "StopHost", "DownNode", "Answer")
-        .contains("StartDeadline", "CancelDeadline", "EndSystem", "Created", "Live", "Unhealthy")
+        .contains("SpawnProcs", "StopProc", "StopWorldOnHost", "StopHost", "DownNode", "Reply")
+        .contains(
+            "StartDeadline", "CancelDeadline", "TerminateSystem", "Created", "Live", "Unhealthy")
         .contains("ProcJoined", "ProcLost", "Stopped", "Evicted", "evicted while calm")
         .contains("TerminateProcs", "restart: Restarting", "move: Restarting", "move: Refused")
         .contains("Resized", "grow: Resized", "grow: Refused", "shrink: Resized")
