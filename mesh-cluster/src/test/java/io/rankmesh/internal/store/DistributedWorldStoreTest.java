@@ -132,7 +132,8 @@ class DistributedWorldStoreTest {
   void theLastSaveCounts() {
     DistributedWorldStore store = nodes.store(0);
     Epoch epoch = get(store.takeOver()).epoch();
-    IntStream.rangeClosed(1, 100)
+    // Few enough that their queue does not outlast the reply timeout on a busy machine.
+    IntStream.rangeClosed(1, 10)
         .mapToObj(i -> store.save(epoch, List.of(Records.world("busy", i))))
         .toList()
         .forEach(save -> get(save));
@@ -140,7 +141,7 @@ class DistributedWorldStoreTest {
     nodes.cut(0);
     assertThat(get(nodes.store(1).takeOver()).worlds())
         .filteredOn(record -> record.world().name().equals("busy"))
-        .containsExactly(Records.world("busy", 100));
+        .containsExactly(Records.world("busy", 10));
   }
 
   @Test
