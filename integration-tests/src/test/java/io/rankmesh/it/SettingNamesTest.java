@@ -35,9 +35,9 @@ class SettingNamesTest {
 
   private static final Pattern HOCON_BLOCK = Pattern.compile("```hocon\n(.*?)```", Pattern.DOTALL);
 
-  /** A metric, and the system properties of the link simulation. */
+  /** The system properties of the link simulation. */
   private static final Set<String> NOT_SETTINGS =
-      Set.of("mesh.metrics.age", "mesh.link.histories", "mesh.link.seed", "mesh.link.steps");
+      Set.of("mesh.link.histories", "mesh.link.seed", "mesh.link.steps");
 
   private static final Map<String, String> FILES = new TreeMap<>();
 
