@@ -2,6 +2,8 @@ package io.rankmesh.benchmarks.lifecycle;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Member;
+import akka.cluster.typed.Cluster;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * A mesh with a JVM for each control plane node and each host, and a client in this JVM. All nodes
@@ -47,27 +50,18 @@ final class MeshJvms implements AutoCloseable {
   /** A control plane node, which keeps its port when it is restarted. */
   private record SystemNode(int port, Process process) {}
 
-  /**
-   * Starts a majority of the control plane nodes together, and then one node after another. Of
-   * nodes that come up together, the one with the lowest port is the oldest, and runs the control
-   * plane.
-   */
+  /** Starts the nodes, and waits until all are up. */
   MeshJvms(int systemCount, int hostCount) throws IOException {
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < systemCount; i++) {
       ports.add(freePort());
     }
-    ports.sort(Comparator.naturalOrder());
     ports.forEach(port -> seeds.add("akka://" + NodeConfig.SYSTEM_NAME + "@127.0.0.1:" + port));
-    int majority = systemCount / 2 + 1;
-    for (int port : ports.subList(0, majority)) {
+    for (int port : ports) {
       startSystem(port);
     }
     for (SystemNode node : systems) {
       awaitUp(node.process());
-    }
-    for (int port : ports.subList(majority, systemCount)) {
-      addSystem(port);
     }
     client =
         ActorSystem.create(
@@ -95,10 +89,6 @@ final class MeshJvms implements AutoCloseable {
     }
   }
 
-  private void addSystem(int port) throws IOException {
-    awaitUp(startSystem(port));
-  }
-
   private Process startSystem(int port) throws IOException {
     Process process =
         program("system", "--port", String.valueOf(port), "--store", state + "/" + port);
@@ -114,7 +104,8 @@ final class MeshJvms implements AutoCloseable {
    * @return time from the signal to the first reply of the next control plane
    */
   Duration forceTakeover(String signal) throws Exception {
-    SystemNode oldest = systems.remove(0);
+    SystemNode oldest = oldestSystem();
+    systems.remove(oldest);
     List<Long> replies = new CopyOnWriteArrayList<>(List.of(System.nanoTime()));
     new ProcessBuilder("kill", "-" + signal, String.valueOf(oldest.process().pid())).start();
     while (oldest.process().isAlive()) {
@@ -124,8 +115,18 @@ final class MeshJvms implements AutoCloseable {
     while (replies.size() < before + REPLIES) {
       request(replies);
     }
-    addSystem(oldest.port());
+    awaitUp(startSystem(oldest.port()));
     return Duration.ofNanos(endOfLongestGap(replies) - replies.get(0));
+  }
+
+  private SystemNode oldestSystem() {
+    Member oldest =
+        StreamSupport.stream(Cluster.get(client).state().getMembers().spliterator(), false)
+            .filter(member -> member.hasRole(MeshRoles.SYSTEM))
+            .min(Member.ageOrdering())
+            .orElseThrow();
+    int port = oldest.address().getPort().orElseThrow();
+    return systems.stream().filter(node -> node.port() == port).findFirst().orElseThrow();
   }
 
   /** The client repeats a pending request less often than this method is called. */
