@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 public record MeshLinks(List<NodeLinks> nodes, List<String> unresponsive, Duration timeout) {
   /** Creates the result of a query to the nodes with the given addresses. */
   public static MeshLinks of(Set<String> asked, Collection<NodeLinks> replies, Duration timeout) {
-    Set<String> answered = replies.stream().map(NodeLinks::node).collect(Collectors.toSet());
+    Set<String> replied = replies.stream().map(NodeLinks::node).collect(Collectors.toSet());
     return new MeshLinks(
         replies.stream().sorted(Comparator.comparing(NodeLinks::node)).toList(),
-        asked.stream().filter(node -> !answered.contains(node)).sorted().toList(),
+        asked.stream().filter(node -> !replied.contains(node)).sorted().toList(),
         timeout);
   }
 

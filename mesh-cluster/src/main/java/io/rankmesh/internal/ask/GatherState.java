@@ -29,7 +29,7 @@ final class GatherState<R> {
   private final Class<R> type;
   private final PayloadCodec codec;
   private final ReplySink<R, ?> sink;
-  private final BitSet answered = new BitSet();
+  private final BitSet replied = new BitSet();
   private final SortedMap<Integer, Reply.Failure<R>> unexplained = new TreeMap<>();
   private final Map<Integer, Reply.Failure<R>> heldBack = new HashMap<>();
   private int missing;
@@ -117,8 +117,8 @@ final class GatherState<R> {
    * failed.
    */
   private void onPiece(Piece piece, BiConsumer<Piece, R> consumer) {
-    missing -= piece.end() - piece.start() - answered.get(piece.start(), piece.end()).cardinality();
-    answered.set(piece.start(), piece.end());
+    missing -= piece.end() - piece.start() - replied.get(piece.start(), piece.end()).cardinality();
+    replied.set(piece.start(), piece.end());
     unexplained.subMap(piece.start(), piece.end()).clear();
     try {
       piece
@@ -127,7 +127,7 @@ final class GatherState<R> {
           .ifPresent(value -> consumer.accept(piece, value));
     } catch (IllegalArgumentException e) {
       for (int i = piece.start(); i < piece.end(); i++) {
-        sink.answered(i, bad(i, e));
+        sink.onReply(i, bad(i, e));
       }
     }
   }
@@ -137,7 +137,7 @@ final class GatherState<R> {
       fail(position, failure);
     } else {
       unexplained.put(position, failure);
-      sink.answered(position, failure);
+      sink.onReply(position, failure);
     }
   }
 
@@ -168,7 +168,7 @@ final class GatherState<R> {
   }
 
   private int[] outstanding() {
-    return IntStream.range(0, recipients.size()).filter(i -> !answered.get(i)).toArray();
+    return IntStream.range(0, recipients.size()).filter(i -> !replied.get(i)).toArray();
   }
 
   /** Returns whether failures of agents are being held back until their cause is reported. */
@@ -215,12 +215,12 @@ final class GatherState<R> {
   }
 
   private boolean isNew(int position) {
-    return position >= 0 && position < recipients.size() && !answered.get(position);
+    return position >= 0 && position < recipients.size() && !replied.get(position);
   }
 
   private void settle(int position, Reply<R> result) {
-    answered.set(position);
+    replied.set(position);
     missing--;
-    sink.answered(position, result);
+    sink.onReply(position, result);
   }
 }

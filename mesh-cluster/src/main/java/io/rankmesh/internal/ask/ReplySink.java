@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 public interface ReplySink<R, T> {
   /** Processes the reply of the recipient at this position. */
-  void answered(int position, Reply<R> reply);
+  void onReply(int position, Reply<R> reply);
 
   /** Processes a combined reply. Called only if the request has a reducer. */
   default void combined(Piece piece, R value) {
@@ -50,7 +50,7 @@ public interface ReplySink<R, T> {
     Reply<R>[] replies = (Reply<R>[]) new Reply<?>[size];
     return new ReplySink<>() {
       @Override
-      public void answered(int position, Reply<R> reply) {
+      public void onReply(int position, Reply<R> reply) {
         replies[position] = reply;
       }
 
@@ -66,7 +66,7 @@ public interface ReplySink<R, T> {
   static <R> ReplySink<R, Done> stream(ReplyConsumer<R> consumer) {
     return new ReplySink<>() {
       @Override
-      public void answered(int position, Reply<R> reply) {
+      public void onReply(int position, Reply<R> reply) {
         consumer.accept(position, reply);
       }
 
@@ -85,7 +85,7 @@ public interface ReplySink<R, T> {
       private A value = start;
 
       @Override
-      public void answered(int position, Reply<R> reply) {
+      public void onReply(int position, Reply<R> reply) {
         if (reply instanceof Reply.Failure<R> failure) {
           fail(position, failure);
         } else {
@@ -129,7 +129,7 @@ public interface ReplySink<R, T> {
     }
 
     @Override
-    public void answered(int position, Reply<R> reply) {
+    public void onReply(int position, Reply<R> reply) {
       if (reply instanceof Reply.Failure<R> failure) {
         failed.put(position, failure);
       } else {

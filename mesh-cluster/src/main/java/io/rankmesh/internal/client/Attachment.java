@@ -37,7 +37,7 @@ public final class Attachment {
             .map(contact -> attempt(system, contact, timeout, result, contacts))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(attempts)
-        .handle((answered, noReply) -> result.isDone())
+        .handle((replied, noReply) -> result.isDone())
         .thenCompose(
             isDone ->
                 isDone

@@ -164,7 +164,7 @@ public final class CodeUpload {
     return Behaviors.receive(Command.class)
         .onMessage(Retry.class, retry -> onRetry())
         .onMessage(Found.class, found -> onFound(found.keepers()))
-        .onMessage(Replied.class, answered -> onReplied(answered.kept()))
+        .onMessage(Replied.class, replied -> onReplied(replied.kept()))
         .onMessage(Received.class, received -> onMessage(received.message()))
         .onMessage(TimedOut.class, over -> fail(timeoutReason()))
         .onSignal(PostStop.class, signal -> onPostStop())

@@ -300,7 +300,7 @@ public final class Inspector {
                         within,
                         client.system().scheduler())
                     .thenAccept(reply -> replies.put(to.getKey(), reply))
-                    .handle((answered, silence) -> Done.getInstance()))
+                    .handle((replied, silence) -> Done.getInstance()))
         .run(client.system())
         .thenRun(() -> result.complete(Map.copyOf(replies)));
     return result;

@@ -64,9 +64,9 @@ final class ClusterReturn {
     new TreeMap<>(ports)
         .forEach(
             (node, port) -> {
-              Result answer = interpret(node, port, hasExited);
-              if (mayRun(node, answer, nowNs)) {
-                (answer == Result.OPEN ? open : silent).add(node);
+              Result state = interpret(node, port, hasExited);
+              if (mayRun(node, state, nowNs)) {
+                (state == Result.OPEN ? open : silent).add(node);
               }
             });
     List<String> missing = former.missing(open, settings.nodes());
@@ -77,22 +77,22 @@ final class ClusterReturn {
 
   private Result interpret(String node, Result port, Predicate<String> hasExited) {
     if (port != Result.OPEN && before.get(node) == Result.REFUSED) {
-      return Result.REFUSED; // a probe has no answer while it connects again
+      return Result.REFUSED; // a probe has no result while it connects again
     }
     boolean mayHoldLease =
         port == Result.REFUSED && leaseHolders.contains(node) && !hasExited.test(node);
     return mayHoldLease ? Result.NONE : port;
   }
 
-  private boolean mayRun(String node, Result answer, long nowNs) {
-    if (answer != before.put(node, answer)) {
+  private boolean mayRun(String node, Result state, long nowNs) {
+    if (state != before.put(node, state)) {
       sinceNs.put(node, nowNs);
     }
-    long limitNs = settings.silence().toNanos() * (answer == Result.OPEN ? ADMISSION : 1);
+    long limitNs = settings.silence().toNanos() * (state == Result.OPEN ? ADMISSION : 1);
     if (leaseHolders.contains(node)) {
       limitNs = Math.max(limitNs, settings.grace().toNanos());
     }
-    return answer != Result.REFUSED && nowNs - sinceNs.get(node) < limitNs;
+    return state != Result.REFUSED && nowNs - sinceNs.get(node) < limitNs;
   }
 
   private Optional<String> waitingReason(List<String> silent, List<String> missing) {

@@ -63,7 +63,7 @@ final class ControlPlaneNode {
     replicas.subscribe(
         LeadershipTerm.NAME,
         system
-            .systemActorOf(untilSystemStops(), "mesh-system-end", ProcSettings.AGENT_DISPATCHER)
+            .systemActorOf(untilSystemStops(), "mesh-system-stop", ProcSettings.AGENT_DISPATCHER)
             .narrow());
     ActorRef<Replicator.SubscribeResponse<Bucket>> code =
         system.systemActorOf(

@@ -93,7 +93,7 @@ public final class MeshNode implements Extension {
     ManualDowning.start(system);
     system.systemActorOf(
         Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, ProcSettings.AGENT_DISPATCHER);
-    system.systemActorOf(linkNotifier(), "mesh-link-ends", ProcSettings.AGENT_DISPATCHER);
+    system.systemActorOf(linkNotifier(), "mesh-link-notifier", ProcSettings.AGENT_DISPATCHER);
     if (self.hasRole(MeshRoles.HOST)) {
       startHost();
     }

@@ -46,15 +46,15 @@ class GatherActorTest {
   private final CompletableFuture<TerminationCause> endOfWorld = new CompletableFuture<>();
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<String>>> settled =
       new CompletableFuture<>();
-  private final Set<Integer> answered = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> replied = ConcurrentHashMap.newKeySet();
   private final ReplySink<String, Gathered<String>> sink =
       new ReplySink<>() {
         private final ReplySink<String, Gathered<String>> answers = ReplySink.gather(2);
 
         @Override
-        public void answered(int position, Reply<String> answer) {
-          answers.answered(position, answer);
-          answered.add(position);
+        public void onReply(int position, Reply<String> answer) {
+          answers.onReply(position, answer);
+          replied.add(position);
         }
 
         @Override
@@ -196,7 +196,7 @@ class GatherActorTest {
         "the answer of rank 1",
         () -> {
           TIME.timePasses(Duration.ofMillis(50));
-          return answered.contains(1);
+          return replied.contains(1);
         });
 
     TIME.timePasses(HOUR.dividedBy(2));
