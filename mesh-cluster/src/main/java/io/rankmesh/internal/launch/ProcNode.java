@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.host.HostSettings;
@@ -35,6 +36,7 @@ import java.util.function.IntConsumer;
 /** The ActorSystem and the agent of a proc with its own JVM. */
 final class ProcNode {
   private static final String CLUSTER_MEMBER = "mesh.proc.cluster-member";
+  private static final String EXTENSIONS = "akka.extensions";
   private static final int BIND_ATTEMPTS = 5;
 
   /** A proc of a reserved world, which may not join. */
@@ -85,13 +87,26 @@ final class ProcNode {
     Address address = AddressFromURIString.parse(host.address());
     config.address(address.getHost().orElseThrow(), port);
     Config all =
-        ProcConfig.transport(application)
-            .withFallback(config.insecure().over(application))
-            .resolve();
+        withoutBootstrap(
+            ProcConfig.transport(application)
+                .withFallback(config.insecure().over(application))
+                .resolve());
     return ActorSystem.create(
         Behaviors.empty(),
         address.system(),
         ActorSystemSetup.create(BootstrapSetup.create(all), new ProcHost(host.address())));
+  }
+
+  /**
+   * A proc inherits the extensions of an embedding application. Cluster Bootstrap would terminate
+   * it, because the management port is taken and the proc forms no cluster.
+   */
+  private static Config withoutBootstrap(Config config) {
+    List<String> others =
+        config.getStringList(EXTENSIONS).stream()
+            .filter(name -> !name.startsWith("akka.management."))
+            .toList();
+    return config.withValue(EXTENSIONS, ConfigValueFactory.fromIterable(others));
   }
 
   /** Starts the agent of the proc. {@code onTerminated} receives the exit code. */
