@@ -17,6 +17,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A complete mesh in this JVM. Runs the control plane, a client, and one or more hosts on free
@@ -24,6 +26,8 @@ import java.util.function.UnaryOperator;
  * injection.
  */
 public final class LocalMesh implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMesh.class);
+
   private static final long CLOSE_TIMEOUT_S = 30;
 
   /** The first node runs the control plane and a host; each other node runs a host. */
@@ -120,7 +124,7 @@ public final class LocalMesh implements AutoCloseable {
       try {
         mesh.admin().shutdown().join();
       } catch (CompletionException e) {
-        system().log().warn("the mesh did not stop gracefully: {}", e.getMessage());
+        LOG.warn("the mesh did not stop gracefully: {}", e.getMessage());
       }
     }
     nodes.forEach(ActorSystem::terminate);

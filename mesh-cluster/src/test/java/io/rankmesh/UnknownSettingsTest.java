@@ -66,7 +66,9 @@ class UnknownSettingsTest {
         ActorTestKit.create(
             NodeConfig.withRoles().over(typo.withFallback(ConfigFactory.defaultApplication())));
     try {
-      LoggingTestKit.warn("mesh.host.kill-afer").expect(kit.system(), () -> Mesh.get(kit.system()));
+      LoggingTestKit.warn("mesh.host.kill-afer")
+          .withLoggerName("io.rankmesh") // the mesh command hides the warnings of Akka's loggers
+          .expect(kit.system(), () -> Mesh.get(kit.system()));
     } finally {
       kit.shutdownTestKit();
     }

@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads what the procs of this host are doing. LOCAL procs are read directly. JVM procs are asked,
@@ -30,6 +32,8 @@ import java.util.stream.Collectors;
  * @param executor threads that user code cannot block
  */
 record HostStacks(ActorSystem<?> system, Executor executor) {
+  private static final Logger LOG = LoggerFactory.getLogger(HostStacks.class);
+
   /** Interval between two samples of a process's CPU time. */
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -66,7 +70,7 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
   }
 
   private WorldStacks unreadable(ReadStacks request, RankSet ranks, Throwable failure) {
-    system.log().error("{}: can't read what ranks {} are doing", request.world(), ranks, failure);
+    LOG.error("{}: can't read what ranks {} are doing", request.world(), ranks, failure);
     Activity why = new Activity.Other("can't be inspected: " + failure, true);
     return new WorldStacks(request.world(), List.of(new RankActivity(ranks, why)), List.of());
   }

@@ -45,9 +45,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A cluster node as part of the mesh. Starts the components that the node's roles require. */
 public final class MeshNode implements Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(MeshNode.class);
+
   private static final Id ID = new Id();
 
   private final ActorSystem<?> system;
@@ -113,12 +117,10 @@ public final class MeshNode implements Extension {
     CodeSettings.exposure(system.settings().config())
         .ifPresent(
             listens ->
-                system
-                    .log()
-                    .warn(
-                        "this node {}: everyone who can connect to it controls the"
-                            + " mesh. Use mutual TLS, which `mesh` does unless it is turned off",
-                        listens));
+                LOG.warn(
+                    "this node {}: everyone who can connect to it controls the"
+                        + " mesh. Use mutual TLS, which `mesh` does unless it is turned off",
+                    listens));
   }
 
   /** Returns the actor types on the class path, and those of the program. */

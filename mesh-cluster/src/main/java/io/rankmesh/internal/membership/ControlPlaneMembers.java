@@ -13,12 +13,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The nodes of the control plane, as this node sees them. Periodically logs the unreachable ones
  * while there is no majority.
  */
 public final class ControlPlaneMembers {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneMembers.class);
+
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final Duration interval;
@@ -78,14 +82,12 @@ public final class ControlPlaneMembers {
       nextWarning = Instant.now().plus(interval);
       Set<Member> unreachable = cluster.state().getUnreachable();
       List<Member> all = controlPlane();
-      system
-          .log()
-          .warn(
-              "system: waiting until a majority of the control plane nodes is up and can write to"
-                  + " disk; needed: {}; members: {}; unreachable: {}",
-              awaited.isEmpty() ? quorum() : "more of " + awaited,
-              all.stream().map(ControlPlaneMembers::text).toList(),
-              all.stream().filter(unreachable::contains).map(ControlPlaneMembers::text).toList());
+      LOG.warn(
+          "system: waiting until a majority of the control plane nodes is up and can write to"
+              + " disk; needed: {}; members: {}; unreachable: {}",
+          awaited.isEmpty() ? quorum() : "more of " + awaited,
+          all.stream().map(ControlPlaneMembers::text).toList(),
+          all.stream().filter(unreachable::contains).map(ControlPlaneMembers::text).toList());
     }
   }
 

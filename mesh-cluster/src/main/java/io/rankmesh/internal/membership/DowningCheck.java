@@ -5,16 +5,20 @@ import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Warns about settings with which lost nodes are never removed, or removed nodes keep running. */
 public final class DowningCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(DowningCheck.class);
+
   private static final String PROVIDER = "akka.cluster.downing-provider-class";
   private static final String SHUTDOWN = "akka.cluster.run-coordinated-shutdown-when-down";
 
   private DowningCheck() {}
 
   public static void warn(ActorSystem<?> system) {
-    complaints(system.settings().config()).forEach(system.log()::warn);
+    complaints(system.settings().config()).forEach(LOG::warn);
   }
 
   /** Returns the problems, each with its remedy. */

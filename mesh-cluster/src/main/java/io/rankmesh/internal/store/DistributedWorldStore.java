@@ -26,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the records on the control plane's nodes with Akka Distributed Data. Hosts keep copies,
@@ -41,6 +43,8 @@ public record DistributedWorldStore(
     StoreSettings settings,
     InstantSource clock)
     implements WorldStore {
+  private static final Logger LOG = LoggerFactory.getLogger(DistributedWorldStore.class);
+
   private static final Comparator<WorldRecord> BY_NAME =
       Comparator.comparing(record -> record.world().name());
 
@@ -159,14 +163,11 @@ public record DistributedWorldStore(
 
   private void logFromHosts(WorldRecord record, List<WorldRecord> stored) {
     boolean isOld = stored.stream().anyMatch(old -> old.world().equals(record.world()));
-    replicas
-        .system()
-        .log()
-        .warn(
-            "{}: taken over from its hosts, because the store {} has {}",
-            record.world(),
-            place(),
-            isOld ? "only an older record" : "no record of it");
+    LOG.warn(
+        "{}: taken over from its hosts, because the store {} has {}",
+        record.world(),
+        place(),
+        isOld ? "only an older record" : "no record of it");
   }
 
   /** Completes when the copies have been sent, so that they arrive before later commands. */

@@ -9,12 +9,16 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds {@code mesh.*} settings that no {@code reference.conf} defines. Such a setting, usually a
  * typo, would otherwise be ignored silently.
  */
 public final class UnknownSettings {
+  private static final Logger LOG = LoggerFactory.getLogger(UnknownSettings.class);
+
   private static final String ROOT = "mesh";
 
   private final Config reference;
@@ -34,7 +38,7 @@ public final class UnknownSettings {
   public static void warn(ActorSystem<?> system) {
     new UnknownSettings(system.dynamicAccess().classLoader())
         .in(system.settings().config())
-        .forEach(system.log()::warn);
+        .forEach(LOG::warn);
   }
 
   /** Returns a message for each unknown setting, with the place where it was set. */
