@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
       "Each line is prefixed with its rank, unless only one rank is selected. Identical"
           + " lines from several ranks are printed once. Output remains available for a while"
           + " after a rank exits. Procs inside their host's JVM have no output of their own."
-          + " Exits with 1 if a host does not reply."
+          + " Exits with 1 if the output of a rank is unavailable."
     })
 public final class LogsCommand extends MeshCommand {
   @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)

@@ -63,7 +63,8 @@ public final class HostCommand extends NodeCommand {
       names = "--classpath",
       paramLabel = "PATH",
       description =
-          "Jars and directories with an application's actors, separated by ':'. Repeatable.")
+          "Jars and directories with an application's actors, separated by ':'. An"
+              + " application.conf among them also configures this host. Repeatable.")
   private List<String> classPath = List.of();
 
   @Option(

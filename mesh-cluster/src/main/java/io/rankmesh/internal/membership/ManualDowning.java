@@ -139,11 +139,11 @@ public final class ManualDowning {
       return reply.unreachable();
     }
     throw new MeshException(
-        "%s, so no node was downed; only unreachable members can be downed: %s"
+        "%s, so no node was downed; %s"
             .formatted(
                 reply.refusal().get(),
                 reply.unreachable().isEmpty()
-                    ? "there are none"
-                    : String.join(", ", reply.unreachable())));
+                    ? "no member is unreachable"
+                    : "the unreachable members are " + String.join(", ", reply.unreachable())));
   }
 }
