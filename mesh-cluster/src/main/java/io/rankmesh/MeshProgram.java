@@ -221,13 +221,13 @@ public final class MeshProgram {
   private static void join(
       String name, ActorSystem<SelfUp> system, ClusterEntry entry, NodeTermination termination) {
     Cluster.get(system).subscriptions().tell(Subscribe.create(system, SelfUp.class));
-    String listens = name + " listens at " + system.address();
+    String listening = name + " is listening at " + system.address();
     if (entry.discovers()) {
       String source = system.settings().config().getString(NodeConfig.DISCOVERY);
-      System.out.println(listens + ", looks for " + source);
+      System.out.println(listening + ", looking up " + source);
       AddressSource.parse(source).addresses(system).thenAccept(termination::joins);
     } else if (!entry.seeds().isEmpty()) {
-      System.out.println(listens + ", joins " + String.join(", ", entry.seeds()));
+      System.out.println(listening + ", joining " + String.join(", ", entry.seeds()));
       termination.joins(entry.seeds());
     }
     entry.start(system, name);

@@ -23,46 +23,51 @@ import picocli.CommandLine.Option;
 @Command(
     name = "mesh-chaos",
     description = {
-      "Runs a mesh of 3 system nodes, 4 hosts and a client in network namespaces, disturbs it by a",
-      "schedule that a seed makes, and judges what became of its procs and messages.",
-      "Needs root, python3, iproute2, nftables and iptables."
+      "Runs 3 control plane nodes, 4 hosts and a client in network namespaces, injects faults on a"
+          + " seeded schedule, and checks the guarantees for procs and messages.",
+      "Requires root, python3, iproute2, nftables and iptables."
     },
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:passed", "1:failed", "2:no run: usage, or this machine can't"},
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    exitCodeList = {"0:passed", "1:failed", "2:invalid usage, or a prerequisite is missing"},
+    mixinStandardHelpOptions = true)
 final class ChaosMain implements Callable<Integer> {
   static final int SKIPPED = ExitCode.USAGE;
 
-  @Option(names = "--seed", description = "The same makes the same schedule; else a random one.")
+  @Option(names = "--seed", description = "Seed of the schedule. Default: random.")
   private Optional<Long> seed = Optional.empty();
 
-  @Option(names = "--duration", description = "Seconds with faults.", defaultValue = "180")
+  @Option(
+      names = "--duration",
+      description = "Seconds during which faults occur. Default: ${DEFAULT-VALUE}.",
+      defaultValue = "180")
   private int seconds;
 
-  @Option(
-      names = "--rolling",
-      description = "Instead, the nodes of the control plane are restarted in turn.")
+  @Option(names = "--rolling", description = "Run a rolling restart of the control plane instead.")
   private boolean rolling;
 
   @Option(
       names = "--single",
-      description = "One control plane node, which is killed or cut off again and again.")
+      description = "Use one control plane node, and repeatedly kill or isolate it.")
   private boolean single;
 
-  @Option(names = "--settle", description = "Seconds until all is well.", defaultValue = "180")
+  @Option(
+      names = "--settle",
+      description = "Seconds that the mesh has to recover. Default: ${DEFAULT-VALUE}.",
+      defaultValue = "180")
   private int settle;
 
   @Option(
       names = "--plant",
-      description = "A fault that must be found: ${COMPLETION-CANDIDATES}.",
+      description = "Inject a violation that the checker must find: ${COMPLETION-CANDIDATES}.",
       defaultValue = "NONE")
   private PlantedFault plant;
 
   @Option(names = "--config", description = "Settings (HOCON) for all nodes but the client.")
   private Optional<Path> settings = Optional.empty();
 
-  @Option(names = "--directory", description = "Takes all files; else one in /tmp.")
+  @Option(
+      names = "--directory",
+      description = "Directory for logs and results. Default: a temporary one.")
   private Optional<Path> directory = Optional.empty();
 
   public static void main(String[] arguments) {

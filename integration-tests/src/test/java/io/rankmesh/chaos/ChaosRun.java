@@ -99,7 +99,7 @@ final class ChaosRun {
     operator.pass(STAY);
     Phase.SHUT_DOWN.begin(plan.directory());
     boolean isOver = operator.awaitEnd(END);
-    timeline.say(isOver ? "the mesh has ended" : "the mesh has not ended");
+    timeline.say(isOver ? "the mesh has stopped" : "the mesh has not ended");
     lab.processes()
         .forEach(process -> log.add(new Fact.Left(process.pid(), process.commandLine())));
   }

@@ -30,7 +30,7 @@ public record Counts(
         + delivered
         + " delivered, "
         + notDelivered
-        + " came back, "
+        + " returned, "
         + unknown
         + " unknown ("
         + unknownDelivered

@@ -109,11 +109,11 @@ public final class Fleet {
   private void tendEnded(Machine machine, NodeProcess node) {
     long now = System.currentTimeMillis();
     if (exitedAt.putIfAbsent(machine, now) == null) {
-      timeline.say("  " + machine + " has ended: " + node.end());
+      timeline.say("  " + machine + " exited: " + node.end());
     }
     if (!held.contains(machine) && now - exitedAt.get(machine) > REST_MS) {
       start(machine);
-      timeline.say("  " + machine + " started again");
+      timeline.say("  " + machine + " restarted");
     }
   }
 

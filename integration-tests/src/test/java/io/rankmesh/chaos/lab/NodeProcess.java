@@ -56,7 +56,7 @@ final class NodeProcess {
   /** Returns the exit code and the last output. */
   String end() {
     String[] lines = said().strip().split("\n");
-    return "exit code " + process.exitValue() + ", said last: " + lines[lines.length - 1];
+    return "exit code " + process.exitValue() + ", last output: " + lines[lines.length - 1];
   }
 
   private String said() {

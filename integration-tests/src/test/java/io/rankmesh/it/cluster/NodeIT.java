@@ -200,7 +200,7 @@ class NodeIT {
   void reportsThatAHostIsTheFirstProcessOfAContainer() {
     List<String> container = List.of("unshare", "--pid", "--fork", "--mount-proc");
     String[] nowhere = {"host", "--seed=akka://mesh@127.0.0.1:1"};
-    try (Program host = Program.ofTests(container, Main.class, List.of(), nowhere)) {
+    try (Program host = Program.meshThrough(container, nowhere)) {
       host.stderr().awaitLine("host: exited processes may remain as zombies");
       host.stderr()
           .awaitLine("host: waiting for akka://mesh@127.0.0.1:1, where nothing listens yet");

@@ -54,7 +54,8 @@ class OtherProtocolIT {
     List<String> log = mesh.host().stderr().lines();
     try (Program node = OTHER.start(kind, "--port=0", "--seed", mesh.seed())) {
       assertThat(node.awaitExit()).isEqualTo(1);
-      String address = node.stdout().awaitLine(kind + " listens at ").replaceAll(".* at |,.*", "");
+      String address =
+          node.stdout().awaitLine(kind + " is listening at ").replaceAll(".* at |,.*", "");
       assertThat(node.stderr().lines())
           .filteredOn(line -> !line.contains(": waiting for "))
           .containsExactly(kind + " at " + address + ": " + refusal(mesh.seed()) + "; restart it");

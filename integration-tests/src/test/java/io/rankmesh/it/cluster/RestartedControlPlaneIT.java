@@ -127,7 +127,7 @@ class RestartedControlPlaneIT {
   /** Waits until both are up again, and returns the output of the control plane. */
   private static List<String> startHostFirst(String hostPort, String seed, String store) {
     try (Program host = Program.mesh("host", "--port", hostPort, "--seed", seed)) {
-      host.stdout().awaitLine("host listens at");
+      host.stdout().awaitLine("host is listening at");
       try (Program system = Program.mesh("system", "--port", port(seed), store)) {
         RunningMesh.addressOf("system", system);
         RunningMesh.addressOf("host", host);

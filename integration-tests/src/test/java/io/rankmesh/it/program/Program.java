@@ -33,6 +33,13 @@ public final class Program implements AutoCloseable {
     return start(Distribution.mesh(), arguments);
   }
 
+  /** Runs {@code mesh} through another command, such as {@code unshare}. */
+  public static Program meshThrough(List<String> before, String... arguments) {
+    List<String> command = new ArrayList<>(before);
+    command.addAll(Distribution.mesh());
+    return start(command, arguments);
+  }
+
   /** Runs {@code mesh} with these arguments and environment variables. */
   public static Program meshWith(Map<String, String> environment, String... arguments) {
     List<String> command = new ArrayList<>(Distribution.mesh());

@@ -38,7 +38,7 @@ final class ApplicationRun {
   /** A line that a node prints about itself when it starts. */
   private static final Pattern STARTUP_LINE =
       Pattern.compile(
-          "(host|system) (listens|is up) at akka:.*|" + Pattern.quote(TlsOptions.WARNING));
+          "(host|system) is (listening|up) at akka:.*|" + Pattern.quote(TlsOptions.WARNING));
 
   /** Label of the worlds that a program creates on a running mesh. */
   private static final String PROGRAM_LABEL = "program";
