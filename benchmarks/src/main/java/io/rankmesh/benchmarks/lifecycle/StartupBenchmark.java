@@ -6,6 +6,7 @@ import io.rankmesh.WorldSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,6 +26,8 @@ public final class StartupBenchmark implements Callable<Integer> {
   @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
   private boolean help;
 
+  private int worlds;
+
   private StartupBenchmark() {}
 
   /** Runs the benchmark. The exit code is 0 if all measurements succeed. */
@@ -36,22 +39,23 @@ public final class StartupBenchmark implements Callable<Integer> {
   public Integer call() throws IOException {
     try (MeshJvms jvms = new MeshJvms(1, 1)) {
       System.out.println(Samples.HEADER);
-      measure(jvms.mesh(), "1 JVM proc", ranks(1).jvm());
-      measure(jvms.mesh(), "4 JVM procs", ranks(4).jvm());
-      measure(jvms.mesh(), "1,000 local procs", ranks(1000).local());
+      measure(jvms.mesh(), "1 JVM proc", 1, WorldSpec::jvm);
+      measure(jvms.mesh(), "4 JVM procs", 4, WorldSpec::jvm);
+      measure(jvms.mesh(), "1,000 local procs", 1000, WorldSpec::local);
     }
     return 0;
   }
 
-  private static WorldSpec ranks(int count) {
-    return WorldSpec.named("startup").shape("slot=" + count).procsPerHost(count);
+  private WorldSpec newWorld(int count) {
+    return WorldSpec.named("startup-" + worlds++).shape("slot=" + count).procsPerHost(count);
   }
 
-  private void measure(Mesh mesh, String title, WorldSpec spec) {
-    createAndStop(mesh, spec); // warms up the client, the control plane and the host
+  private void measure(Mesh mesh, String title, int ranks, UnaryOperator<WorldSpec> procs) {
+    createAndStop(
+        mesh, procs.apply(newWorld(ranks))); // warms up the client, the control plane and the host
     Samples samples = new Samples(title);
     for (int run = 0; run < runs; run++) {
-      samples.add(createAndStop(mesh, spec));
+      samples.add(createAndStop(mesh, procs.apply(newWorld(ranks))));
     }
     System.out.println(samples.row());
   }
