@@ -147,7 +147,7 @@ class CommandsIT {
           .awaitLine(
               "host: waiting for %s, whose node has a different address; use %s"
                   .formatted(otherName, mesh.seed()));
-      assertThat(host.stdout().lines()).singleElement().asString().contains("joins " + otherName);
+      assertThat(host.stdout().lines()).singleElement().asString().contains("joining " + otherName);
     }
   }
 
