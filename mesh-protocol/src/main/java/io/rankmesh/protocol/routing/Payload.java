@@ -1,21 +1,44 @@
 package io.rankmesh.protocol.routing;
 
 import java.util.Arrays;
+import java.util.List;
 
 /**
- * A serialized user value. The serializer that wrote it must be in Akka's registry to read it.
+ * A serialized user value. The serializer that wrote it must be in Akka's registry to read it. The
+ * arrays are not copied, so never modify them.
  *
  * @param serializerId identifier of the serializer
  * @param manifest type information for the serializer; may be empty
- * @param bytes the serialized value. The array is not copied, so never modify it.
+ * @param bytes the serialized value, without its attachments
+ * @param attachments large parts of the value, to which {@code bytes} refers by index. They are
+ *     passed on without copying, like the out-of-band buffers of Python's pickle (PEP 574).
  */
-public record Payload(int serializerId, String manifest, byte[] bytes) {
+public record Payload(int serializerId, String manifest, byte[] bytes, List<byte[]> attachments) {
+  public Payload {
+    attachments = List.copyOf(attachments);
+  }
+
+  /** Creates a payload without attachments. */
+  public Payload(int serializerId, String manifest, byte[] bytes) {
+    this(serializerId, manifest, bytes, List.of());
+  }
+
+  /** Returns the number of bytes, including the attachments. */
+  public long size() {
+    long size = bytes.length;
+    for (byte[] attachment : attachments) {
+      size += attachment.length;
+    }
+    return size;
+  }
+
   @Override
   public boolean equals(Object other) {
     return other instanceof Payload payload
         && serializerId == payload.serializerId
         && manifest.equals(payload.manifest)
-        && Arrays.equals(bytes, payload.bytes);
+        && Arrays.equals(bytes, payload.bytes)
+        && Arrays.deepEquals(attachments.toArray(), payload.attachments.toArray());
   }
 
   @Override
@@ -25,6 +48,6 @@ public record Payload(int serializerId, String manifest, byte[] bytes) {
 
   @Override
   public String toString() {
-    return manifest + " (" + bytes.length + " bytes)";
+    return manifest + " (" + size() + " bytes)";
   }
 }
