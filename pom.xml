@@ -52,7 +52,9 @@
     <!-- Tests: CONTRIBUTING.md, "Build and test". -->
     <skipTests>false</skipTests>
     <mesh.test.forks>2</mesh.test.forks>
-    <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off</mesh.test.jvm>
+    <!-- These JVMs are short-lived, and spend much of their time loading classes. -->
+    <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off
+      -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</mesh.test.jvm>
     <mesh.test.groups/>
     <mesh.test.excludedGroups>faults</mesh.test.excludedGroups>
     <mesh.test.patience>1</mesh.test.patience>

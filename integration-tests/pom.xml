@@ -106,6 +106,8 @@
           <skipITs>${skipTests}</skipITs>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${mesh.test.forks}</forkCount>
+          <!-- CommandsIT, which needs no class data archive to start, then runs while DemoIT creates it. -->
+          <runOrder>alphabetical</runOrder>
           <argLine>${mesh.test.jvm}</argLine>
           <groups>${mesh.test.groups}</groups>
           <excludedGroups>${mesh.test.excludedGroups}</excludedGroups>

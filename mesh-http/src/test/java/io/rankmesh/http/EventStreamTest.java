@@ -174,7 +174,13 @@ class EventStreamTest extends HttpTest {
 
   /** The server detects closed connections soon. */
   @Nested
-  @MeshTest(settings = {"mesh.http.address = 0", "mesh.http.heartbeat = 50ms"})
+  @MeshTest(
+      settings = {
+        "mesh.http.address = 0",
+        "mesh.http.heartbeat = 50ms",
+        "mesh.http.max-event-streams = 5",
+        "mesh.http.max-connections = 20"
+      })
   class WithShortHeartbeat extends HttpTest {
     WithShortHeartbeat(TestMesh mesh) {
       super(mesh);
@@ -185,18 +191,18 @@ class EventStreamTest extends HttpTest {
     void streamsLeaveRoomForOtherRequests() throws IOException {
       for (int round = 0; round < 5; round++) {
         List<Socket> streams = new ArrayList<>();
-        Waiting.until("50 streams", () -> streams.size() == 50 || isStream(streams));
+        Waiting.until("5 streams", () -> streams.size() == 5 || isStream(streams));
 
         assertThat(get("/alive").statusCode()).isEqualTo(200);
         assertThat(get("/api/v1/events").body())
-            .contains("events: this server already has 50 streams; close others");
+            .contains("events: this server already has 5 streams; close others");
         for (Socket stream : streams) {
           stream.close();
         }
       }
     }
 
-    /** Opens a stream. Returns false until there are 50. */
+    /** Opens a stream. Returns false until there are 5. */
     private boolean isStream(List<Socket> streams) {
       try {
         Socket socket = connect();
@@ -208,7 +214,7 @@ class EventStreamTest extends HttpTest {
         } else {
           socket.close();
         }
-        return streams.size() == 50;
+        return streams.size() == 5;
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -22,6 +22,7 @@ class DemoIT {
   @TempDir Path directory;
 
   @Test
+  @Tag("faults")
   void countsOddFilesOnFourProcessesAndLeavesNone() throws Exception {
     OddCorpus corpus = OddCorpus.in(directory);
     int ranks = 4;
@@ -59,7 +60,6 @@ class DemoIT {
   }
 
   @Test
-  @Tag("faults")
   void printsOneJsonObjectAndRunsLocalProcsInTheirHost() throws Exception {
     OddCorpus corpus = OddCorpus.in(directory);
 

@@ -43,6 +43,7 @@ class RunRanksIT {
   }
 
   @Test
+  @Tag("faults")
   void endsItsRanksWhenNobodyReadsTheirOutput() {
     String script = "while echo y; do sleep 1; done";
     try (Program run =

@@ -15,12 +15,13 @@ import java.util.stream.Stream;
 
 /** The packaged programs, and the commands that run them with the JVM of the tests. */
 public final class Distribution {
-  /** JVM options for a fast start, as in the launcher. */
+  /** JVM options for a fast start. */
   private static final List<String> OPTIONS =
       List.of(
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-Xss512k",
+          "-XX:MetaspaceSize=256m",
           "-Xlog:cds*=off",
           "-Xshare:auto");
 
@@ -66,6 +67,11 @@ public final class Distribution {
     if (directory.equals(directory())) {
       return mesh();
     }
+    return meshWithoutArchive(directory);
+  }
+
+  /** Like {@link #mesh(Path)}. The JVM starts more slowly, but does not wait for the archive. */
+  static List<String> meshWithoutArchive(Path directory) {
     return java(directory, "-Xshare:auto");
   }
 

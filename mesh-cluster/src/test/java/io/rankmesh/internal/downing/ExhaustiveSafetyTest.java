@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -72,18 +73,19 @@ class ExhaustiveSafetyTest {
       return check(known(ours), side, known(theirs)) ? 1 : 0;
     }
     String name = nodes.get(next);
-    int removals = 0;
-    for (int choice = name.endsWith("1") ? 0 : previous; choice < 2 * BELIEFS.size(); choice++) {
-      List<Status> beliefs = BELIEFS.get(choice / 2);
-      removals +=
-          partitions(
-              nodes,
-              plus(ours, Rosters.node(name, beliefs.get(0))),
-              plus(theirs, Rosters.node(name, beliefs.get(1))),
-              choice % 2 == 0 ? side : Set.copyOf(plus(side, name)),
-              choice);
-    }
-    return removals;
+    IntStream choices = IntStream.range(name.endsWith("1") ? 0 : previous, 2 * BELIEFS.size());
+    return (next == 0 ? choices.parallel() : choices)
+        .map(
+            choice -> {
+              List<Status> beliefs = BELIEFS.get(choice / 2);
+              return partitions(
+                  nodes,
+                  plus(ours, Rosters.node(name, beliefs.get(0))),
+                  plus(theirs, Rosters.node(name, beliefs.get(1))),
+                  choice % 2 == 0 ? side : Set.copyOf(plus(side, name)),
+                  choice);
+            })
+        .sum();
   }
 
   private static boolean check(Roster ours, Set<String> side, Roster theirs) {
