@@ -49,7 +49,7 @@ public sealed interface UndeliverableReason {
     }
   }
 
-  /** The destination did not accept the message within the delivery timeout. */
+  /** The transfer of the message made no progress for the delivery timeout. */
   record TimedOut(Duration after) implements UndeliverableReason {
     @Override
     public String toString() {
@@ -77,11 +77,12 @@ public sealed interface UndeliverableReason {
     }
   }
 
-  /** The serialized message is larger than the limit. */
-  record TooLarge(long sizeBytes, long limitBytes) implements UndeliverableReason {
+  /** The receiving process has no room for the message. It needs twice the message's size. */
+  record TooLarge(long sizeBytes, long heapBytes) implements UndeliverableReason {
     @Override
     public String toString() {
-      return "its size is " + sizeBytes + " bytes, the limit is " + limitBytes;
+      return "its %s bytes do not fit into the receiver's heap of %s bytes; raise the receiver's -Xmx"
+          .formatted(sizeBytes, heapBytes);
     }
   }
 

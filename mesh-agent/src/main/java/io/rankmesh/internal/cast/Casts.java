@@ -6,7 +6,6 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.admin.AskProgress;
 import io.rankmesh.internal.cast.LocalFanout.DeliveryRoute;
@@ -14,10 +13,9 @@ import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
 import io.rankmesh.internal.cast.ReplyParts.SingleReplies;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.BranchMessage;
 import io.rankmesh.protocol.cast.CastAsk;
@@ -141,7 +139,7 @@ public final class Casts implements Extension, LinkedProc {
    */
   static Target target(WorldId world, String actor) {
     long number = 1 + (31L * world.hashCode() + actor.hashCode() & Integer.MAX_VALUE);
-    return new Target(CASTS.port(number), Target.OF_NODE);
+    return new Target(CASTS.port(number), Target.OF_NODE, Target.lane(world, actor));
   }
 
   CastId nextId() {
@@ -179,7 +177,22 @@ public final class Casts implements Extension, LinkedProc {
   private void post(
       String node, ActorId sender, Target target, Payload payload, Runnable whenBegun) {
     int hops = MessageEnvelope.HOP_LIMIT;
-    links.to(node).post(new Outgoing(sender, target, payload, hops, System.nanoTime(), whenBegun));
+    Outgoing.Listener listener =
+        new Outgoing.Listener() {
+          @Override
+          public void onBegun() {
+            whenBegun.run();
+          }
+
+          @Override
+          public void onReturned(Outgoing message, UndeliverableReason why) {
+            returned(
+                new ReturnedMessage(
+                    new MessageEnvelope(sender, target.port(), payload, message.headers(), hops),
+                    why));
+          }
+        };
+    links.to(node).post(new Outgoing(target, payload, listener));
   }
 
   /**
@@ -208,11 +221,7 @@ public final class Casts implements Extension, LinkedProc {
       whenReceived.run();
       return;
     }
-    Payload payload = codec.encode(returned);
-    if (payload.bytes().length > links.settings().messageBytes()) {
-      payload = codec.encode(returned.withoutMessage());
-    }
-    post(origin, CASTS, RETURNS_TARGET, payload, whenReceived);
+    post(origin, CASTS, RETURNS_TARGET, codec.encode(returned), whenReceived);
   }
 
   private void notifyCaster(CastReturned all) {
@@ -261,7 +270,7 @@ public final class Casts implements Extension, LinkedProc {
       return Optional.empty();
     }
     return Optional.of(
-        port.index() == PortId.INBOX ? this::takeReturned : new LocalFanout.CastPort(this));
+        port.index() == PortId.INBOX ? this::readReturned : new LocalFanout.CastPort(this));
   }
 
   @Override
@@ -270,16 +279,14 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /** Receives a notification about members that a cast from this node could not reach. */
-  private Optional<UndeliverableReason> takeReturned(Payload payload, Inbox inbox) {
-    try {
-      CastReturned returned = codec.decode(payload, CastReturned.class);
+  private InboundPort.Arrival readReturned(Payload payload) {
+    CastReturned returned = codec.decode(payload, CastReturned.class);
+    return inbox -> {
       if (inbox.begin(System.nanoTime())) {
         notifyCaster(returned);
       }
       return Optional.empty();
-    } catch (IllegalArgumentException e) {
-      return Optional.of(new CannotDeserialize(e.getMessage()));
-    }
+    };
   }
 
   /** Handles a cast, or a notification about one, that was returned to this node. */
@@ -306,7 +313,7 @@ public final class Casts implements Extension, LinkedProc {
     CastFailures failures = CastFailures.ofAll(cast, why);
     LocalFanout fanout = wasRelayed ? open.find(cast.id()) : null;
     if (!cast.members().isEmpty() && cast.ask().isPresent()) {
-      new SingleReplies(new ReplyCodec(codec, links.settings().messageBytes()))
+      new SingleReplies(new ReplyCodec(codec, Integer.MAX_VALUE))
           .of(failures.replies(), cast)
           .forEach(cast.ask().get().replyTo()::tell);
       open.replies(cast.id()).ifPresent(collector -> collector.stopWaitingFor(cast));

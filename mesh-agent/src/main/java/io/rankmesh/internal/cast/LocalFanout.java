@@ -29,7 +29,7 @@ import java.util.function.IntFunction;
 final class LocalFanout {
   private static final UndeliverableReason TOO_MANY =
       new Overflow(
-          "the casts queued for the actor fill half of mesh.link.advanced.queue or mesh.link.advanced.queue-bytes");
+          "the casts queued for the actor fill half of mesh.link.advanced.queue or mesh.link.advanced.credit");
 
   private final Casts casts;
   final CastEnvelope envelope;
@@ -60,7 +60,7 @@ final class LocalFanout {
         casts
             .links
             .settings()
-            .castLoad(envelope.messages().stream().mapToLong(m -> m.bytes().length).sum());
+            .castLoad(envelope.messages().stream().mapToLong(Payload::size).sum());
     this.replies =
         envelope
             .ask()
@@ -69,17 +69,6 @@ final class LocalFanout {
     this.settled = new AtomicIntegerArray((members.ranks().length + 31) / 32);
     this.left = new AtomicInteger(members.ranks().length + envelope.branches().size());
     replies.ifPresent(casts.open::add);
-  }
-
-  /**
-   * Creates the fanout of a cast from another node.
-   *
-   * @throws IllegalArgumentException if a message cannot be deserialized
-   */
-  static LocalFanout of(Casts casts, CastEnvelope envelope) {
-    List<Object> messages =
-        envelope.messages().stream().map(one -> casts.codec.decode(one, Object.class)).toList();
-    return new LocalFanout(casts, envelope, messages);
   }
 
   /** Returns the time since the cast arrived, in nanoseconds. */
@@ -318,10 +307,17 @@ final class LocalFanout {
     }
 
     @Override
-    public Optional<UndeliverableReason> take(Payload payload, Inbox from) {
+    public Arrival read(Payload payload) {
+      CastEnvelope envelope = casts.codec.decode(payload, CastEnvelope.class);
+      List<Object> messages =
+          envelope.messages().stream().map(one -> casts.codec.decode(one, Object.class)).toList();
+      return from -> deliver(envelope, messages, from);
+    }
+
+    private Optional<UndeliverableReason> deliver(
+        CastEnvelope envelope, List<?> messages, Inbox from) {
       LocalFanout fanout;
       try {
-        CastEnvelope envelope = casts.codec.decode(payload, CastEnvelope.class);
         if (envelope.relayed() && casts.open.wasDone(envelope.id())) {
           add(Optional.empty(), from);
           advance();
@@ -329,7 +325,7 @@ final class LocalFanout {
         }
         fanout = casts.open.find(envelope.id()); // some members have begun in an earlier epoch
         if (fanout == null) {
-          fanout = LocalFanout.of(casts, envelope);
+          fanout = new LocalFanout(casts, envelope, messages);
         }
       } catch (IllegalArgumentException e) {
         return Optional.of(new CannotDeserialize(e.getMessage()));

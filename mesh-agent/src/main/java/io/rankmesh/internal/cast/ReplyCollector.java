@@ -92,8 +92,7 @@ final class ReplyCollector {
     if (isCollectedHere()) {
       messages.forEach(message -> Template.check(message, ask.slot()));
     }
-    this.parts =
-        ReplyParts.of(ask, new ReplyCodec(casts.codec, casts.links.settings().messageBytes()));
+    this.parts = ReplyParts.of(ask, new ReplyCodec(casts.codec, Integer.MAX_VALUE));
     this.until = System.nanoTime() + ask.timeout().toNanos() + LATE;
     this.confirmWithin = Math.min(casts.links.settings().lease(), ask.timeout().toNanos() / 4);
     this.positions = positions(envelope.members());

@@ -1,14 +1,16 @@
 package io.rankmesh.internal.link;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
@@ -16,6 +18,8 @@ import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Sender;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +48,11 @@ public final class Link {
   private final LongAdder received = new LongAdder();
   private final LongAdder duplicates = new LongAdder();
   private ActorRef<LinkSender.Command> sender;
+  private volatile boolean isTerminated;
+
+  // Guarded by the map of all links.
+  boolean isPinned;
+  long usedAt;
 
   Link(Links links, String peer) {
     this.links = links;
@@ -64,26 +73,33 @@ public final class Link {
 
   /** Sends the message, or returns it to its sender, immediately or later. Never blocks. */
   public void post(Outgoing message) {
-    int largest = links.settings().messageBytes();
-    int size = message.contentSize();
-    if (size > largest) {
-      refuse(message, new TooLarge(size, largest));
-    } else if (posted.offer(message)) {
-      if (!awake.get()) {
-        wake();
-      }
-    } else {
+    if (!posted.offer(message)) {
       refuse(
           message,
           new Overflow(limit + " messages are queued, the limit of mesh.link.advanced.queue"));
+    } else if (isTerminated) {
+      returnPosted();
+    } else if (!awake.get()) {
+      wake();
     }
+  }
+
+  /** Returns the messages that the sending actor has not dequeued, after it has stopped. */
+  private void returnPosted() {
+    List<Outgoing> left = new ArrayList<>();
+    synchronized (posted) { // the queue allows one consumer
+      for (Outgoing message = posted.poll(); message != null; message = posted.poll()) {
+        left.add(message);
+      }
+    }
+    left.forEach(message -> refuse(message, new NodeRemoved(links.self())));
   }
 
   private void refuse(Outgoing message, UndeliverableReason why) {
     refused
         .computeIfAbsent(why.getClass().getSimpleName(), name -> new AtomicLong())
         .incrementAndGet();
-    links.returnToSender(message, why);
+    message.returned(why);
   }
 
   void wake() {
@@ -114,6 +130,13 @@ public final class Link {
     return stats;
   }
 
+  /** Completes when the link has no messages left, or they have stopped making progress. */
+  CompletableFuture<Done> drain() {
+    CompletableFuture<Done> drained = new CompletableFuture<>();
+    sender.tell(new LinkSender.Drain(drained));
+    return drained;
+  }
+
   /**
    * The actor on the sending side of a link. Dequeues posted messages, sends frames and processes
    * acks.
@@ -125,14 +148,14 @@ public final class Link {
     private static final int MAX_BATCH = 1000;
 
     private final TimerScheduler<Command> timers;
-    private final ActorRefResolver resolver;
+    private final Links links;
     private final Link link;
     private final Sender sender;
     private final String self;
     private final ActorRef<FrameMessage> endpoint;
-    private ActorRef<FrameMessage> receiver;
+    private final List<CompletableFuture<Done>> drains = new ArrayList<>();
 
-    sealed interface Command permits AckMessage, Posted, Tick, GetStats {}
+    sealed interface Command permits AckMessage, Posted, Tick, GetStats, Drain, Forget {}
 
     /** Messages have been posted, or node events reported, since the last notification. */
     record Posted() implements Command {}
@@ -141,15 +164,21 @@ public final class Link {
 
     record GetStats(CompletableFuture<LinkStats> stats) implements Command {}
 
+    record Drain(CompletableFuture<Done> drained) implements Command {}
+
+    private record Forget() implements Command {}
+
     private LinkSender(
         ActorContext<Command> context, TimerScheduler<Command> timers, Links links, Link link) {
       this.timers = timers;
-      this.resolver = ActorRefResolver.get(context.getSystem());
+      this.links = links;
+      ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
       this.link = link;
       this.self = resolver.toSerializationFormat(context.getSelf());
       this.endpoint = resolver.resolveActorRef(link.peer() + LinkEndpoint.PATH);
-      this.receiver = endpoint;
-      this.sender = new Sender(link.peer(), links.uid(), links.settings(), links::returnToSender);
+      this.sender =
+          new Sender(
+              link.peer(), links.uid(), links.settings(), links.firstEpoch(), System.nanoTime());
     }
 
     static Behavior<Command> create(Links links, Link link) {
@@ -159,11 +188,15 @@ public final class Link {
     }
 
     private Behavior<Command> start() {
+      timers.startTimerWithFixedDelay(new Forget(), Links.FORGET_AFTER);
       return Behaviors.receive(Command.class)
           .onMessage(Posted.class, posted -> onPosted())
           .onMessage(AckMessage.class, this::onAck)
           .onMessage(Tick.class, tick -> onTick())
           .onMessage(GetStats.class, this::onGetStats)
+          .onMessage(Drain.class, this::onDrain)
+          .onMessage(Forget.class, forget -> onForget())
+          .onSignal(PostStop.class, stopped -> onStopped())
           .build();
     }
 
@@ -185,9 +218,6 @@ public final class Link {
     }
 
     private Behavior<Command> onAck(AckMessage message) {
-      if (!message.frameTo().isEmpty()) {
-        receiver = resolver.resolveActorRef(message.frameTo());
-      }
       long now = System.nanoTime();
       sender.onAck(message.ack(), now);
       return flush(now);
@@ -205,10 +235,31 @@ public final class Link {
       return Behaviors.same();
     }
 
+    private Behavior<Command> onDrain(Drain drain) {
+      drains.add(drain.drained());
+      return onPosted();
+    }
+
+    private Behavior<Command> onForget() {
+      boolean isUnused = !sender.isBusy(System.nanoTime()) && links.forget(link, sender.epoch());
+      return isUnused ? Behaviors.stopped() : Behaviors.same();
+    }
+
+    private Behavior<Command> onStopped() {
+      sender.terminate(new NodeRemoved(links.self()), System.nanoTime());
+      link.isTerminated = true;
+      link.returnPosted();
+      return Behaviors.same();
+    }
+
     private Behavior<Command> flush(long now) {
       for (Frame frame = sender.frame(now); frame != null; frame = sender.frame(now)) {
-        boolean looking = sender.isLooking();
-        (looking ? endpoint : receiver).tell(new FrameMessage(frame, looking ? self : ""));
+        boolean mayBeFirst = frame.number() == 1 || frame.parcels().isEmpty();
+        endpoint.tell(new FrameMessage(frame, mayBeFirst ? self : ""));
+      }
+      if (!drains.isEmpty() && link.posted.isEmpty() && sender.isDrained(now)) {
+        drains.forEach(drained -> drained.complete(Done.getInstance()));
+        drains.clear();
       }
       if (!sender.isBusy(now)) {
         timers.cancel(Tick.class);

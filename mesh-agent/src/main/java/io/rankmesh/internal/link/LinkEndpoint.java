@@ -1,10 +1,10 @@
 package io.rankmesh.internal.link;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.ChildFailed;
-import akka.actor.typed.Terminated;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -12,207 +12,231 @@ import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
+import io.rankmesh.internal.link.core.LinkSettings;
+import io.rankmesh.internal.link.core.ReassemblyMemory;
 import io.rankmesh.internal.link.core.Receiver;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The entry point for links to this node. Starts a {@link LinkReceiver} for each sending node. */
+/**
+ * The receiving side of all links to this node. Receives frames, delivers their messages and sends
+ * acks. All frames of a link take the same path to this one actor, so they are never reordered.
+ */
 final class LinkEndpoint {
   static final String NAME = "mesh-links";
 
   /** Path of this actor, relative to the address of its node. */
   static final String PATH = "/system/" + NAME;
 
-  private final ActorContext<Command> context;
+  private static final Logger LOG = LoggerFactory.getLogger(LinkEndpoint.class);
+
+  private final ActorRef<Command> self;
+  private final TimerScheduler<Command> timers;
   private final ActorRefResolver resolver;
   private final Links links;
-  private final Map<Long, ActorRef<LinkReceiver.Command>> receivers = new HashMap<>();
+  private final Receiver.Node node;
+  private final Map<Long, Peer> peers = new HashMap<>(); // by the unique id of their node
+  private final Set<Peer> busy = new HashSet<>();
 
-  /**
-   * Epochs whose receiver has failed, by the sender's node. The value is 0 until the epoch is
-   * known.
-   */
-  private final Map<Long, Long> failed = new HashMap<>();
+  /** The last epoch of each node whose receiver was discarded with unconfirmed state. */
+  private final Map<Long, Long> forgotten = new HashMap<>();
 
-  sealed interface Command permits FrameMessage, PeerExited {}
+  sealed interface Command permits FrameMessage, PeerExited, Flush, Wake, Tick, Forget {}
 
   /** The process of that node has exited. */
   record PeerExited(long uid) implements Command {}
 
-  private LinkEndpoint(ActorContext<Command> context, Links links) {
-    this.context = context;
+  /** Sends all delayed acks, because this node is about to terminate. */
+  record Flush(CompletableFuture<Done> done) implements Command {}
+
+  private record Wake(Peer peer) implements Command {}
+
+  private record Tick() implements Command {}
+
+  private record Forget() implements Command {}
+
+  /** A node that sends to this one. */
+  private final class Peer {
+    private final long uid;
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private final Receiver receiver = new Receiver(node, this::wake, System.nanoTime());
+    private String ackTo = "";
+    private ActorRef<AckMessage> sender;
+    private String address;
+    private boolean hasExited;
+    private long received; // as last counted
+    private long duplicates;
+
+    Peer(long uid) {
+      this.uid = uid;
+    }
+
+    private void wake() {
+      if (isWoken.compareAndSet(false, true)) {
+        self.tell(new Wake(this));
+      }
+    }
+
+    void setAckTo(String reference) {
+      if (!reference.isEmpty() && !reference.equals(ackTo)) {
+        ackTo = reference;
+        sender = resolver.resolveActorRef(reference);
+        address = sender.path().address().toString();
+      }
+    }
+
+    void send(LinkAck ack) {
+      if (sender != null && !hasExited) {
+        // Counted first, so that the statistics include everything that is acknowledged.
+        links
+            .use(address)
+            .countReceived(receiver.received() - received, receiver.duplicates() - duplicates);
+        received = receiver.received();
+        duplicates = receiver.duplicates();
+        sender.tell(new AckMessage(ack));
+      }
+    }
+  }
+
+  private LinkEndpoint(ActorContext<Command> context, TimerScheduler<Command> timers, Links links) {
+    this.self = context.getSelf();
+    this.timers = timers;
     this.resolver = ActorRefResolver.get(context.getSystem());
     this.links = links;
+    LinkSettings limits = links.settings();
+    Executor readers = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    ReassemblyMemory memory = new ReassemblyMemory(limits.queueBytes());
+    this.node = new Receiver.Node(links.uid(), limits, links::port, memory, readers);
   }
 
   static Behavior<Command> create(Links links) {
-    return Behaviors.setup(context -> new LinkEndpoint(context, links).start());
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new LinkEndpoint(context, timers, links).start()));
   }
 
   private Behavior<Command> start() {
+    timers.startTimerWithFixedDelay(new Forget(), Links.FORGET_AFTER);
     return Behaviors.receive(Command.class)
         .onMessage(FrameMessage.class, this::onFrame)
+        .onMessage(Wake.class, this::onWake)
+        .onMessage(Tick.class, tick -> onTick())
         .onMessage(PeerExited.class, this::onPeerExited)
-        .onSignal(ChildFailed.class, this::onStopped)
-        .onSignal(Terminated.class, this::onStopped)
+        .onMessage(Flush.class, this::onFlush)
+        .onMessage(Forget.class, forget -> onForget())
         .build();
   }
 
   private Behavior<Command> onFrame(FrameMessage message) {
     Frame frame = message.frame();
     if (frame.to() != 0 && frame.to() != links.uid()) {
-      sendAck(message, Receiver.notMe(links.uid(), frame, System.nanoTime()));
-    } else if (isOfFailedEpoch(frame)) {
-      sendAck(message, Receiver.forgotten(links.uid(), frame, System.nanoTime()));
+      refuse(message, LinkAck.notMe(links.uid(), frame, System.nanoTime()));
+    } else if (frame.epoch() <= forgotten.getOrDefault(frame.from(), 0L)) {
+      refuse(message, LinkAck.forgotten(links.uid(), frame, System.nanoTime()));
     } else {
-      receivers.computeIfAbsent(frame.from(), this::receiver).tell(message);
+      Peer peer = peers.computeIfAbsent(frame.from(), Peer::new);
+      peer.setAckTo(message.ackTo());
+      poll(peer, () -> peer.receiver.onFrame(frame, System.nanoTime()));
     }
     return Behaviors.same();
   }
 
-  private boolean isOfFailedEpoch(Frame frame) {
-    Long epoch =
-        failed.computeIfPresent(frame.from(), (from, old) -> old == 0 ? frame.epoch() : old);
-    if (epoch != null && frame.epoch() > epoch) {
-      failed.remove(frame.from());
-      return false;
-    }
-    return epoch != null;
-  }
-
-  private void sendAck(FrameMessage message, LinkAck ack) {
+  private void refuse(FrameMessage message, LinkAck ack) {
     if (!message.ackTo().isEmpty()) {
       ActorRef<AckMessage> sender = resolver.resolveActorRef(message.ackTo());
-      sender.tell(new AckMessage(ack, ""));
+      sender.tell(new AckMessage(ack));
     }
   }
 
-  private ActorRef<LinkReceiver.Command> receiver(long from) {
-    ActorRef<LinkReceiver.Command> receiver =
-        context.spawn(LinkReceiver.create(links), Long.toUnsignedString(from), Links.DISPATCHER);
-    context.watch(receiver);
-    return receiver;
+  private Behavior<Command> onWake(Wake wake) {
+    poll(wake.peer(), () -> wake.peer().isWoken.set(false));
+    return Behaviors.same();
   }
 
-  private Behavior<Command> onPeerExited(PeerExited ended) {
-    ActorRef<LinkReceiver.Command> receiver = receivers.get(ended.uid());
-    if (receiver != null) {
-      receiver.tell(new LinkReceiver.PeerExited());
+  private Behavior<Command> onTick() {
+    List.copyOf(busy).forEach(peer -> poll(peer, () -> {}));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onPeerExited(PeerExited exited) {
+    Peer peer = peers.get(exited.uid());
+    if (peer != null) {
+      peer.hasExited = true;
+      poll(peer, () -> peer.receiver.free(System.nanoTime()));
     }
     return Behaviors.same();
   }
 
-  private Behavior<Command> onStopped(Terminated signal) {
-    long from = Long.parseUnsignedLong(signal.getRef().path().name());
-    receivers.remove(from);
-    if (signal instanceof ChildFailed) {
-      failed.put(from, 0L);
+  private Behavior<Command> onFlush(Flush flush) {
+    List.copyOf(busy).forEach(peer -> poll(peer, peer.receiver::flush));
+    flush.done().complete(Done.getInstance());
+    return Behaviors.same();
+  }
+
+  /** Applies an event to the receiver of a peer, and does what is due then. */
+  private void poll(Peer peer, Runnable event) {
+    if (peers.get(peer.uid) != peer) {
+      return;
+    }
+    try {
+      event.run();
+      LinkAck ack = peer.receiver.poll(System.nanoTime());
+      if (ack != null) {
+        peer.send(ack);
+      }
+    } catch (RuntimeException e) { // no valid sender causes this, so the state is unreliable
+      LOG.error("the link from {} has failed, and its messages are returned", peer.address, e);
+      forget(peer);
+      return;
+    }
+    if (peer.hasExited && !peer.receiver.holdsMessages()) {
+      remove(peer);
+    } else if (!peer.receiver.isBusy()) {
+      busy.remove(peer);
+    } else {
+      busy.add(peer);
+      tickLater();
+    }
+  }
+
+  private void tickLater() {
+    if (!timers.isTimerActive(Tick.class)) {
+      timers.startSingleTimer(Tick.class, new Tick(), Duration.ofNanos(node.limits().ackDelay()));
+    }
+  }
+
+  /** A node that has been silent for long is gone, or will start a new epoch. */
+  private Behavior<Command> onForget() {
+    long limit = Math.max(Links.FORGET_AFTER.toNanos(), 2 * node.limits().delivery());
+    for (Peer peer : List.copyOf(peers.values())) {
+      if (peer.receiver.silence(System.nanoTime()) >= limit) {
+        if (peer.receiver.isBusy()) {
+          forget(peer);
+        } else {
+          remove(peer);
+        }
+      }
     }
     return Behaviors.same();
   }
 
-  /**
-   * The actor on the receiving side of a link. Receives frames of one node, delivers their messages
-   * and sends acks.
-   */
-  static final class LinkReceiver {
-    /** A sender that has been silent for this long is gone, or will start a new epoch. */
-    private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
+  private void forget(Peer peer) {
+    peer.receiver.close();
+    forgotten.put(peer.uid, peer.receiver.epoch());
+    remove(peer);
+  }
 
-    private final TimerScheduler<Command> timers;
-    private final ActorRefResolver resolver;
-    private final Links links;
-    private final Receiver receiver;
-    private final Duration ackDelay;
-    private final String self;
-    private ActorRef<AckMessage> sender;
-    private Link back; // to the sender's node
-    private long received; // as last counted
-    private long duplicates;
-    private boolean announceSelf;
-
-    sealed interface Command permits FrameMessage, Tick, Forget, PeerExited {}
-
-    private record Tick() implements Command {}
-
-    private record Forget() implements Command {}
-
-    /** The sender's process has exited. */
-    record PeerExited() implements Command {}
-
-    private LinkReceiver(
-        ActorContext<Command> context, TimerScheduler<Command> timers, Links links) {
-      this.timers = timers;
-      this.resolver = ActorRefResolver.get(context.getSystem());
-      this.links = links;
-      this.receiver = new Receiver(links.uid(), links.settings(), links::port, System.nanoTime());
-      this.ackDelay = Duration.ofNanos(links.settings().ackDelay());
-      this.self = resolver.toSerializationFormat(context.getSelf());
-    }
-
-    static Behavior<Command> create(Links links) {
-      return Behaviors.setup(
-          context ->
-              Behaviors.withTimers(timers -> new LinkReceiver(context, timers, links).start()));
-    }
-
-    private Behavior<Command> start() {
-      timers.startSingleTimer(new Forget(), FORGET_AFTER);
-      return Behaviors.receive(Command.class)
-          .onMessage(FrameMessage.class, this::onFrame)
-          .onMessage(Tick.class, tick -> acknowledge())
-          .onMessage(Forget.class, forget -> onForget())
-          .onMessage(PeerExited.class, ended -> onPeerExited())
-          .build();
-    }
-
-    private Behavior<Command> onFrame(FrameMessage message) {
-      if (!message.ackTo().isEmpty()) {
-        sender = resolver.resolveActorRef(message.ackTo());
-        back = links.to(sender.path().address().toString());
-        announceSelf = true;
-      }
-      try {
-        receiver.onFrame(message.frame(), System.nanoTime());
-      } catch (
-          RuntimeException e) { // no valid sender produces such a frame, so its state is unreliable
-        receiver.close();
-        throw e;
-      }
-      return acknowledge();
-    }
-
-    private Behavior<Command> acknowledge() {
-      LinkAck ack = receiver.ack(System.nanoTime());
-      if (ack != null && sender != null) {
-        count(); // first, so that the statistics include everything that is acknowledged
-        sender.tell(new AckMessage(ack, announceSelf ? self : ""));
-        announceSelf = false;
-      }
-      if (receiver.isBusy() && !timers.isTimerActive(Tick.class)) {
-        timers.startSingleTimer(Tick.class, new Tick(), ackDelay);
-      }
-      return Behaviors.same();
-    }
-
-    private void count() {
-      back.countReceived(receiver.received() - received, receiver.duplicates() - duplicates);
-      received = receiver.received();
-      duplicates = receiver.duplicates();
-    }
-
-    private Behavior<Command> onForget() {
-      if (receiver.isIdle(System.nanoTime(), FORGET_AFTER.toNanos())) {
-        return Behaviors.stopped();
-      }
-      timers.startSingleTimer(new Forget(), FORGET_AFTER);
-      return Behaviors.same();
-    }
-
-    private Behavior<Command> onPeerExited() {
-      receiver.free(System.nanoTime());
-      return Behaviors.stopped();
-    }
+  private void remove(Peer peer) {
+    peers.remove(peer.uid);
+    busy.remove(peer);
   }
 }

@@ -10,13 +10,8 @@ sealed interface LinkMessage {
    *
    * @param ackTo reference of the actor that receives the acks; empty if the receiver knows it
    */
-  record FrameMessage(Frame frame, String ackTo)
-      implements LinkMessage, LinkEndpoint.Command, LinkEndpoint.LinkReceiver.Command {}
+  record FrameMessage(Frame frame, String ackTo) implements LinkMessage, LinkEndpoint.Command {}
 
-  /**
-   * An ack for the sender.
-   *
-   * @param frameTo reference of the actor that receives the frames; empty if the sender knows it
-   */
-  record AckMessage(LinkAck ack, String frameTo) implements LinkMessage, Link.LinkSender.Command {}
+  /** An ack for the sender. */
+  record AckMessage(LinkAck ack) implements LinkMessage, Link.LinkSender.Command {}
 }

@@ -7,15 +7,21 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
+import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
-import io.rankmesh.internal.link.core.Frame.Parcel;
-import io.rankmesh.internal.link.core.Frame.PayloadType;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.LinkAck;
+import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
+import io.rankmesh.internal.link.core.Parcel;
+import io.rankmesh.internal.link.core.Parcel.Announcement;
+import io.rankmesh.internal.link.core.Parcel.Fragment;
+import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.PayloadType;
+import io.rankmesh.internal.link.core.Parcel.Whole;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
@@ -40,23 +46,26 @@ import java.util.Optional;
 public final class LinkSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
   private static final int IDENTIFIER = 7370619;
-  private static final String FRAME = "F1";
-  private static final String ACK = "A1";
+  private static final String FRAME = "F2";
+  private static final String ACK = "A2";
   private static final int FIRST_SIZE = 64 * 1024;
 
-  // Flags of a message in a frame.
-  private static final int NAMES_DESTINATION = 1;
-  private static final int NAMES_TYPE = 2;
-  private static final int HAS_HEADERS = 4;
+  // Kinds of parcels, and flags of their heads. Both share one byte.
+  private static final int WHOLE = 0;
+  private static final int ANNOUNCEMENT = 1;
+  private static final int FRAGMENT = 2;
+  private static final int KIND = 3;
+  private static final int NAMES_DESTINATION = 4;
+  private static final int NAMES_TYPE = 8;
+  private static final int HAS_HEADERS = 16;
+  private static final int AWAITED = 32;
+  private static final int HAS_ATTACHMENTS = 64;
 
-  // Flags and reasons of an ack.
-  private static final int RESEND = 1;
-  private static final int SEALED = 2;
-  private static final int ECHO_REQUESTED = 4;
-
+  // Reasons of a reject.
   private static final int NO_SUCH_NAME = 0;
   private static final int STALE_INCARNATION = 1;
   private static final int CANNOT_DESERIALIZE = 2;
+  private static final int TOO_LARGE = 3;
 
   /** Maximum total length of the errors in an ack, so that the ack fits into a frame. */
   private static final int ERROR_CHARACTERS = 32 * 1024;
@@ -128,30 +137,54 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.number(frame.epoch());
     out.fixed(frame.echo());
     out.fixed(frame.ackNumber());
-    out.number(frame.first());
+    out.number(frame.number());
+    out.number(frame.round());
+    out.octet(frame.ackRequested() ? 1 : 0);
     out.text(message.ackTo());
     out.list(frame.parcels(), parcel -> write(parcel, out));
   }
 
   private static void write(Parcel parcel, WireBuffer out) {
-    Optional<Target> destination = parcel.newDestination();
-    Optional<PayloadType> type = parcel.newType();
-    Map<String, String> headers = parcel.headers().entries();
+    if (parcel instanceof Whole whole) {
+      boolean hasAttachments = !whole.attachments().isEmpty();
+      write(whole.head(), WHOLE + (hasAttachments ? HAS_ATTACHMENTS : 0), out);
+      out.bytes(whole.bytes());
+      if (hasAttachments) {
+        out.list(whole.attachments(), out::bytes);
+      }
+    } else if (parcel instanceof Announcement announcement) {
+      write(announcement.head(), ANNOUNCEMENT, out);
+      out.number(announcement.size());
+      out.number(announcement.arrays());
+    } else if (parcel instanceof Fragment fragment) {
+      out.octet(FRAGMENT);
+      out.number(fragment.message());
+      out.number(fragment.arrayLength());
+      out.bytes(fragment.bytes());
+    }
+  }
+
+  private static void write(Head head, int flags, WireBuffer out) {
+    Optional<Target> destination = head.newDestination();
+    Optional<PayloadType> type = head.newType();
+    Map<String, String> headers = head.headers().entries();
     out.octet(
-        (destination.isPresent() ? NAMES_DESTINATION : 0)
+        flags
+            + (destination.isPresent() ? NAMES_DESTINATION : 0)
             + (type.isPresent() ? NAMES_TYPE : 0)
-            + (headers.isEmpty() ? 0 : HAS_HEADERS));
-    out.number(parcel.destination());
+            + (headers.isEmpty() ? 0 : HAS_HEADERS)
+            + (head.awaited() ? AWAITED : 0));
+    out.number(head.destination());
     if (destination.isPresent()) {
       out.text(destination.get().port().toString());
       out.number(destination.get().incarnation());
+      out.text(destination.get().lane());
     }
-    out.number(parcel.type());
+    out.number(head.type());
     if (type.isPresent()) {
       out.number(type.get().serializerId());
       out.text(type.get().manifest());
     }
-    out.bytes(parcel.bytes());
     if (!headers.isEmpty()) {
       out.list(
           headers.entrySet(),
@@ -168,27 +201,42 @@ public final class LinkSerializer extends SerializerWithStringManifest
     long epoch = in.number();
     long echo = in.fixed();
     long ackNumber = in.fixed();
-    long first = in.number();
+    long number = in.number();
+    long round = in.number();
+    boolean ackRequested = in.octet() != 0;
     String ackTo = in.text();
     List<Parcel> parcels = in.list(() -> readParcel(in));
-    return new FrameMessage(new Frame(from, to, epoch, echo, ackNumber, first, parcels), ackTo);
+    return new FrameMessage(
+        new Frame(from, to, epoch, echo, ackNumber, number, round, ackRequested, parcels), ackTo);
   }
 
   private static Parcel readParcel(WireBuffer in) {
     int flags = in.octet();
+    return switch (flags & KIND) {
+      case WHOLE ->
+          new Whole(
+              readHead(flags, in),
+              in.bytes(),
+              (flags & HAS_ATTACHMENTS) != 0 ? in.list(in::bytes) : List.of());
+      case ANNOUNCEMENT -> new Announcement(readHead(flags, in), in.number(), in.integer());
+      case FRAGMENT -> new Fragment(in.number(), in.integer(), ByteBuffer.wrap(in.bytes()));
+      default -> throw new IllegalArgumentException("unsupported parcel kind: " + (flags & KIND));
+    };
+  }
+
+  private static Head readHead(int flags, WireBuffer in) {
     int destination = in.integer();
     Optional<Target> target = Optional.empty();
     if ((flags & NAMES_DESTINATION) != 0) {
-      target = Optional.of(new Target(PortId.parse(in.text()), in.number()));
+      target = Optional.of(new Target(PortId.parse(in.text()), in.number(), in.text()));
     }
     int type = in.integer();
     Optional<PayloadType> payloadType = Optional.empty();
     if ((flags & NAMES_TYPE) != 0) {
       payloadType = Optional.of(new PayloadType(in.integer(), in.text()));
     }
-    byte[] bytes = in.bytes();
     Labels headers = (flags & HAS_HEADERS) != 0 ? readHeaders(in) : Labels.none();
-    return new Parcel(destination, target, type, payloadType, bytes, headers);
+    return new Head(destination, target, type, payloadType, headers, (flags & AWAITED) != 0);
   }
 
   private static Labels readHeaders(WireBuffer in) {
@@ -206,15 +254,15 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.fixed(ack.number());
     out.fixed(ack.time());
     out.number(ack.accepted());
-    out.octet(
-        (ack.resend() ? RESEND : 0)
-            + (ack.sealed() ? SEALED : 0)
-            + (ack.echoRequested() ? ECHO_REQUESTED : 0));
-    out.text(message.frameTo());
+    out.number(ack.lostIn());
+    out.octet(ack.lease().ordinal());
+    out.number(ack.credit());
+    out.list(ack.grants(), out::number);
     int errorMax = Math.min(ERROR_MAX, ERROR_CHARACTERS / Math.max(1, ack.rejects().size()));
     out.list(
         ack.rejects(),
         reject -> {
+          out.number(reject.destination());
           out.number(reject.number());
           write(reject.reason(), errorMax, out);
         });
@@ -233,24 +281,24 @@ public final class LinkSerializer extends SerializerWithStringManifest
     long number = in.fixed();
     long time = in.fixed();
     long accepted = in.number();
-    int flags = in.octet();
-    String frameTo = in.text();
-    List<Reject> rejects = in.list(() -> new Reject(in.number(), readReason(in)));
+    long lostIn = in.number();
+    LeaseState lease = readLease(in);
+    long credit = in.number();
+    List<Long> grants = in.list(in::number);
+    List<Reject> rejects = in.list(() -> new Reject(in.integer(), in.number(), readReason(in)));
     List<Progress> progress =
         in.list(() -> new Progress(in.integer(), in.number(), in.octet() != 0));
-    LinkAck ack =
+    return new AckMessage(
         new LinkAck(
-            from,
-            epoch,
-            number,
-            time,
-            accepted,
-            (flags & RESEND) != 0,
-            (flags & SEALED) != 0,
-            (flags & ECHO_REQUESTED) != 0,
-            rejects,
-            progress);
-    return new AckMessage(ack, frameTo);
+            from, epoch, number, time, accepted, lostIn, lease, credit, grants, rejects, progress));
+  }
+
+  private static LeaseState readLease(WireBuffer in) {
+    int state = in.octet();
+    if (state < 0 || state >= LeaseState.values().length) {
+      throw new IllegalArgumentException("unsupported lease state: " + state);
+    }
+    return LeaseState.values()[state];
   }
 
   /** Writes a reason. Only reasons that a receiver can detect are supported. */
@@ -265,6 +313,10 @@ public final class LinkSerializer extends SerializerWithStringManifest
     } else if (reason instanceof CannotDeserialize bytes) {
       out.octet(CANNOT_DESERIALIZE);
       out.text(cut(bytes.error(), errorMax));
+    } else if (reason instanceof TooLarge size) {
+      out.octet(TOO_LARGE);
+      out.number(size.sizeBytes());
+      out.number(size.heapBytes());
     } else {
       throw new IllegalArgumentException("receivers do not report this reason: " + reason);
     }
@@ -280,6 +332,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     }
     if (kind == CANNOT_DESERIALIZE) {
       return new CannotDeserialize(in.text());
+    }
+    if (kind == TOO_LARGE) {
+      return new TooLarge(in.number(), in.number());
     }
     throw new IllegalArgumentException("unsupported reason kind: " + kind);
   }

@@ -1,26 +1,31 @@
 package io.rankmesh.internal.link;
 
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.Config;
-import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.NodeLinks;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The outgoing links of a node, and the local procs that receive messages over links. Thread-safe;
@@ -41,6 +47,9 @@ public final class Links implements Extension {
   static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("akka.remote.default-remote-dispatcher");
 
+  /** Time after which the state of an unused link is discarded, on either side. */
+  static final Duration FORGET_AFTER = Duration.ofMinutes(10);
+
   private static final Id ID = new Id();
 
   private final ActorSystem<?> system;
@@ -51,6 +60,8 @@ public final class Links implements Extension {
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final AtomicLong lost = new AtomicLong();
   private final AtomicLong made = new AtomicLong();
+  private final AtomicLong lastForgottenEpoch = new AtomicLong();
+  private final ReplyPort replies;
   private final ActorRef<LinkEndpoint.Command> endpoint;
 
   private Links(ActorSystem<?> system) {
@@ -58,13 +69,17 @@ public final class Links implements Extension {
     this.settings = settings(system.settings().config());
     this.uid = ((ExtendedActorSystem) Adapter.toClassic(system)).uid(); // as in Akka Cluster
     this.self = system.address().toString();
+    this.replies = new ReplyPort(ActorRefResolver.get(system), new PayloadCodec(system));
     this.endpoint = system.systemActorOf(LinkEndpoint.create(this), LinkEndpoint.NAME, DISPATCHER);
+    CoordinatedShutdown.get(system)
+        .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::drain);
   }
 
   static LinkSettings settings(Config root) {
     String path = "akka.remote.artery.advanced.maximum-frame-size";
     int frame = root.hasPath(path) ? Math.toIntExact(root.getBytes(path)) : 256 * 1024;
-    return LinkSettings.from(Settings.at(root, "mesh.link"), frame);
+    return LinkSettings.from(
+        Settings.at(root, "mesh.link"), frame, Runtime.getRuntime().maxMemory());
   }
 
   public static Links get(ActorSystem<?> system) {
@@ -87,12 +102,92 @@ public final class Links implements Extension {
   }
 
   /**
-   * Returns the link to a node, and starts it if necessary.
+   * Returns the link to a node, and starts it if necessary. It stays valid as long as this node
+   * runs.
    *
    * @param address {@code akka://mesh@host:port}
    */
   public Link to(String address) {
-    return links.computeIfAbsent(address, this::start);
+    return use(address, true);
+  }
+
+  /** Returns the link to a node for immediate use. It is discarded if it stays unused. */
+  Link use(String address) {
+    return use(address, false);
+  }
+
+  private Link use(String address, boolean pin) {
+    return links.compute(
+        address,
+        (key, known) -> {
+          Link link = known == null ? start(address) : known;
+          link.isPinned |= pin;
+          link.usedAt = System.nanoTime();
+          return link;
+        });
+  }
+
+  /**
+   * Discards a link that nobody refers to and that has been unused for long, such as one to a
+   * command that has exited. Returns true if it did.
+   */
+  boolean forget(Link link, long epoch) {
+    Link kept =
+        links.computeIfPresent(
+            link.peer(),
+            (key, known) -> {
+              if (known.isPinned || System.nanoTime() - known.usedAt < FORGET_AFTER.toNanos()) {
+                return known;
+              }
+              lastForgottenEpoch.accumulateAndGet(epoch, Math::max);
+              return null;
+            });
+    return kept == null;
+  }
+
+  /** Returns an epoch that no discarded link has used. */
+  long firstEpoch() {
+    return lastForgottenEpoch.get() + 1;
+  }
+
+  /**
+   * Sends a reply of any size to an actor on any node. Unlike {@link ActorRef#tell}, it survives a
+   * broken connection, and a failure is reported. It has begun when it is in the recipient's
+   * mailbox, or has become a dead letter there. A reply that is returned as unknown may still
+   * arrive.
+   *
+   * @param message serialized during this call, unless the recipient is on this node
+   * @param lane replies to one node keep their order within a lane
+   * @throws IllegalArgumentException if the message cannot be serialized
+   */
+  public <T> void tell(ActorRef<T> recipient, T message, String lane, Outgoing.Listener listener) {
+    if (recipient.path().address().hasLocalScope()) {
+      recipient.tell(message);
+      listener.onBegun();
+    } else {
+      tellRemote(recipient, replies.codec().encode(message), lane, listener);
+    }
+  }
+
+  /**
+   * Sends a serialized reply to an actor on another node, like {@link #tell}.
+   *
+   * @return the message, for its progress
+   */
+  public Outgoing tellRemote(
+      ActorRef<?> recipient, Payload message, String lane, Outgoing.Listener listener) {
+    Outgoing outgoing = replies.address(recipient, message, lane, listener);
+    use(recipient.path().address().toString()).post(outgoing);
+    return outgoing;
+  }
+
+  /** Waits for the messages that are making progress, and sends the acks that others wait for. */
+  private CompletionStage<Done> drain() {
+    CompletableFuture<Done> flushed = new CompletableFuture<>();
+    endpoint.tell(new LinkEndpoint.Flush(flushed));
+    Stream<CompletableFuture<Done>> drained = links.values().stream().map(Link::drain);
+    return CompletableFuture.allOf(drained.toArray(CompletableFuture[]::new))
+        .thenCompose(all -> flushed);
   }
 
   /**
@@ -137,11 +232,6 @@ public final class Links implements Extension {
   }
 
   /** Returns a message to its sender. If the sender's proc is gone, the message is logged. */
-  public void returnToSender(Outgoing message, UndeliverableReason why) {
-    returnToSender(new ReturnedMessage(message.envelope(), why));
-  }
-
-  /** Returns a message to its sender. If the sender's proc is gone, the message is logged. */
   public void returnToSender(ReturnedMessage undeliverable) {
     LinkedProc proc = procs.get(undeliverable.sender().owner());
     if (proc != null) {
@@ -179,6 +269,9 @@ public final class Links implements Extension {
 
   /** Returns the port of a message from another node. */
   InboundPort port(Target target) {
+    if (target.incarnation() == Target.FOR_REPLIES) {
+      return replies;
+    }
     PortId port = target.port();
     LinkedProc proc = procs.get(port.owner().owner());
     if (proc == null) {

@@ -3,11 +3,11 @@ package io.rankmesh.internal.link;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Encodes numbers as varints, and strings with a length prefix. */
 record WireBuffer(ByteBuffer buffer) {
@@ -35,6 +35,11 @@ record WireBuffer(ByteBuffer buffer) {
   void bytes(byte[] value) {
     number(value.length);
     buffer.put(value);
+  }
+
+  void bytes(ByteBuffer value) {
+    number(value.remaining());
+    buffer.put(value.duplicate());
   }
 
   void text(String value) {
@@ -81,7 +86,12 @@ record WireBuffer(ByteBuffer buffer) {
   }
 
   <T> List<T> list(Supplier<T> element) {
-    return Stream.generate(element).limit(count()).toList();
+    int count = count();
+    List<T> elements = new ArrayList<>(count);
+    while (elements.size() < count) {
+      elements.add(element.get());
+    }
+    return elements;
   }
 
   long fixed() {

@@ -43,6 +43,10 @@ class LocalFanoutTest {
   private static final ActorTestKit KIT =
       TestKits.create(
           ConfigFactory.parseString("mesh.link.advanced.queue = " + 2 * MOST_WAITING)
+              // Links drain during a coordinated shutdown, which needs a running clock.
+              .withFallback(
+                  ConfigFactory.parseString(
+                      "akka.coordinated-shutdown.run-by-actor-system-terminate = off"))
               .withFallback(ManualScheduler.config()));
   private static final AtomicInteger WORLDS = new AtomicInteger();
   private static final Shape SHAPE = Shape.parse("gpu=4");

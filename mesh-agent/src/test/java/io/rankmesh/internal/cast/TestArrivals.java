@@ -2,14 +2,16 @@ package io.rankmesh.internal.cast;
 
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Frame;
-import io.rankmesh.internal.link.core.Frame.Parcel;
-import io.rankmesh.internal.link.core.Frame.PayloadType;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkSettings;
+import io.rankmesh.internal.link.core.Parcel;
+import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.PayloadType;
+import io.rankmesh.internal.link.core.ReassemblyMemory;
 import io.rankmesh.internal.link.core.Receiver;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
@@ -26,9 +28,10 @@ final class TestArrivals {
           Long.MAX_VALUE / 4,
           Duration.ofHours(1).toNanos(),
           10,
+          10,
           1000,
-          10,
-          10,
+          1000,
+          1000,
           1000,
           1000,
           10,
@@ -42,7 +45,12 @@ final class TestArrivals {
   private long heard = Long.MIN_VALUE;
 
   TestArrivals(Links links) {
-    this.receiver = new Receiver(SELF, LIMITS, new Ports(links), System.nanoTime());
+    this.receiver =
+        new Receiver(
+            new Receiver.Node(
+                SELF, LIMITS, new Ports(links), new ReassemblyMemory(0), Runnable::run),
+            () -> {},
+            System.nanoTime());
     reopen();
   }
 
@@ -51,7 +59,7 @@ final class TestArrivals {
     epoch++;
     first = 1;
     receiver.onFrame(frame(List.of()), System.nanoTime());
-    LinkAck ack = receiver.ack(System.nanoTime());
+    LinkAck ack = receiver.poll(System.nanoTime());
     echo = ack.time();
     heard = ack.number();
     receiver.onFrame(frame(List.of()), System.nanoTime());
@@ -65,24 +73,20 @@ final class TestArrivals {
 
   /** Returns the number of casts reported as begun in this epoch. */
   long begun() {
-    LinkAck ack = receiver.ack(System.nanoTime());
+    LinkAck ack = receiver.poll(System.nanoTime());
     return ack == null || ack.progress().isEmpty() ? 0 : ack.progress().get(0).begun();
   }
 
   private Frame frame(List<Parcel> parcels) {
-    return new Frame(SENDER, SELF, epoch, echo, heard, first, parcels);
+    return new Frame(SENDER, SELF, epoch, echo, heard, first, 1, false, parcels);
   }
 
   private Parcel parcel(Payload cast) {
     Target mesh = Casts.target(new WorldId("train"), "a");
     PayloadType type = new PayloadType(cast.serializerId(), cast.manifest());
-    return new Parcel(
-        0,
-        first == 1 ? Optional.of(mesh) : Optional.empty(),
-        0,
-        Optional.of(type),
-        cast.bytes(),
-        Labels.none());
+    Optional<Target> target = first == 1 ? Optional.of(mesh) : Optional.empty();
+    Head head = new Head(0, target, 0, Optional.of(type), Labels.none(), false);
+    return new Parcel.Whole(head, cast.bytes(), cast.attachments());
   }
 
   private record Ports(Links links) implements Directory {

@@ -6,7 +6,6 @@ import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.Incarnation;
@@ -85,7 +84,7 @@ final class TestRank implements LinkedProc, LocalReceiver {
   }
 
   @Override
-  public Optional<UndeliverableReason> take(Payload payload, Inbox from) {
+  public Arrival read(Payload payload) {
     throw new IllegalStateException("it receives only casts");
   }
 

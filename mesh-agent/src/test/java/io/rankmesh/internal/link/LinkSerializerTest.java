@@ -7,15 +7,21 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
+import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
-import io.rankmesh.internal.link.core.Frame.Parcel;
-import io.rankmesh.internal.link.core.Frame.PayloadType;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.LinkAck;
+import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
+import io.rankmesh.internal.link.core.Parcel;
+import io.rankmesh.internal.link.core.Parcel.Announcement;
+import io.rankmesh.internal.link.core.Parcel.Fragment;
+import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.PayloadType;
+import io.rankmesh.internal.link.core.Parcel.Whole;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
@@ -40,6 +46,9 @@ class LinkSerializerTest {
 
   private static final Labels HEADERS = Labels.of("", "caf\u00e9").with("a", "");
 
+  private static final Head AWAITED =
+      new Head(1, Optional.empty(), 1, Optional.empty(), HEADERS, true);
+
   private final LinkSerializer serializer = new LinkSerializer(null);
 
   private static Parcel sample(
@@ -48,7 +57,10 @@ class LinkSerializerTest {
       int type,
       Optional<PayloadType> newType,
       byte[] bytes) {
-    return new Parcel(destination, newDestination, type, newType, bytes, Labels.none());
+    return new Whole(
+        new Head(destination, newDestination, type, newType, Labels.none(), false),
+        bytes,
+        List.of());
   }
 
   private static Stream<LinkMessage> messages() {
@@ -57,8 +69,9 @@ class LinkSerializerTest {
 
   private static Stream<LinkMessage> frames() {
     return Stream.of(
-        new FrameMessage(new Frame(1, 0, 1, Frame.NO_ECHO, Long.MIN_VALUE, 1, List.of()), ACK_TO),
-        new FrameMessage(new Frame(0, 0, 0, 0, 0, 0, List.of()), ""),
+        new FrameMessage(
+            new Frame(1, 0, 1, Frame.NO_ECHO, Long.MIN_VALUE, 1, 1, true, List.of()), ACK_TO),
+        new FrameMessage(new Frame(0, 0, 0, 0, 0, 0, 0, false, List.of()), ""),
         new FrameMessage(
             new Frame(
                 Long.MIN_VALUE,
@@ -67,6 +80,8 @@ class LinkSerializerTest {
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
+                Long.MAX_VALUE,
+                true,
                 List.of()),
             "caf\u00e9"),
         new FrameMessage(
@@ -77,12 +92,16 @@ class LinkSerializerTest {
                 -3,
                 -4,
                 70_000,
+                2,
+                false,
                 List.of(
                     sample(0, Optional.of(TARGET), 0, type(0, ""), new byte[0]),
                     sample(4095, Optional.of(ANY), 255, type(-1, "m"), new byte[] {1, -1}),
                     sample(Integer.MAX_VALUE, Optional.empty(), 3, Optional.empty(), bytes(9)),
                     sample(1, Optional.empty(), 1, type(Integer.MIN_VALUE, "x"), bytes(1)),
-                    new Parcel(1, Optional.empty(), 1, Optional.empty(), bytes(1), HEADERS),
+                    new Whole(AWAITED, bytes(1), List.of(bytes(0), bytes(7))),
+                    new Announcement(AWAITED, 1L << 40, 3),
+                    new Fragment(7, Integer.MAX_VALUE, ByteBuffer.wrap(bytes(50), 10, 20)),
                     sample(2, Optional.of(TARGET), 2, Optional.empty(), bytes(100_000)))),
             ACK_TO));
   }
@@ -90,38 +109,41 @@ class LinkSerializerTest {
   private static Stream<LinkMessage> acks() {
     List<Reject> rejects =
         List.of(
-            new Reject(1, new NoSuchName(MeshName.parse("train"))),
-            new Reject(2, new NoSuchName(MeshName.parse("train[3]"))),
-            new Reject(3, new NoSuchName(TARGET.port().owner())),
-            new Reject(Long.MAX_VALUE, new NoSuchName(TARGET.port())),
-            new Reject(5, new StaleIncarnation(new Incarnation(Long.MAX_VALUE, Long.MIN_VALUE))),
-            new Reject(6, new CannotDeserialize("")),
-            new Reject(7, new CannotDeserialize("expected a caf\u00e9")));
+            new Reject(9, 1, new NoSuchName(MeshName.parse("train"))),
+            new Reject(9, 2, new NoSuchName(MeshName.parse("train[3]"))),
+            new Reject(9, 3, new NoSuchName(TARGET.port().owner())),
+            new Reject(9, Long.MAX_VALUE, new NoSuchName(TARGET.port())),
+            new Reject(9, 5, new StaleIncarnation(new Incarnation(Long.MAX_VALUE, Long.MIN_VALUE))),
+            new Reject(Integer.MAX_VALUE, 4, new TooLarge(1L << 31, 1L << 30)),
+            new Reject(9, 6, new CannotDeserialize("")),
+            new Reject(9, 7, new CannotDeserialize("expected a caf\u00e9")));
     List<Progress> progress =
         List.of(
             new Progress(0, 0, false),
             new Progress(Integer.MAX_VALUE, Long.MAX_VALUE, true),
             new Progress(5, 3, true));
+    long max = Long.MAX_VALUE;
+    long min = Long.MIN_VALUE;
+    List<Long> none = List.of();
     return Stream.of(
-        new AckMessage(new LinkAck(1, 1, 1, 1, 0, false, false, false, List.of(), List.of()), ""),
+        ack(List.of()),
+        new AckMessage(
+            new LinkAck(-1, 0, min, min, -1, 3, LeaseState.EXPIRED, 0, none, rejects, List.of())),
+        new AckMessage(
+            new LinkAck(5, 9, 8, 7, 6, 0, LeaseState.SEALED, 4, none, List.of(), progress)),
         new AckMessage(
             new LinkAck(
-                -1, 0, Long.MIN_VALUE, Long.MIN_VALUE, 0, true, false, false, rejects, List.of()),
-            ACK_TO),
-        new AckMessage(new LinkAck(5, 9, 8, 7, 6, false, true, false, List.of(), progress), ACK_TO),
-        new AckMessage(
-            new LinkAck(
-                Long.MAX_VALUE,
-                Long.MAX_VALUE,
-                Long.MAX_VALUE,
-                Long.MAX_VALUE,
-                Long.MAX_VALUE,
-                true,
-                true,
-                true,
+                max,
+                max,
+                max,
+                max,
+                max,
+                max,
+                LeaseState.ECHO_DUE,
+                max,
+                List.of(1L, max),
                 rejects,
-                progress),
-            ACK_TO));
+                progress)));
   }
 
   @ParameterizedTest
@@ -149,19 +171,9 @@ class LinkSerializerTest {
     assertThat(got.ackTo()).isEqualTo(wanted.ackTo());
     assertThat(got.frame())
         .usingRecursiveComparison()
-        .ignoringFields("parcels")
+        .withEqualsForType(ByteBuffer::equals, ByteBuffer.class)
+        .withEqualsForType(Arrays::equals, byte[].class)
         .isEqualTo(wanted.frame());
-    assertThat(got.frame().parcels()).hasSameSizeAs(wanted.frame().parcels());
-    for (int i = 0; i < wanted.frame().parcels().size(); i++) {
-      Parcel parcel = got.frame().parcels().get(i);
-      Parcel sample = wanted.frame().parcels().get(i);
-      assertThat(parcel.destination()).isEqualTo(sample.destination());
-      assertThat(parcel.newDestination()).isEqualTo(sample.newDestination());
-      assertThat(parcel.type()).isEqualTo(sample.type());
-      assertThat(parcel.newType()).isEqualTo(sample.newType());
-      assertThat(parcel.bytes()).isEqualTo(sample.bytes());
-      assertThat(parcel.headers()).isEqualTo(sample.headers());
-    }
   }
 
   @ParameterizedTest
@@ -204,22 +216,22 @@ class LinkSerializerTest {
     byte[] bytes = serializer.toBinary(frames().findFirst().orElseThrow());
 
     assertThatExceptionOfType(NotSerializableException.class)
-        .isThrownBy(() -> serializer.fromBinary(bytes, "F2"))
-        .withMessage("unsupported link message version: manifest F2");
+        .isThrownBy(() -> serializer.fromBinary(bytes, "F3"))
+        .withMessage("unsupported link message version: manifest F3");
   }
 
   @Test
   @DisplayName("SY-2: an unknown reason of a later version is refused")
   void aReasonOfALaterVersionIsRefused() {
     UndeliverableReason why = new CannotDeserialize("here");
-    byte[] bytes = serializer.toBinary(ack(List.of(new Reject(1, why))));
+    byte[] bytes = serializer.toBinary(ack(List.of(new Reject(9, 1, why))));
     int kind = bytes.length - "here".length() - 1 - 1 - 1; // before its text, its length; progress
     assertThat(bytes[kind]).isEqualTo((byte) 2);
-    bytes[kind] = 3;
+    bytes[kind] = 4;
 
     assertThatExceptionOfType(NotSerializableException.class)
-        .isThrownBy(() -> serializer.fromBinary(bytes, "A1"))
-        .withMessageContaining("unsupported reason kind: 3");
+        .isThrownBy(() -> serializer.fromBinary(bytes, "A2"))
+        .withMessageContaining("unsupported reason kind: 4");
   }
 
   @Test
@@ -228,19 +240,20 @@ class LinkSerializerTest {
   void anAckWithManyLongErrorsFits() throws NotSerializableException {
     UndeliverableReason why = new CannotDeserialize("x".repeat(500));
     List<Reject> many =
-        LongStream.rangeClosed(1, 1000).mapToObj(number -> new Reject(number, why)).toList();
+        LongStream.rangeClosed(1, 1000).mapToObj(number -> new Reject(9, number, why)).toList();
 
     byte[] bytes = serializer.toBinary(ack(many));
 
     assertThat(bytes.length).isLessThan(64 * 1024);
-    AckMessage read = (AckMessage) serializer.fromBinary(bytes, "A1");
+    AckMessage read = (AckMessage) serializer.fromBinary(bytes, "A2");
     assertThat(read.ack().rejects()).hasSize(1000);
-    AckMessage one = ack(List.of(new Reject(1, why)));
-    assertThat(serializer.fromBinary(serializer.toBinary(one), "A1")).isEqualTo(one);
+    AckMessage one = ack(List.of(new Reject(9, 1, why)));
+    assertThat(serializer.fromBinary(serializer.toBinary(one), "A2")).isEqualTo(one);
   }
 
   private static AckMessage ack(List<Reject> rejects) {
-    return new AckMessage(new LinkAck(1, 1, 1, 1, 1, false, false, false, rejects, List.of()), "");
+    return new AckMessage(
+        new LinkAck(1, 1, 1, 1, 1, 0, LeaseState.HELD, 1, List.of(), rejects, List.of()));
   }
 
   private static Optional<PayloadType> type(int serializerId, String manifest) {

@@ -20,14 +20,12 @@ class LinkSettingsTest {
     assertThat(settings.delivery()).isEqualTo(Duration.ofSeconds(30).toNanos());
     assertThat(settings.lease()).isEqualTo(Duration.ofSeconds(5).toNanos());
     assertThat(settings.frameBytes()).isEqualTo(120 * 1024);
-    assertThat(settings.messageBytes()).isEqualTo((256 - 8) * 1024);
   }
 
   @Test
-  void aSmallerLargestFrameOfArteryMakesFramesAndMessagesSmaller() {
+  void aSmallerLargestFrameOfArteryMakesFramesSmaller() {
     LinkSettings settings = with("akka.remote.artery.advanced.maximum-frame-size", "32 KiB");
 
-    assertThat(settings.messageBytes()).isEqualTo(24 * 1024);
     assertThat(settings.frameBytes()).isEqualTo(12 * 1024);
   }
 
@@ -40,11 +38,12 @@ class LinkSettingsTest {
     "mesh.link.advanced.queue, 0",
     "mesh.link.advanced.queue-bytes, 3",
     "mesh.link.advanced.destination-queue, many",
-    "mesh.link.advanced.in-flight, 0",
+    "mesh.link.advanced.window, 0",
+    "mesh.link.advanced.credit, 0",
     "mesh.link.advanced.frame-bytes, 1 KB",
     "mesh.link.advanced.ack-every, 0",
     "mesh.link.advanced.ack-delay, 0s",
-    "mesh.link.advanced.retransmit-after, 0s",
+    "mesh.link.advanced.probe-after, 0s",
   })
   void aBadValueIsRefusedAndItsPathNamed(String path, String value) {
     assertThatIllegalArgumentException()

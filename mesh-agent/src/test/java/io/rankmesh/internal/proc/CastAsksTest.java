@@ -178,20 +178,6 @@ class CastAsksTest {
   }
 
   @Test
-  @DisplayName(
-      "AM-4: a question too large for a link is UNDELIVERABLE for the members on other nodes")
-  void aQuestionThatIsTooLargeIsUndeliverable() {
-    answer(world.procs.get(0));
-    answer(world.procs.get(2));
-
-    world.caster.ask(world.all(), question("x".repeat(300_000)), single());
-
-    SortedMap<Integer, MemberReply> answers = awaitAnswers(4);
-    assertThat(((Failure) answers.get(1)).kind()).isEqualTo(FailureKind.UNDELIVERABLE);
-    assertThat(((Failure) answers.get(3)).cause()).contains("the limit is");
-  }
-
-  @Test
   @DisplayName("AM-4: a question without a reply reference is refused")
   void aQuestionWithoutReplyReferenceIsRefused() {
     assertThatIllegalArgumentException()

@@ -10,7 +10,6 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.testing.Waiting;
@@ -196,15 +195,19 @@ class CastsTest {
   }
 
   @Test
-  @DisplayName("RT-5: a cast larger than a frame is returned for the members on other nodes")
-  void aCastLargerThanAFrameIsReturned() {
-    world.listen(String.class);
+  @DisplayName("RT-8: a cast larger than a frame reaches every member, before the next cast")
+  void aCastLargerThanAFrameArrives() {
+    List<TestProbe<Heard>> heard = world.listen(String.class);
+    String large = "x".repeat(3_000_000);
 
-    world.caster.cast(world.all(), "x".repeat(300_000));
+    world.caster.cast(world.all(), large);
+    world.caster.cast(world.all(), "small");
 
-    assertThat(world.awaitReturned(2))
-        .containsOnlyKeys(1, 3)
-        .allSatisfy((rank, why) -> assertThat(why).isInstanceOf(TooLarge.class));
+    for (TestProbe<Heard> member : heard) {
+      assertThat(member.receiveSeveralMessages(2))
+          .extracting(Heard::message)
+          .containsExactly(large, "small");
+    }
   }
 
   @Test

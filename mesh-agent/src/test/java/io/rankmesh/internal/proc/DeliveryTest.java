@@ -10,14 +10,16 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.core.Frame;
-import io.rankmesh.internal.link.core.Frame.Parcel;
-import io.rankmesh.internal.link.core.Frame.PayloadType;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkSettings;
+import io.rankmesh.internal.link.core.Parcel;
+import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.PayloadType;
+import io.rankmesh.internal.link.core.ReassemblyMemory;
 import io.rankmesh.internal.link.core.Receiver;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
@@ -111,27 +113,32 @@ class DeliveryTest {
   private static Inbox inbox(Duration lease) {
     Inbox[] made = new Inbox[1];
     InboundPort port =
-        (payload, inbox) -> {
-          made[0] = inbox;
-          return Optional.empty();
-        };
+        payload ->
+            inbox -> {
+              made[0] = inbox;
+              return Optional.empty();
+            };
     long now = System.nanoTime();
     long length = lease.toNanos();
     LinkSettings limits =
-        new LinkSettings(Long.MAX_VALUE / 4, length, 10, 1000, 10, 10, 1000, 1000, 10, 1, 1);
-    Receiver receiver = new Receiver(SELF, limits, target -> port, now);
+        new LinkSettings(
+            Long.MAX_VALUE / 4, length, 10, 10, 1000, 1000, 1000, 1000, 1000, 10, 1, 1);
+    Receiver.Node node =
+        new Receiver.Node(SELF, limits, target -> port, new ReassemblyMemory(0), Runnable::run);
+    Receiver receiver = new Receiver(node, () -> {}, now);
     receiver.onFrame(frame(Frame.NO_ECHO, Long.MIN_VALUE, List.of()), now);
-    LinkAck ack = receiver.ack(now);
+    LinkAck ack = receiver.poll(now);
     receiver.onFrame(frame(ack.time(), ack.number(), List.of(hello())), now);
     return made[0];
   }
 
   private static Frame frame(long echo, long heard, List<Parcel> parcels) {
-    return new Frame(SENDER, SELF, 1, echo, heard, 1, parcels);
+    return new Frame(SENDER, SELF, 1, echo, heard, 1, 1, false, parcels);
   }
 
   private static Parcel hello() {
     PayloadType type = new PayloadType(0, "");
-    return new Parcel(0, Optional.of(TARGET), 0, Optional.of(type), new byte[0], Labels.none());
+    Head head = new Head(0, Optional.of(TARGET), 0, Optional.of(type), Labels.none(), false);
+    return new Parcel.Whole(head, new byte[0], List.of());
   }
 }

@@ -10,7 +10,6 @@ import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.wire.PayloadCodec;
@@ -233,28 +232,16 @@ class MessagesByNameTest {
   }
 
   @Test
-  @DisplayName(
-      "RT-5: a message that is too large is returned immediately with its size and the limit")
-  void aMessageThatIsTooLargeIsReturned() {
-    PortId port = far.client().open(String.class, there.probe(String.class).getRef());
-    int limit = 256 * 1024 - 8 * 1024;
-
-    client.send(port, "x".repeat(limit + 1));
-
-    assertThat(back().reason()).isEqualTo(new TooLarge(limit + 1, limit));
-  }
-
-  @Test
-  @DisplayName("RT-5: a message of the maximum size arrives")
-  void aMessageOfTheMaximumSizeArrives() {
+  @DisplayName("RT-8: a message that exceeds a frame arrives, in order with small ones")
+  void aLargeMessageArrives() {
     TestProbe<String> texts = there.probe(String.class);
     PortId port = far.client().open(String.class, texts.getRef());
-    String largest = "x".repeat(256 * 1024 - 8 * 1024);
+    String large = "x".repeat(10_000_000);
 
-    client.send(port, largest);
+    client.send(port, large);
     client.send(port, "small");
 
-    texts.expectMessage(largest);
+    texts.expectMessage(large);
     texts.expectMessage("small");
   }
 
@@ -337,7 +324,7 @@ class MessagesByNameTest {
     send(0, 10, port);
     client.send(far.actor("nobody"), 1);
     back();
-    client.send(port, "x".repeat(300 * 1024));
+    client.send(port, "not a number");
     back();
     expectNumbers(0, 10);
 
@@ -346,8 +333,8 @@ class MessagesByNameTest {
     assertThat(after.posted() - before.posted()).isEqualTo(12);
     assertThat(after.begun() - before.begun()).isEqualTo(10);
     assertThat(grown(before, after, "NoSuchName")).isEqualTo(1);
-    assertThat(grown(before, after, "TooLarge")).isEqualTo(1);
-    assertThat(arrived() - arrivedBefore).isEqualTo(11);
+    assertThat(grown(before, after, "CannotDeserialize")).isEqualTo(1);
+    assertThat(arrived() - arrivedBefore).isEqualTo(12);
   }
 
   private static LinkStats awaitQuiet() {

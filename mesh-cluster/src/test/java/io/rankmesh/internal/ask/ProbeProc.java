@@ -9,7 +9,6 @@ import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
@@ -52,7 +51,7 @@ final class ProbeProc<M> implements LinkedProc, LocalReceiver {
   }
 
   @Override
-  public Optional<UndeliverableReason> take(Payload payload, Inbox from) {
+  public Arrival read(Payload payload) {
     throw new IllegalStateException("it receives only casts");
   }
 

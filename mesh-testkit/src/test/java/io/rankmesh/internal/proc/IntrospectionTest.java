@@ -12,7 +12,6 @@ import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.ProcSnapshot;
-import io.rankmesh.internal.link.Links;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.IntrospectReply.ProcNode;
@@ -227,9 +226,10 @@ class IntrospectionTest {
     assertThat(children.names()).hasSize(20).startsWith("0" + "x".repeat(56) + "...");
     ProcNode node = (ProcNode) query(TestProc.ID);
     assertThat(node.childrenOfActors().orElseThrow()).hasSize(ProcNode.MAX_PARENTS);
-    int limit = Links.get(kit.system()).settings().messageBytes();
-    assertThat(proc.codec.encode(node).bytes().length).isLessThan(limit);
-    assertThat(proc.codec.encode(snapshot()).bytes().length).isLessThan(limit);
+    long limit =
+        kit.system().settings().config().getBytes("akka.remote.artery.advanced.maximum-frame-size");
+    assertThat(proc.codec.encode(node).size()).isLessThan(limit);
+    assertThat(proc.codec.encode(snapshot()).size()).isLessThan(limit);
   }
 
   @Test

@@ -1,12 +1,12 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.internal.link.core.Frame.Target;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
@@ -76,7 +76,10 @@ final class Destinations {
   static final class Destination {
     final Target target;
     final int number;
-    final Queue<Outgoing> waiting = new ArrayDeque<>(2);
+    final Deque<Outgoing> waiting = new ArrayDeque<>(2); // accepted, in the order of their numbers
+    final Quota.Usage credit = new Quota.Usage();
+    final Quota.Usage smallMessages = new Quota.Usage();
+    final Quota.Usage largeMessages = new Quota.Usage();
     private boolean named;
     private boolean retired;
     private long begun;
@@ -92,23 +95,19 @@ final class Destinations {
       return open;
     }
 
-    /**
-     * Counts a posted message. Returns true for the first one, which must carry the destination's
-     * name.
-     */
-    boolean post() {
+    /** Counts a posted message. */
+    void post() {
       open++;
+    }
+
+    /** Returns true on the first call, for the message that must carry the destination's name. */
+    boolean name() {
       boolean first = !named;
       named = true;
       return first;
     }
 
-    /** Adds a message that the other node has accepted. */
-    void accepted(Outgoing message) {
-      waiting.add(message);
-    }
-
-    /** Counts the outcome of a message that was not waiting. */
+    /** Counts the outcome of a message. */
     void closed() {
       open--;
     }
@@ -120,13 +119,19 @@ final class Destinations {
       return added;
     }
 
-    /** Removes and returns the message that has waited longest, or null if none is waiting. */
-    Outgoing nextWaiting() {
-      Outgoing message = waiting.poll();
-      if (message != null) {
-        open--;
+    /** Removes and returns a waiting message, or returns null if it is not waiting. */
+    Outgoing removeWaiting(long messageNumber) {
+      for (Iterator<Outgoing> newest = waiting.descendingIterator(); newest.hasNext(); ) {
+        Outgoing message = newest.next();
+        if (message.number == messageNumber) {
+          newest.remove();
+          return message;
+        }
+        if (message.number < messageNumber) {
+          break;
+        }
       }
-      return message;
+      return null;
     }
 
     /**

@@ -1,19 +1,19 @@
 package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.protocol.routing.Payload;
 import java.util.Optional;
 
-/** Receives messages of a link. */
+/** Receives messages of a link, in two steps: it reads a message, and then delivers it. */
 public interface InboundPort {
   /**
-   * Accepts the next message. Its handler must call {@link Inbox#begin} first.
+   * Deserializes a message. Called on a thread for blocking work if the message is large, and
+   * otherwise on the link's thread. The message may never be delivered.
    *
-   * @return the reason if the port cannot accept the message, for example because the bytes are not
-   *     a message of the port's type
+   * @throws IllegalArgumentException if the bytes are not a message of the port's type; the message
+   *     is then returned with this error
    */
-  Optional<UndeliverableReason> take(Payload payload, Inbox inbox);
+  Arrival read(Payload payload);
 
   /** Returns true if waiting messages will never be handled. */
   default boolean isClosed() {
@@ -22,7 +22,23 @@ public interface InboundPort {
 
   /** Returns a port that does not exist, and therefore returns each message with the reason. */
   static InboundPort missing(UndeliverableReason why) {
-    return (payload, inbox) -> Optional.of(why);
+    return payload -> Arrival.rejected(why);
+  }
+
+  /** A message that has been read. */
+  interface Arrival {
+    /**
+     * Delivers the message. Called on the link's thread, in the order of its lane; must not block.
+     * The handler of the message must call {@link Inbox#begin} first.
+     *
+     * @return the reason if the port cannot accept the message
+     */
+    Optional<UndeliverableReason> deliver(Inbox inbox);
+
+    /** Returns a message that is returned to its sender. */
+    static Arrival rejected(UndeliverableReason why) {
+      return inbox -> Optional.of(why);
+    }
   }
 
   /** Finds the ports of a node. */

@@ -21,10 +21,13 @@ public final class Inbox {
     }
   }
 
+  final Target target;
   final InboundPort port;
   private final int number;
   private final Lease lease;
+  private final Runnable wake;
   private volatile long begun;
+  private volatile long awaited; // the sender waits for the messages up to this count
   private long taken;
   private long reported;
   private long reportedIn = Long.MIN_VALUE;
@@ -32,7 +35,9 @@ public final class Inbox {
   private long takenAtEnd; // later messages are returned, too
   private boolean active;
 
-  Inbox(int number, InboundPort port, Lease lease) {
+  Inbox(int number, Target target, InboundPort port, Lease lease, Runnable wake) {
+    this.target = target;
+    this.wake = wake;
     this.number = number;
     this.port = port;
     this.lease = lease;
@@ -47,13 +52,16 @@ public final class Inbox {
    *     be retransmitted
    */
   public boolean begin(long now) {
-    if (!lease.holds(now)) {
+    if (!isLeased(now)) {
       lease.revoke();
       return false;
     }
     long seen = begun;
     while (seen >= 0) {
       if (BEGUN.compareAndSet(this, seen, seen + 1)) {
+        if (seen < awaited) {
+          wake.run();
+        }
         return true;
       }
       seen = begun;
@@ -77,6 +85,16 @@ public final class Inbox {
   /** Returns true if no further message begins in this epoch. */
   public boolean isSealed() {
     return lease.isOver() || begun < 0;
+  }
+
+  /** Returns true if the lease allows a message to begin now. */
+  boolean isLeased(long now) {
+    return target.isForReplies() || lease.holds(now);
+  }
+
+  /** Records that the sender waits for the message that is delivered next. */
+  void awaitNext() {
+    awaited = taken + 1;
   }
 
   void taken() {
@@ -145,17 +163,24 @@ public final class Inbox {
   /** The destinations of an epoch by number, as the receiver sees them. */
   static final class Inboxes {
     private final Lease lease;
+    private final Runnable wake;
     private final List<Inbox> active = new ArrayList<>();
     private final Inbox[] places = new Inbox[Destinations.TABLE];
     private long confirmed = Long.MIN_VALUE;
 
-    Inboxes(Lease lease) {
+    /**
+     * Creates an empty table.
+     *
+     * @param wake called on any thread when a message has begun that the sender waits for
+     */
+    Inboxes(Lease lease, Runnable wake) {
+      this.wake = wake;
       this.lease = lease;
     }
 
     /** Assigns a number to a port. */
-    void put(int number, InboundPort port) {
-      places[index(number)] = new Inbox(number, port, lease);
+    void put(int number, Target target, InboundPort port) {
+      places[index(number)] = new Inbox(number, target, port, lease, wake);
     }
 
     Inbox of(int number) {
@@ -180,8 +205,14 @@ public final class Inbox {
       return !active.isEmpty();
     }
 
-    boolean hasNewProgress() {
-      return active.stream().anyMatch(Inbox::hasNewProgress);
+    /** Returns whether there is progress that was never reported, or only such that is awaited. */
+    boolean hasNewProgress(boolean onlyAwaited) {
+      for (Inbox inbox : active) {
+        if ((!onlyAwaited || inbox.reported < inbox.awaited) && inbox.hasNewProgress()) {
+          return true;
+        }
+      }
+      return false;
     }
 
     /** Returns all progress that the sender may not have received. */

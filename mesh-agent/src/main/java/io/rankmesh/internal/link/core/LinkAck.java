@@ -10,12 +10,12 @@ import java.util.List;
  * @param number increases with every ack of a receiver; {@value #NOT_ME} if the frame was meant for
  *     another node
  * @param time when the ack was sent, by the receiver's clock
- * @param accepted number of the last message accepted; all earlier messages are accepted, too
- * @param resend whether later messages must be retransmitted, because they were lost or arrived
- *     without a lease
- * @param sealed whether the receiver has sealed the epoch; it accepts no further message, and no
- *     waiting message will begin
- * @param echoRequested whether the sender should send an echo soon
+ * @param accepted number of the last frame accepted; all earlier frames are accepted, too
+ * @param lostIn the {@linkplain Frame#round round} in which the next frame was lost; 0 if the
+ *     receiver has seen no gap
+ * @param lease the state of the receiver's lease
+ * @param credit total size of the messages that may be sent and not have begun, in bytes
+ * @param grants the announced messages whose fragments may be sent
  * @param rejects accepted messages that cannot be delivered, and the reasons
  * @param progress the number of messages begun, by destination
  */
@@ -25,9 +25,10 @@ public record LinkAck(
     long number,
     long time,
     long accepted,
-    boolean resend,
-    boolean sealed,
-    boolean echoRequested,
+    long lostIn,
+    LeaseState lease,
+    long credit,
+    List<Long> grants,
     List<Reject> rejects,
     List<Progress> progress) {
   /** Number of an ack to a frame that was meant for another node, which has exited. */
@@ -39,8 +40,20 @@ public record LinkAck(
    */
   static final long NOTHING = -1;
 
-  /** A message that cannot be delivered. */
-  public record Reject(long number, UndeliverableReason reason) {}
+  /** The state of a receiver's lease. */
+  public enum LeaseState {
+    /** Handling may begin. */
+    HELD,
+    /** Handling may begin, and the sender should send an echo soon. */
+    ECHO_DUE,
+    /** Messages are held until the sender sends an echo. */
+    EXPIRED,
+    /** The epoch has ended. No further frame is accepted, and no waiting message will begin. */
+    SEALED
+  }
+
+  /** A message that cannot be delivered, identified by its destination and its number. */
+  public record Reject(int destination, long number, UndeliverableReason reason) {}
 
   /**
    * The number of messages to a destination that have begun since its number was first used.
@@ -48,4 +61,21 @@ public record LinkAck(
    * @param ended whether the destination is gone, so that no other message to it will begin
    */
   public record Progress(int destination, long begun, boolean ended) {}
+
+  /** Returns the reply to a frame that was meant for a previous node at this address. */
+  public static LinkAck notMe(long self, Frame frame, long now) {
+    return withoutState(self, frame, NOT_ME, now, 0);
+  }
+
+  /** Returns the reply to a frame of an epoch whose receiver has lost its state. */
+  public static LinkAck forgotten(long self, Frame frame, long now) {
+    return withoutState(self, frame, now, now, NOTHING);
+  }
+
+  private static LinkAck withoutState(
+      long self, Frame frame, long number, long now, long accepted) {
+    LeaseState lease = LeaseState.EXPIRED;
+    return new LinkAck(
+        self, frame.epoch(), number, now, accepted, 0, lease, 0, List.of(), List.of(), List.of());
+  }
 }

@@ -6,30 +6,33 @@ import java.time.Duration;
 /**
  * The settings in the section {@code mesh.link}, in messages, bytes and nanoseconds.
  *
- * @param delivery maximum time that a message may be in transit before it is returned
+ * @param delivery time without progress after which the messages of a link are returned
  * @param lease how long after an echoed ack was sent handling may begin
- * @param queued maximum number of messages that are queued or in flight
- * @param bytes maximum total size of the messages whose handling has not begun
+ * @param queued maximum number of messages that the other node has not accepted
  * @param perDestination maximum number of messages to one destination that have not begun
- * @param inFlight maximum number of messages that are sent but not acknowledged
- * @param frameBytes maximum size of a frame, unless a single message is larger
- * @param messageBytes maximum size of a payload
+ * @param queueBytes total size of the messages that have not begun, at which the sender refuses
+ *     more; also the memory of a node for reassembly
+ * @param credit total size of the messages that another node may send before they have begun
+ * @param window maximum size of the frames that are sent but not acknowledged
+ * @param frameBytes maximum size of a frame; larger messages are fragmented
+ * @param largest size of the largest message that this node can receive
  * @param ackEvery number of messages after which an ack is sent immediately
  * @param ackDelay time after which an ack is sent for fewer messages
- * @param resendAfter initial time without an ack after which a frame is retransmitted
+ * @param probeAfter initial time without progress after which the sender probes
  */
 public record LinkSettings(
     long delivery,
     long lease,
     int queued,
-    long bytes,
     int perDestination,
-    int inFlight,
+    long queueBytes,
+    long credit,
+    long window,
     int frameBytes,
-    int messageBytes,
+    long largest,
     int ackEvery,
     long ackDelay,
-    long resendAfter) {
+    long probeAfter) {
   /** Safety factor for clock drift and scheduling delays. */
   private static final double DRIFT = 1.2;
 
@@ -51,36 +54,41 @@ public record LinkSettings(
    *
    * @param in the section {@code mesh.link}
    * @param arteryFrame maximum size of an Artery frame, in bytes
+   * @param heap maximum size of this JVM's heap, in bytes
    * @throws IllegalArgumentException if a value is invalid; the message names its path
    */
-  public static LinkSettings from(Settings in, int arteryFrame) {
-    int messageBytes = arteryFrame - ENVELOPE_BYTES;
+  public static LinkSettings from(Settings in, int arteryFrame, long heap) {
+    long frame = in.bytes("advanced.frame-bytes", 1024, Integer.MAX_VALUE);
     return new LinkSettings(
         in.positiveDuration("delivery-timeout").toNanos(),
         in.positiveDuration("advanced.lease").toNanos(),
         in.integer("advanced.queue", 1, 1_000_000),
-        in.bytes("advanced.queue-bytes", 1024, Long.MAX_VALUE),
         in.integer("advanced.destination-queue", 1, 1_000_000),
-        in.integer("advanced.in-flight", 1, 1_000_000),
-        (int) Math.min(messageBytes / 2, in.bytes("advanced.frame-bytes", 1024, Integer.MAX_VALUE)),
-        messageBytes,
+        Math.min(heap / 4, in.bytes("advanced.queue-bytes", 1024, Long.MAX_VALUE)),
+        Math.min(heap / 8, in.bytes("advanced.credit", 1024, Long.MAX_VALUE)),
+        in.bytes("advanced.window", 1024, Integer.MAX_VALUE),
+        (int) Math.min((arteryFrame - ENVELOPE_BYTES) / 2, frame),
+        heap / 2, // the serialized and the deserialized message exist at the same time
         in.integer("advanced.ack-every", 1, 1_000_000),
         in.positiveDuration("advanced.ack-delay").toNanos(),
-        in.positiveDuration("advanced.retransmit-after").toNanos());
+        in.positiveDuration("advanced.probe-after").toNanos());
   }
 
   private static long fence(long lease) {
     return (long) (lease * DRIFT);
   }
 
-  /** Returns the share of a cast in {@link #maxCastLoad}: 1, and more if its messages are large. */
+  /**
+   * Returns the share of a cast in {@link #maxCastLoad}: 1, and more if its messages are large, up
+   * to a quarter.
+   */
   public int castLoad(long payloadBytes) {
-    return 1 + (int) (payloadBytes * queued / bytes);
+    return 1 + (int) (Math.min(payloadBytes, credit / 8) * queued / credit);
   }
 
   /**
-   * Returns the maximum load of the casts that wait for one actor. This is half of a link's queue,
-   * so that a link can always transfer casts to the other actors.
+   * Returns the maximum load of the casts that wait for one actor. This is half of a link's queue
+   * and credit, so that a link can always transfer casts to the other actors.
    */
   public int maxCastLoad() {
     return Math.max(1, queued / 2);

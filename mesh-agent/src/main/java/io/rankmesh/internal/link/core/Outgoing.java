@@ -1,129 +1,148 @@
 package io.rankmesh.internal.link.core;
 
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.Destinations.Destination;
-import io.rankmesh.internal.link.core.Frame.Parcel;
-import io.rankmesh.internal.link.core.Frame.PayloadType;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.protocol.routing.CurrentHeaders;
-import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import java.util.Map;
-import java.util.Optional;
 
 /** A message on the sender's node, kept until its outcome is known. */
 public final class Outgoing {
-  /** Approximate number of bytes that a frame needs per message besides the payload. */
-  private static final int OVERHEAD = 8;
+  /** Approximate number of bytes that a frame needs per message or array besides its content. */
+  static final int OVERHEAD = 8;
 
-  /** Bytes of a name besides its characters, for its length and the number assigned to it. */
-  private static final int NAME_BYTES = 12;
-
-  private final ActorId sender;
   private final Target target;
   private final Payload payload;
   private final Labels headers = CurrentHeaders.get();
-  private final int hopsLeft;
-  private final Runnable whenBegun;
-  long postedAt;
+  private final Listener listener;
+  private final long size;
+  private volatile Lanes.Lane lane; // until the other node has accepted all of the message
+  private volatile long movedAt = Long.MIN_VALUE;
+
+  // The state in the current epoch, which only the sender's thread uses.
   Destination destination;
-  long number;
-  int type;
-  boolean namesDestination;
-  boolean namesType;
-  boolean sent;
+  long position; // in the order of posting
+  long number; // 0 until the head is sent
+  boolean sent; // whether the other node may have all of the message
   private boolean begunInPart;
 
-  /**
-   * Creates a message with the {@link CurrentHeaders}. A message to a port of the node has several
-   * recipients. It has begun when all of them have begun to handle it. After the other node has
-   * accepted it, it may have partially begun.
-   *
-   * @param postedAt time of posting, by the clock that the link uses
-   * @param whenBegun called on any thread when the message has begun; not called if it is returned
-   */
-  public Outgoing(
-      ActorId sender,
-      Target target,
-      Payload payload,
-      int hopsLeft,
-      long postedAt,
-      Runnable whenBegun) {
-    this.sender = sender;
+  /** Receives the one outcome of a message, on any thread. Must not block or throw. */
+  public interface Listener {
+    /**
+     * The handling of the message has begun. A message to a port of the node has several
+     * recipients, and has begun when all of them have begun to handle it.
+     */
+    default void onBegun() {}
+
+    /** The message was not delivered, or its outcome is unknown. */
+    void onReturned(Outgoing message, UndeliverableReason why);
+
+    /**
+     * Returns true if someone waits for {@link #onBegun}. The other node then reports it without
+     * the usual delay, at the cost of more acks.
+     */
+    default boolean isAwaited() {
+      return false;
+    }
+  }
+
+  /** Creates a message with the {@link CurrentHeaders}. */
+  public Outgoing(Target target, Payload payload, Listener listener) {
     this.target = target;
     this.payload = payload;
-    this.hopsLeft = hopsLeft;
-    this.postedAt = postedAt;
-    this.whenBegun = whenBegun;
-  }
-
-  /** Notifies the poster that handling has begun. */
-  void begun() {
-    whenBegun.run();
-  }
-
-  public ActorId sender() {
-    return sender;
-  }
-
-  /**
-   * Prepares the message for another epoch. A message that has partially begun counts as sent. Only
-   * an accepted message for several recipients can have partially begun.
-   */
-  void again(boolean wasTaken) {
-    begunInPart |= wasTaken && target.isOfNode();
-    sent = begunInPart;
+    this.listener = listener;
+    this.size = payload.size();
   }
 
   public Target target() {
     return target;
   }
 
-  Payload payload() {
+  public Payload payload() {
     return payload;
   }
 
-  /** Returns the envelope that the sender receives if the message is returned. */
-  public MessageEnvelope envelope() {
-    return new MessageEnvelope(sender, target.port(), payload, headers, hopsLeft);
+  public Labels headers() {
+    return headers;
+  }
+
+  /** Returns the message to its sender. */
+  public void returned(UndeliverableReason why) {
+    listener.onReturned(this, why);
   }
 
   /**
-   * Returns the message in the form in which it is sent now. Artery serializes it later, on another
-   * thread.
+   * Returns the {@link System#nanoTime} at which the transfer of this message, or of one ahead of
+   * it in its lane, last made progress. The time stops changing when the message has arrived, and
+   * while it waits for the receiver to handle earlier messages. It is {@link Long#MIN_VALUE} until
+   * the link has queued the message. Thread-safe.
    */
-  Parcel parcel() {
-    return new Parcel(
-        destination.number,
-        namesDestination ? Optional.of(target) : Optional.empty(),
-        type,
-        namesType ? Optional.of(PayloadType.of(payload)) : Optional.empty(),
-        payload.bytes(),
-        headers);
+  public long movedAt() {
+    Lanes.Lane current = lane;
+    return current == null ? movedAt : current.movedAt;
   }
 
-  /** Returns the approximate number of bytes of the payload and the headers. */
-  public int contentSize() {
-    int size = payload.bytes().length;
-    for (Map.Entry<String, String> header : headers.entries().entrySet()) {
-      size += 3 * (header.getKey().length() + header.getValue().length()); // at most, in UTF-8
+  Listener listener() {
+    return listener;
+  }
+
+  Lanes.Lane lane() {
+    return lane;
+  }
+
+  void enter(Lanes.Lane entered) {
+    lane = entered;
+  }
+
+  void leaveLane() {
+    movedAt = movedAt();
+    lane = null;
+  }
+
+  /** Returns true if the other node has accepted all of the message in this epoch. */
+  boolean isAccepted() {
+    return lane == null;
+  }
+
+  /**
+   * Records that the epoch was sealed before the message had begun. A message that has partially
+   * begun still counts as sent. Only an accepted message for several recipients can have partially
+   * begun.
+   */
+  void onSealed() {
+    begunInPart |= isAccepted() && target.incarnation() == Target.OF_NODE;
+    sent = begunInPart;
+  }
+
+  /** Returns the approximate number of bytes that the headers take in a frame. */
+  int headerBytes() {
+    int bytes = 0;
+    if (!headers.isEmpty()) {
+      for (Map.Entry<String, String> header : headers.entries().entrySet()) {
+        int characters = header.getKey().length() + header.getValue().length();
+        bytes += OVERHEAD + 3 * characters; // at most, in UTF-8
+      }
     }
-    return size;
+    return bytes;
   }
 
-  /**
-   * Returns the approximate number of bytes in a frame, including names that the message
-   * introduces.
-   */
-  int wireSize() {
-    int destinationBytes = namesDestination ? target.port().toString().length() + NAME_BYTES : 0;
-    int typeBytes = namesType ? payload.manifest().length() + NAME_BYTES : 0;
-    return contentSize() + OVERHEAD + destinationBytes + typeBytes;
+  /** Returns the approximate number of bytes that the whole message takes in a frame. */
+  long wireSize() {
+    return size + headerBytes() + (long) OVERHEAD * arrays();
   }
 
   /** Returns the number of bytes that count towards the limits of the link. */
-  int size() {
-    return payload.bytes().length;
+  long size() {
+    return size;
+  }
+
+  /** Returns the number of arrays: the bytes of the payload, and each attachment. */
+  int arrays() {
+    return 1 + payload.attachments().size();
+  }
+
+  byte[] array(int index) {
+    return index == 0 ? payload.bytes() : payload.attachments().get(index - 1);
   }
 }

@@ -1,22 +1,13 @@
 package io.rankmesh.internal.link.core;
 
-import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.internal.link.core.Frame.Parcel;
-import io.rankmesh.internal.link.core.Frame.PayloadType;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
-import io.rankmesh.internal.link.core.SendBuffer.TypeNumbers;
-import io.rankmesh.protocol.routing.CurrentHeaders;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import java.util.concurrent.Executor;
 
 /**
- * The receiving side of a link. Accepts each message of an epoch once and in order, and
- * acknowledges progress to the sender.
+ * The receiving side of a link. Accepts each frame of an epoch once and in order, delivers its
+ * messages, and acknowledges progress to the sender.
  *
  * <p>A receiver that is not {@link #isBusy busy} may be discarded two leases after the last frame
  * or ack.
@@ -25,228 +16,219 @@ import java.util.concurrent.TimeUnit;
  * thread-safe.
  */
 public final class Receiver {
-  /** Minimum interval between two reports of missing messages. */
-  private static final long GAP_REPORT_INTERVAL = TimeUnit.MILLISECONDS.toNanos(5);
-
-  /**
-   * Maximum number of rejects that the sender has not confirmed. No further message is accepted
-   * until it does.
-   */
-  private static final int MAX_REJECTS = 1000;
-
-  private final long self;
+  private final Node node;
   private final LinkSettings limits;
-  private final Directory directory;
+  private final Runnable wake;
 
   private long epoch;
   private long accepted;
+  private long lostIn;
   private Lease lease;
   private Inboxes inboxes;
-  private PayloadType[] types;
+  private Rejects rejects;
+  private ReceiveBuffer buffer;
   private boolean sealed;
   private long frameAt;
-  private long received;
+  private long receivedBefore; // in earlier epochs
   private long duplicates;
 
-  private final Deque<Unconfirmed> rejects = new ArrayDeque<>();
   private long ackNumber; // of the last ack
   private long ackNumberBefore; // of the last ack in an earlier epoch
   private long ackedAt;
   private boolean isAckDue;
-  private boolean hasGap;
-  private long gapReportedAt;
-  private int unacked; // messages received since the last ack
+  private int unacked; // parcels received since the last ack
   private long unackedSince;
 
-  /** A reject, and the number of the first ack that reports it. */
-  private record Unconfirmed(LinkAck.Reject reject, long ackNumber) {}
+  /**
+   * What the receivers of a node share.
+   *
+   * @param uid unique id of the node
+   * @param readers deserializes large messages
+   */
+  public record Node(
+      long uid, LinkSettings limits, Directory ports, ReassemblyMemory memory, Executor readers) {}
 
   /**
    * Creates a receiver that has received nothing.
    *
-   * @param self unique id of this node
-   * @param directory finds the ports of this node
+   * @param wake called on any thread when {@link #poll} should be called without delay
    * @param now also the start of the ack numbers, so that they exceed those of an earlier receiver
    */
-  public Receiver(long self, LinkSettings limits, Directory directory, long now) {
-    this.self = self;
-    this.limits = limits;
-    this.directory = directory;
+  public Receiver(Node node, Runnable wake, long now) {
+    this.node = node;
+    this.limits = node.limits();
+    this.wake = wake;
     this.ackNumber = now;
     this.ackedAt = now;
-    this.gapReportedAt = now - GAP_REPORT_INTERVAL;
     this.frameAt = now;
     begin(0);
   }
 
-  /** Returns the reply to a frame that was meant for a previous node at this address. */
-  public static LinkAck notMe(long self, Frame frame, long now) {
-    return new LinkAck(
-        self, frame.epoch(), LinkAck.NOT_ME, now, 0, false, false, false, List.of(), List.of());
-  }
-
-  /** Accepts the messages of a frame that are next in order. {@link #ack} returns the reply. */
+  /**
+   * Accepts a frame if it is next in order. {@link #poll} returns the reply.
+   *
+   * @throws RuntimeException if no valid sender produces such a frame; call {@link #close}
+   */
   public void onFrame(Frame frame, long now) {
-    frameAt = now;
     if (frame.epoch() < epoch) {
       return;
     }
+    frameAt = now;
     if (frame.epoch() > epoch) {
-      inboxes.seal();
+      close();
+      receivedBefore += buffer.messages();
       begin(frame.epoch());
-      isAckDue = true;
-    } else if (frame.parcels().isEmpty()) {
-      isAckDue |= frame.ackNumber() <= ackNumberBefore; // has received no ack of this epoch
     }
-    if (frame.to() == self && frame.echo() != Frame.NO_ECHO) {
+    isAckDue |= frame.ackRequested() || frame.ackNumber() <= ackNumberBefore;
+    if (frame.to() == node.uid() && frame.echo() != Frame.NO_ECHO) {
       lease.renew(frame.echo());
-      while (!rejects.isEmpty() && rejects.peek().ackNumber() <= frame.ackNumber()) {
-        rejects.remove();
-      }
+      rejects.confirmed(frame.ackNumber());
       inboxes.confirmed(frame.ackNumber());
     }
-    seal();
-    boolean isMissing = frame.first() > accepted + 1;
-    if (!sealed && !isMissing && lease.holds(now)) {
-      take(frame, now);
-    } else if (isMissing || sealed || !frame.parcels().isEmpty()) {
-      reportGap(now);
-    }
-  }
-
-  private void reportGap(long now) {
-    if (now - gapReportedAt >= GAP_REPORT_INTERVAL) {
-      gapReportedAt = now;
-      hasGap = true;
+    sealIfRevoked();
+    if (sealed) {
       isAckDue = true;
+    } else if (frame.number() > accepted + 1) {
+      isAckDue |= frame.round() > lostIn;
+      lostIn = Math.max(lostIn, frame.round());
+    } else if (frame.number() <= accepted) {
+      duplicates += frame.parcels().size();
+      isAckDue = true; // the sender has missed an ack
+    } else if (!frame.parcels().isEmpty()) {
+      accept(frame, now);
     }
   }
 
   private void begin(long newEpoch) {
     epoch = newEpoch;
     accepted = 0;
+    lostIn = 0;
     sealed = false;
     lease = new Lease(limits.lease());
-    inboxes = new Inboxes(lease);
-    types = new PayloadType[TypeNumbers.TABLE];
+    inboxes = new Inboxes(lease, wake);
+    rejects = new Rejects();
+    buffer = new ReceiveBuffer(node, inboxes, rejects, wake);
     ackNumberBefore = ackNumber;
-    rejects.clear();
+    isAckDue = newEpoch > 0;
     unacked = 0;
-    hasGap = false;
   }
 
-  private void take(Frame frame, long now) {
-    long number = frame.first();
-    boolean isNew = false;
+  private void accept(Frame frame, long now) {
+    accepted++;
+    lostIn = 0;
     for (Parcel parcel : frame.parcels()) {
-      if (number == accepted + 1) {
-        if (rejects.size() == MAX_REJECTS) {
-          reportGap(now);
-          return;
-        }
-        accepted++;
-        take(parcel);
-        isNew = true;
-      } else {
-        duplicates++;
-      }
-      number++;
+      buffer.add(parcel, now);
     }
-    if (!frame.parcels().isEmpty()) {
-      unackedSince = unacked == 0 ? now : unackedSince;
-      unacked += frame.parcels().size();
-      // If no message is new, the sender has missed an ack.
-      isAckDue |= !isNew || unacked >= limits.ackEvery();
-    }
-  }
-
-  private void take(Parcel parcel) {
-    received++;
-    parcel.newType().ifPresent(type -> types[parcel.type()] = type);
-    Optional<Target> named = parcel.newDestination();
-    if (named.isPresent()) {
-      inboxes.put(parcel.destination(), directory.find(named.get()));
-    }
-    Inbox inbox = inboxes.of(parcel.destination());
-    Optional<UndeliverableReason> why =
-        CurrentHeaders.with(
-            parcel.headers(),
-            () -> inbox.port.take(types[parcel.type()].payload(parcel.bytes()), inbox));
-    if (why.isPresent()) {
-      rejects.add(new Unconfirmed(new LinkAck.Reject(accepted, why.get()), nextAckNumber()));
-      isAckDue = true;
-    } else {
-      inboxes.taken(inbox);
-    }
-  }
-
-  /** Returns the ack to send now, or null if none is due. */
-  public LinkAck ack(long now) {
-    seal();
-    long keepAlive = limits.lease() / 5;
-    boolean isDue =
-        isAckDue
-            || unacked > 0 && now - unackedSince >= limits.ackDelay()
-            || now - ackedAt >= limits.ackDelay() && inboxes.hasNewProgress()
-            || now - ackedAt >= keepAlive && (inboxes.isBusy() || !rejects.isEmpty());
-    if (!isDue) {
-      return null;
-    }
-    ackNumber = nextAckNumber();
-    LinkAck ack =
-        new LinkAck(
-            self,
-            epoch,
-            ackNumber,
-            now,
-            accepted,
-            hasGap,
-            sealed,
-            lease.left(now) < limits.lease() - 2 * keepAlive, // the last echo is old
-            rejects.stream().map(Unconfirmed::reject).toList(),
-            inboxes.report(ackNumber));
-    isAckDue = false;
-    hasGap = false;
-    unacked = 0;
-    ackedAt = now;
-    return ack;
-  }
-
-  private long nextAckNumber() {
-    return ackNumber + 1 == LinkAck.NOT_ME ? LinkAck.NOT_ME + 1 : ackNumber + 1;
-  }
-
-  /** Returns true while {@link #ack} must be called every few milliseconds. */
-  public boolean isBusy() {
-    return isAckDue || unacked > 0 || !rejects.isEmpty() || inboxes.isBusy();
-  }
-
-  /** Stops this receiver after a failure. Accepted messages will no longer be handled. */
-  public void close() {
-    inboxes.seal();
-  }
-
-  /** Returns the reply to a frame of an epoch whose receiver has failed and lost its state. */
-  public static LinkAck forgotten(long self, Frame frame, long now) {
-    return new LinkAck(
-        self, frame.epoch(), now, now, LinkAck.NOTHING, false, false, false, List.of(), List.of());
+    unackedSince = unacked == 0 ? now : unackedSince;
+    unacked += frame.parcels().size();
+    isAckDue |= unacked >= limits.ackEvery() || !buffer.isEmpty() && !lease.holds(now);
   }
 
   /**
-   * Lifts the lease after the sender's process has exited. Accepted messages may then begin at any
-   * time.
+   * Delivers the held messages that have become ready. Returns the ack to send now, or null if none
+   * is due. Must be called after each frame, and every few milliseconds while {@link #isBusy}.
+   */
+  public LinkAck poll(long now) {
+    if (!buffer.isEmpty() && now - frameAt >= limits.delivery()) {
+      lease.revoke(); // frees the memory that a silent sender holds
+    }
+    sealIfRevoked();
+    if (!buffer.isEmpty()) {
+      buffer.deliver(now);
+    }
+    return isAckDue(now) ? ack(now) : null;
+  }
+
+  private boolean isAckDue(long now) {
+    return isAckDue
+        || rejects.hasNew()
+        || buffer.hasNewGrant()
+        || unacked > 0 && now - unackedSince >= limits.ackDelay()
+        || inboxes.hasNewProgress(now - ackedAt < limits.ackDelay())
+        || now - ackedAt >= keepAlive() && isBusy();
+  }
+
+  private long keepAlive() {
+    return limits.lease() / 5;
+  }
+
+  private LinkAck ack(long now) {
+    ackNumber = ackNumber + 1 == LinkAck.NOT_ME ? LinkAck.NOT_ME + 1 : ackNumber + 1;
+    isAckDue = false;
+    unacked = 0;
+    ackedAt = now;
+    return new LinkAck(
+        node.uid(),
+        epoch,
+        ackNumber,
+        now,
+        accepted,
+        lostIn,
+        leaseState(now),
+        limits.credit(),
+        buffer.grants(),
+        rejects.report(ackNumber),
+        inboxes.report(ackNumber));
+  }
+
+  private LeaseState leaseState(long now) {
+    if (sealed) {
+      return LeaseState.SEALED;
+    }
+    if (!lease.holds(now)) {
+      return LeaseState.EXPIRED;
+    }
+    boolean isEchoOld = lease.left(now) < limits.lease() - 2 * keepAlive();
+    return isEchoOld || rejects.isFull() ? LeaseState.ECHO_DUE : LeaseState.HELD;
+  }
+
+  /** Makes the next {@link #poll} return an ack, if anything is unreported. */
+  public void flush() {
+    isAckDue |= unacked > 0 || inboxes.hasNewProgress(false);
+  }
+
+  /** Returns true while {@link #poll} must be called every few milliseconds. */
+  public boolean isBusy() {
+    return isAckDue || unacked > 0 || !rejects.isEmpty() || inboxes.isBusy() || !buffer.isEmpty();
+  }
+
+  /** Stops this receiver. Accepted messages will no longer be handled. */
+  public void close() {
+    sealed = true;
+    inboxes.seal();
+    buffer.clear();
+  }
+
+  /**
+   * Lifts the lease after the sender's process has exited. Messages in mailboxes may then begin at
+   * any time. So may those that are held, unless the lease had expired: they may have been
+   * returned.
    */
   public void free(long now) {
+    if (lease.holds(now)) {
+      buffer.dropPartial();
+    } else {
+      buffer.dropLeased();
+    }
     lease.free(now);
   }
 
-  /** Returns true if no frame has arrived for the given time and no accepted message is waiting. */
-  public boolean isIdle(long now, long length) {
-    return !isBusy() && now - frameAt >= length;
+  /** Returns true if a message is accepted but not yet delivered to its port. */
+  public boolean holdsMessages() {
+    return !buffer.isEmpty();
+  }
+
+  /** Returns the time since the last frame arrived. */
+  public long silence(long now) {
+    return now - frameAt;
+  }
+
+  public long epoch() {
+    return epoch;
   }
 
   public long received() {
-    return received;
+    return receivedBefore + buffer.messages();
   }
 
   public long duplicates() {
@@ -257,10 +239,10 @@ public final class Receiver {
    * Seals the epoch if an actor tried to handle a message after the lease had expired (see the
    * package documentation).
    */
-  private void seal() {
+  private void sealIfRevoked() {
     if (lease.isOver() && !sealed) {
-      sealed = true;
-      inboxes.seal();
+      close();
+      isAckDue = true;
     }
   }
 }

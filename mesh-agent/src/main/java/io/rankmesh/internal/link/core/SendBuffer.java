@@ -5,53 +5,52 @@ import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.internal.link.core.Destinations.Destination;
-import io.rankmesh.internal.link.core.Frame.Parcel;
-import io.rankmesh.internal.link.core.Frame.PayloadType;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** All messages of an epoch whose handling has not begun, as far as the sender knows. */
+/**
+ * All messages of an epoch whose handling has not begun, as far as the sender knows. A message is
+ * first queued in the {@link Lanes}, then in flight in the {@link Window}, and then waits at its
+ * {@link Destination}.
+ */
 final class SendBuffer {
   private final LinkSettings limits;
+  private final Outcomes outcomes;
   private final Destinations destinations = new Destinations();
-  private final TypeNumbers types = new TypeNumbers();
-  private final Deque<Outgoing> queued = new ArrayDeque<>();
-  private final Deque<Outgoing> inFlight = new ArrayDeque<>(); // sent, but not accepted yet
-  private long accepted;
-  private int waiting;
-  private long bytes;
+  private final Quota credit;
+  private final Lanes lanes;
+  private final Window window;
 
-  SendBuffer(LinkSettings limits) {
+  // Separate quotas, so that small messages can queue behind a message of any size.
+  private final Quota smallMessages;
+  private final Quota largeMessages;
+
+  private long posted;
+  private int unaccepted;
+  private int waiting;
+
+  SendBuffer(LinkSettings limits, Outcomes outcomes) {
     this.limits = limits;
+    this.outcomes = outcomes;
+    this.credit = new Quota(limits.credit(), destination -> destination.credit);
+    this.smallMessages = new Quota(limits.queueBytes(), destination -> destination.smallMessages);
+    this.largeMessages = new Quota(limits.queueBytes(), destination -> destination.largeMessages);
+    this.lanes = new Lanes(limits.frameBytes(), credit);
+    this.window = new Window(limits);
+  }
+
+  Window window() {
+    return window;
   }
 
   int queued() {
-    return queued.size();
+    return lanes.queued();
   }
 
   int inFlight() {
-    return inFlight.size();
-  }
-
-  /** Returns the number of the last message that the other node has accepted. */
-  long accepted() {
-    return accepted;
-  }
-
-  /** Returns the number of the message to send next. */
-  long next() {
-    return accepted + inFlight.size() + 1;
-  }
-
-  /** Returns the first message that the other node has not accepted, or null if none is left. */
-  Outgoing oldest() {
-    return inFlight.isEmpty() ? queued.peek() : inFlight.peek();
+    return unaccepted - lanes.queued();
   }
 
   /** Returns the number of messages that the other node has accepted but not begun to handle. */
@@ -60,137 +59,133 @@ final class SendBuffer {
   }
 
   boolean isEmpty() {
-    return waiting == 0 && oldest() == null;
+    return waiting == 0 && unaccepted == 0;
   }
 
   /** Adds a message, or returns the limit that it would exceed. */
-  Optional<Overflow> add(Outgoing message) {
-    if (queued.size() + inFlight.size() >= limits.queued()) {
-      return overflow(
-          limits.queued() + " messages are queued, the limit of mesh.link.advanced.queue");
+  Optional<Overflow> add(Outgoing message, long now) {
+    message.destination = destinations.find(message.target());
+    Optional<Overflow> full = Optional.ofNullable(exceededLimit(message)).map(Overflow::new);
+    if (full.isEmpty()) {
+      put(message, now);
     }
-    if (bytes + message.size() > limits.bytes()) {
-      return overflow(
-          limits.bytes() + " bytes are queued, the limit of mesh.link.advanced.queue-bytes");
+    return full;
+  }
+
+  /** Describes the limit that the message would exceed, or returns null if it fits. */
+  private String exceededLimit(Outgoing message) {
+    Destination destination = message.destination;
+    if (unaccepted >= limits.queued()) {
+      return limits.queued() + " messages are queued, the limit of mesh.link.advanced.queue";
     }
-    Destination destination = destinations.find(message.target());
     if (destination == null) {
-      return overflow(
-          "messages to "
-              + Destinations.TABLE
-              + " destinations on the node are queued, which is the limit");
+      return "messages to %s destinations on the node are queued, which is the limit"
+          .formatted(Destinations.TABLE);
+    }
+    if (message.headerBytes() > limits.frameBytes()) {
+      return "its headers exceed %s bytes, the limit of mesh.link.advanced.frame-bytes"
+          .formatted(limits.frameBytes());
+    }
+    if (!queueOf(message).admits(message)) {
+      return limits.queueBytes()
+          + " bytes are queued, the limit of mesh.link.advanced.queue-bytes or a quarter of the heap";
     }
     if (message.target().isOfNode() && destination.waiting.size() >= limits.queued()) {
-      return overflow(
-          limits.queued()
-              + " casts are queued for members of the mesh, the limit of mesh.link.advanced.queue");
+      return limits.queued()
+          + " casts are queued for members of the mesh, the limit of mesh.link.advanced.queue";
     }
     if (!message.target().isOfNode() && destination.open() >= limits.perDestination()) {
-      return overflow(
-          limits.perDestination()
-              + " messages to the actor are queued, the limit of mesh.link.advanced.destination-queue");
+      return limits.perDestination()
+          + " messages to the actor are queued, the limit of mesh.link.advanced.destination-queue";
     }
-    put(message, destination);
-    return Optional.empty();
+    return null;
   }
 
   /** Adds a message of an earlier epoch. The limits were already checked when it was posted. */
-  void requeue(Outgoing message) {
-    put(message, destinations.find(message.target()));
+  void requeue(Outgoing message, long now) {
+    message.destination = destinations.find(message.target());
+    put(message, now);
   }
 
-  private void put(Outgoing message, Destination destination) {
-    message.destination = destination;
-    message.namesDestination = destination.post();
-    types.number(message);
-    bytes += message.size();
-    message.number = next() + queued.size();
-    queued.add(message);
+  private void put(Outgoing message, long now) {
+    message.position = posted++;
+    message.number = 0;
+    message.destination.post();
+    queueOf(message).charge(message);
+    lanes.add(message, now);
+    unaccepted++;
   }
 
-  /**
-   * Returns the messages of the next frame. The list is empty while too many messages are in
-   * flight.
-   */
-  List<Parcel> send(Outcomes counts) {
-    List<Parcel> batch = new ArrayList<>();
-    int size = 0;
-    for (Outgoing message = queued.peek();
-        message != null
-            && inFlight.size() < limits.inFlight()
-            && (batch.isEmpty() || size + message.wireSize() <= limits.frameBytes());
-        message = queued.peek()) {
-      batch.add(message.parcel());
-      size += message.wireSize();
-      counts.bytes += message.size();
-      counts.resent += message.sent ? 1 : 0;
-      message.sent = true;
-      inFlight.add(queued.remove());
+  private Quota queueOf(Outgoing message) {
+    return lanes.isLarge(message) ? largeMessages : smallMessages;
+  }
+
+  /** Returns the content of the next frame, or null if nothing may be sent now. */
+  Batch send(long now) {
+    Batch batch = window.send(lanes, now);
+    if (batch != null) {
+      outcomes.frames++;
+      outcomes.bytes += batch.payloadBytes;
+      outcomes.resent += batch.isRetransmitted ? batch.parcels.size() : 0;
     }
     return batch;
   }
 
-  /** Schedules all messages in flight for retransmission. */
-  void goBack() {
-    while (!inFlight.isEmpty()) {
-      queued.addFirst(inFlight.removeLast());
-    }
+  /** Applies an ack of this epoch. Returns true if a message has moved on or got its outcome. */
+  boolean settle(LinkAck ack, long now) {
+    boolean accepts = ack.accepted() > window.accepted();
+    credit.setLimit(ack.credit());
+    window.onAck(ack, batch -> onAccepted(batch, now), now);
+    boolean awaitedGrant = lanes.onGrants(ack.grants(), now);
+    int before = waiting;
+    ack.rejects().forEach(this::onReject); // first, because progress counts only the others
+    ack.progress().forEach(this::onProgress);
+    return accepts || awaitedGrant || waiting < before;
   }
 
-  /** Applies an ack of this epoch. */
-  void settle(LinkAck ack, Outcomes outcomes) {
-    Map<Long, UndeliverableReason> rejects = new HashMap<>();
-    ack.rejects().forEach(reject -> rejects.put(reject.number(), reject.reason()));
-    while (accepted < ack.accepted()) {
-      accepted++;
-      Outgoing message = (inFlight.isEmpty() ? queued : inFlight).remove();
-      UndeliverableReason why = rejects.isEmpty() ? null : rejects.get(accepted);
-      if (why == null) {
-        message.destination.accepted(message);
-        waiting++;
-      } else {
-        message.destination.closed();
-        bytes -= message.size();
-        if (why instanceof NoSuchName || why instanceof StaleIncarnation) {
-          message.destination.retire();
-        }
-        outcomes.returnToSender(message, why);
-      }
-    }
-    ack.progress().forEach(progress -> settleBegun(progress, outcomes));
+  private void onAccepted(Batch batch, long now) {
+    lanes.onAccepted(batch, now);
+    batch.completed.forEach(message -> message.destination.waiting.add(message));
+    unaccepted -= batch.completed.size();
+    waiting += batch.completed.size();
   }
 
-  private void settleBegun(LinkAck.Progress progress, Outcomes outcomes) {
+  private void onReject(LinkAck.Reject reject) {
+    Destination destination = destinations.of(reject.destination());
+    Outgoing message = destination == null ? null : destination.removeWaiting(reject.number());
+    if (message == null) {
+      return; // an earlier ack has reported it
+    }
+    UndeliverableReason why = reject.reason();
+    if (why instanceof NoSuchName || why instanceof StaleIncarnation) {
+      destination.retire();
+    }
+    outcomes.returnToSender(release(message), why);
+  }
+
+  private void onProgress(LinkAck.Progress progress) {
     Destination destination = destinations.of(progress.destination());
     if (destination == null) {
       return;
     }
     for (long left = destination.begun(progress.begun()); left > 0; left--) {
-      Outgoing message = take(destination);
-      if (message != null) {
-        message.begun();
-      }
-      outcomes.begun++;
+      outcomes.begun(release(destination.waiting.remove()));
     }
     if (progress.ended()) {
       destination.retire();
       NoSuchName why = new NoSuchName(destination.target.port().owner());
-      for (Outgoing m = take(destination); m != null; m = take(destination)) {
-        outcomes.returnToSender(m, why);
+      while (!destination.waiting.isEmpty()) {
+        outcomes.returnToSender(release(destination.waiting.remove()), why);
       }
     }
   }
 
-  /**
-   * Removes and returns the message that has waited longest at a destination, or null if none is
-   * waiting.
-   */
-  private Outgoing take(Destination destination) {
-    Outgoing message = destination.nextWaiting();
-    if (message != null) {
-      waiting--;
-      bytes -= message.size();
-    }
+  /** Frees what a message has held while it was waiting. */
+  private Outgoing release(Outgoing message) {
+    waiting--;
+    message.destination.closed();
+    credit.release(message);
+    queueOf(message).release(message);
     return message;
   }
 
@@ -198,42 +193,9 @@ final class SendBuffer {
   List<Outgoing> all() {
     List<Outgoing> all = new ArrayList<>();
     destinations.forEach(destination -> all.addAll(destination.waiting));
-    all.sort(Comparator.comparingLong(message -> message.number));
-    all.addAll(inFlight);
-    all.addAll(queued);
+    window.messages().forEach(all::add);
+    lanes.messages().forEach(all::add);
+    all.sort(Comparator.comparingLong(message -> message.position));
     return all;
-  }
-
-  private static Optional<Overflow> overflow(String what) {
-    return Optional.of(new Overflow(what));
-  }
-
-  /**
-   * Assigns numbers to payload types. There are usually few types; otherwise numbers are reused
-   * round-robin.
-   */
-  static final class TypeNumbers {
-    static final int TABLE = 256;
-
-    private final Map<PayloadType, Integer> numbers = new HashMap<>();
-    private final PayloadType[] types = new PayloadType[TABLE];
-    private int next;
-
-    /** Sets the type number of a message. */
-    void number(Outgoing message) {
-      PayloadType type = PayloadType.of(message.payload());
-      Integer known = numbers.get(type);
-      message.namesType = known == null;
-      message.type = known == null ? add(type) : known;
-    }
-
-    private int add(PayloadType type) {
-      int number = next;
-      next = (next + 1) % TABLE;
-      numbers.remove(types[number]);
-      types[number] = type;
-      numbers.put(type, number);
-      return number;
-    }
   }
 }

@@ -6,15 +6,14 @@ import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.LinkStats.State;
-import io.rankmesh.internal.link.core.Frame.Parcel;
 import io.rankmesh.internal.link.core.Lease.LeaseEcho;
+import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * The sending side of a link. Each posted message has exactly one outcome: the receiver begins to
@@ -23,87 +22,96 @@ import java.util.function.BiConsumer;
  * <p>Times are in nanoseconds of any monotonic clock. Not thread-safe.
  */
 public final class Sender {
-  private static final long PROBE_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+  /** How long after the last message a link that is down keeps probing. */
   private static final long PROBED_FOR = TimeUnit.MINUTES.toNanos(10);
 
   private final String address;
   private final long self;
   private final LinkSettings limits;
-  private final Outcomes outcomes;
+  private final Outcomes outcomes = new Outcomes();
   private final LeaseEcho echo;
-  private final RetransmitTimer retransmit;
+  private final ProbeTimer probes;
   private final Set<Long> formerPeers = new HashSet<>(); // processes at the address that are gone
   private long peer; // unique id of the other node; 0 while it is unknown
   private boolean isLeaving; // has left the cluster: gone as soon as its lease has expired
 
-  private long epoch = 1;
+  private long epoch;
   private State state = State.IDLE;
   private UndeliverableReason down;
   private SendBuffer buffer;
+  private boolean isAcknowledged; // in this epoch
   private boolean isEchoDue;
   private long lastAckAt;
-  private long lastPosted;
-  private long probeAt;
+  private long movedAt; // when a message last moved on or got its outcome
+  private long healthyAt; // the same, or when the link last waited only for the receiving actors
+  private long probedUntil;
 
   /**
    * Creates a link on which nothing has been sent.
    *
    * @param address address of the other node
    * @param self unique id of this node
-   * @param returned receives each returned message and the reason
+   * @param firstEpoch positive, and greater than the epochs of earlier senders to that node
    */
-  public Sender(
-      String address,
-      long self,
-      LinkSettings limits,
-      BiConsumer<Outgoing, UndeliverableReason> returned) {
+  public Sender(String address, long self, LinkSettings limits, long firstEpoch, long now) {
     this.address = address;
     this.self = self;
     this.limits = limits;
-    this.outcomes = new Outcomes(returned);
     this.echo = new LeaseEcho(limits.fence());
-    this.retransmit = new RetransmitTimer(limits.resendAfter());
-    this.buffer = new SendBuffer(limits);
-    retransmit.begin();
+    this.probes = new ProbeTimer(limits.probeAfter());
+    this.epoch = firstEpoch;
+    this.buffer = new SendBuffer(limits, outcomes);
+    this.probedUntil = now;
   }
 
-  /** Queues a message, or returns it if the link is down or full. {@link #frame} sends it. */
+  /**
+   * Queues a message, or returns it if the link is down or full. {@link #frame} sends it. A reply
+   * is queued even if the link is down, because its request shows that the other node is back.
+   */
   public void post(Outgoing message, long now) {
     outcomes.posted++;
-    lastPosted = now;
-    if (down != null) {
-      outcomes.returnToSender(message, down);
-      return;
+    if (!message.target().isForReplies()) {
+      probedUntil = now + PROBED_FOR;
+      if (down != null) {
+        outcomes.returnToSender(message, down);
+        return;
+      }
     }
     if (buffer.isEmpty()) {
-      if (buffer.accepted() > 0 && now - lastAckAt >= limits.lease()) {
-        reopen(); // the other node may have discarded the state of an idle link
+      if (buffer.window().accepted() > 0 && now - lastAckAt >= limits.lease()) {
+        reopen(now); // the other node may have discarded the state of an idle link
       }
-      lastAckAt = now;
+      onMoved(now);
     }
     if (state == State.IDLE) {
       state = State.OPENING;
     }
-    Optional<? extends UndeliverableReason> full = buffer.add(message);
-    full.ifPresent(why -> outcomes.returnToSender(message, why));
+    buffer.add(message, now).ifPresent(why -> outcomes.returnToSender(message, why));
   }
 
   /** Returns the next frame to send, or null if nothing is due or an ack is awaited. */
   public Frame frame(long now) {
-    List<Parcel> messages =
-        down == null && retransmit.maySend() ? buffer.send(outcomes) : List.of();
-    boolean probes = down != null && now - probeAt >= 0 && now - lastPosted < PROBED_FOR;
-    if (messages.isEmpty() && !isEchoDue && !probes) {
-      return null;
+    Window window = buffer.window();
+    long number = window.next();
+    boolean wasIdle = window.isEmpty();
+    // Until the other node has responded, only one frame risks an unknown outcome.
+    Batch batch = isAcknowledged || wasIdle ? buffer.send(now) : null;
+    if (batch != null) {
+      if (wasIdle) {
+        movedAt = now;
+        probes.restart(now);
+      }
+      return frame(number, batch.ackRequested, batch.parcels);
     }
-    probeAt = probes ? now + PROBE_INTERVAL : probeAt;
+    boolean isProbe = awaitsAck(now) && probes.isDue(now);
+    return isProbe || isEchoDue ? frame(number, isProbe, List.of()) : null;
+  }
+
+  private Frame frame(long number, boolean ackRequested, List<Parcel> parcels) {
     isEchoDue = false;
-    if (!messages.isEmpty()) {
-      retransmit.sent(now);
-      outcomes.frames++;
-    }
-    long first = buffer.next() - messages.size();
-    return new Frame(self, peer, epoch, echo.next(), echo.number(), first, messages);
+    long round = buffer.window().round();
+    return new Frame(
+        self, peer, epoch, echo.next(), echo.number(), number, round, ackRequested, parcels);
   }
 
   /** Processes an ack from the other node. */
@@ -126,33 +134,42 @@ public final class Sender {
   private void onValidAck(LinkAck ack, long now) {
     down = null;
     state = State.OPEN;
+    isAcknowledged = true;
     lastAckAt = now;
-    isEchoDue |= ack.echoRequested();
-    if (ack.accepted() < buffer.accepted()) {
+    if (ack.accepted() < buffer.window().accepted()) {
       closeForNow(new NodeUnreachable(address), now); // it has lost the state of this link
       return;
     }
-    boolean progress = ack.accepted() > buffer.accepted();
-    buffer.settle(ack, outcomes);
-    if (ack.sealed()) {
-      retransmitAll(now);
-    } else if (retransmit.onAck(ack, progress, buffer.inFlight() > 0, now)) {
-      buffer.goBack();
+    boolean isLeased = ack.lease() == LeaseState.HELD || ack.lease() == LeaseState.ECHO_DUE;
+    boolean accepts = ack.accepted() > buffer.window().accepted();
+    isEchoDue |= ack.lease() != LeaseState.HELD;
+    boolean hasMoved = buffer.settle(ack, now);
+    boolean isHealthy = accepts || isLeased && buffer.window().isEmpty();
+    if (isHealthy && hasMoved) {
+      onMoved(now);
+    } else if (isHealthy) {
+      healthyAt = now;
+      probes.postpone(now);
     }
+    if (ack.lease() == LeaseState.SEALED) {
+      retransmitAll(now);
+    }
+  }
+
+  private void onMoved(long now) {
+    movedAt = now;
+    healthyAt = now;
+    probes.restart(now);
   }
 
   /** Processes timeouts. Must be called every few milliseconds while {@link #isBusy}. */
   public void tick(long now) {
-    Outgoing oldest = buffer.oldest();
-    long age = oldest == null ? 0 : now - oldest.postedAt;
-    long silence = buffer.isEmpty() ? 0 : now - lastAckAt;
-    echo.hold(isLeaving || age >= limits.delivery() - limits.fence());
+    long stalled = buffer.isEmpty() ? 0 : now - healthyAt;
+    echo.hold(isLeaving || stalled >= limits.delivery() - limits.fence());
     if (isLeaving && echo.isSafe(now)) {
       closeForGood(now);
-    } else if (Math.max(age, silence) >= limits.delivery() && echo.isSafe(now)) {
+    } else if (stalled >= limits.delivery() && echo.isSafe(now)) {
       closeForNow(new TimedOut(Duration.ofNanos(limits.delivery())), now);
-    } else if (retransmit.isDue(now)) {
-      buffer.goBack();
     }
   }
 
@@ -188,17 +205,27 @@ public final class Sender {
     }
   }
 
-  /** Returns true while {@link #tick} must be called. */
-  public boolean isBusy(long now) {
-    return isLeaving || !buffer.isEmpty() || down != null && now - lastPosted < PROBED_FOR;
+  /** Returns all messages to their senders, because this node is terminating. */
+  public void terminate(UndeliverableReason why, long now) {
+    close(State.CLOSED, why, why, message -> false, now);
   }
 
-  /**
-   * Returns true if the other node's receiver may have to be located again, because the link is not
-   * open or the node has been silent.
-   */
-  public boolean isLooking() {
-    return state != State.OPEN || retransmit.isProbing();
+  /** Returns true while {@link #tick} must be called. */
+  public boolean isBusy(long now) {
+    return isLeaving || awaitsAck(now);
+  }
+
+  private boolean awaitsAck(long now) {
+    return !buffer.isEmpty() || down != null && now - probedUntil < 0;
+  }
+
+  /** Returns true if no message is left, or none has made progress for a fifth of the lease. */
+  public boolean isDrained(long now) {
+    return buffer.isEmpty() || now - movedAt >= limits.lease() / 5;
+  }
+
+  public long epoch() {
+    return epoch;
   }
 
   /** Counts messages that were returned before they reached this sender. */
@@ -233,14 +260,16 @@ public final class Sender {
 
   /**
    * Closes the link because the other node's process has exited. Its messages are returned to their
-   * senders, and new ones are refused.
+   * senders, and new ones are refused. Replies that it has not accepted are kept, because they may
+   * be meant for its successor.
    */
   private void closeForGood(long now) {
     formerPeers.add(peer);
     peer = 0;
     isLeaving = false;
     echo.reset();
-    close(State.CLOSED, new NodeRemoved(address), new NodeRemoved(address), now);
+    NodeRemoved why = new NodeRemoved(address);
+    close(State.CLOSED, why, why, m -> m.target().isForReplies() && !m.isAccepted(), now);
   }
 
   /**
@@ -248,16 +277,31 @@ public final class Sender {
    * new ones are refused.
    */
   private void closeForNow(UndeliverableReason why, long now) {
-    close(State.DOWN, new NodeUnreachable(address), why, now);
+    if (state == State.CLOSED) {
+      close(State.CLOSED, down, down, message -> false, now);
+    } else {
+      close(State.DOWN, new NodeUnreachable(address), why, message -> false, now);
+    }
   }
 
-  private void close(State next, UndeliverableReason fromNowOn, UndeliverableReason why, long now) {
+  private void close(
+      State next,
+      UndeliverableReason fromNowOn,
+      UndeliverableReason why,
+      Predicate<Outgoing> isKept,
+      long now) {
     List<Outgoing> all = buffer.all();
     state = next;
     down = fromNowOn;
-    probeAt = now;
-    reopen();
-    outcomes.returnAll(all, why);
+    reopen(now);
+    onMoved(now);
+    for (Outgoing message : all) {
+      if (isKept.test(message)) {
+        buffer.requeue(message, now);
+      } else {
+        outcomes.returnUnfinished(message, why);
+      }
+    }
   }
 
   /**
@@ -266,24 +310,18 @@ public final class Sender {
    * recipients, which may have partially begun.
    */
   private void retransmitAll(long now) {
-    Outgoing oldest = buffer.oldest();
-    long due = oldest == null ? now : oldest.postedAt;
-    int accepted = buffer.waiting();
     List<Outgoing> all = buffer.all();
-    reopen();
+    reopen(now);
     for (Outgoing message : all) {
-      boolean wasTaken = accepted-- > 0;
-      if (wasTaken) {
-        message.postedAt = due; // time in a mailbox does not count towards the delivery timeout
-      }
-      message.again(wasTaken);
-      buffer.requeue(message);
+      message.onSealed();
+      buffer.requeue(message, now);
     }
   }
 
-  private void reopen() {
+  private void reopen(long now) {
     epoch++;
-    buffer = new SendBuffer(limits);
-    retransmit.begin();
+    buffer = new SendBuffer(limits, outcomes);
+    isAcknowledged = false;
+    probes.restart(now);
   }
 }

@@ -1,19 +1,34 @@
 /**
  * The protocol of a link between two nodes, in plain Java. Callers pass in the time.
  *
- * <p>A link is unidirectional. The {@link io.rankmesh.internal.link.core.Sender} numbers its
- * messages and keeps each one until the other node reports that handling has begun. The {@link
- * io.rankmesh.internal.link.core.Receiver} accepts each number once, in order. The underlying
- * transport preserves order but may lose messages silently, as Artery does when a connection
- * breaks.
+ * <p>A link is unidirectional. The {@link io.rankmesh.internal.link.core.Sender} packs messages
+ * into numbered frames, and keeps each message until the other node reports that its handling has
+ * begun. The {@link io.rankmesh.internal.link.core.Receiver} accepts each frame once, in order. The
+ * underlying transport preserves order but may lose frames silently, as Artery does when a
+ * connection breaks. A gap in the numbers therefore proves a loss, and nothing else causes a
+ * retransmission: after a timeout, the sender only probes with an empty frame.
+ *
+ * <p>Three limits apply back-pressure, all in bytes:
+ *
+ * <ul>
+ *   <li><b>Window.</b> The frames in flight are limited so that they pass the network well within a
+ *       lease.
+ *   <li><b>Credit.</b> The receiver limits the messages that are sent and have not begun.
+ *   <li><b>Grant.</b> A message that exceeds a frame is announced first. Its fragments follow when
+ *       the receiver has reserved memory for all of them, so that every reassembly can complete.
+ * </ul>
+ *
+ * <p>Messages keep their order within a <b>lane</b>. The lanes of a link take turns, like the
+ * streams of HTTP/2, so a large message delays only its own lane.
  *
  * <p>Four rules make each outcome final:
  *
  * <ul>
  *   <li><b>Lease.</b> Handling may begin only while the receiver holds a lease. The lease lasts for
  *       {@code lease} from the time at which the receiver sent the latest {@link
- *       io.rankmesh.internal.link.core.LinkAck} that the sender has echoed. The sender returns
- *       messages only after the last lease that it could have renewed has expired.
+ *       io.rankmesh.internal.link.core.LinkAck} that the sender has echoed. Messages that arrive
+ *       without a lease are held until it is renewed. The sender returns messages only after the
+ *       last lease that it could have renewed has expired.
  *   <li><b>Begun, not arrived.</b> A message counts as delivered when its handling begins. The
  *       lease is checked at that moment, too. A message whose lease expired while it was in a
  *       mailbox is not handled.

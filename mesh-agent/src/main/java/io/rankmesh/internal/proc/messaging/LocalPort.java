@@ -5,7 +5,6 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
-import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
@@ -44,8 +43,12 @@ final class LocalPort<M> implements LocalReceiver {
   }
 
   @Override
-  public Optional<UndeliverableReason> take(Payload payload, Inbox inbox) {
-    return take(payload, message -> Delivery.of(message, inbox));
+  public Arrival read(Payload payload) {
+    if (closed) {
+      return Arrival.rejected(ports.missing(id));
+    }
+    M message = ports.codec().decode(payload, messages);
+    return inbox -> hand(message, Delivery.of(message, inbox));
   }
 
   /** Deserializes and delivers a message. */

@@ -10,8 +10,8 @@ import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.Link;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.Outbox;
@@ -66,7 +66,7 @@ public final class Router {
   private boolean closed;
 
   /** The route to a proc: the link to its node, and the incarnation of the proc. */
-  private static final class Route {
+  private final class Route {
     private final Link link;
     private final long incarnation;
     private final AtomicBoolean isReported = new AtomicBoolean();
@@ -77,9 +77,17 @@ public final class Router {
       this.incarnation = incarnation;
     }
 
-    void post(ActorId sender, PortId destination, Payload payload, int hopsLeft, long since) {
+    void post(ActorId sender, PortId destination, Payload payload, int hopsLeft) {
       Target target = target(destination);
-      link.post(new Outgoing(sender, target, payload, hopsLeft, since, () -> {}));
+      link.post(
+          new Outgoing(
+              target,
+              payload,
+              (message, why) ->
+                  returnToSender(
+                      new MessageEnvelope(
+                          sender, destination, payload, message.headers(), hopsLeft),
+                      why)));
     }
 
     /** Reuses the last target if the destination is the same. */
@@ -132,7 +140,7 @@ public final class Router {
     Payload payload = codec.encode(message);
     Route route = routes.get(to);
     if (route != null) {
-      route.post(sender, destination, payload, MessageEnvelope.HOP_LIMIT, System.nanoTime());
+      route.post(sender, destination, payload, MessageEnvelope.HOP_LIMIT);
     } else {
       hold(MessageEnvelope.of(sender, destination, payload));
     }
@@ -334,8 +342,7 @@ public final class Router {
                 envelope.sender(),
                 envelope.destination(),
                 envelope.payload(),
-                envelope.hopsLeft(),
-                waiting.since()));
+                envelope.hopsLeft()));
   }
 
   private void returnToSender(MessageEnvelope envelope, UndeliverableReason why) {

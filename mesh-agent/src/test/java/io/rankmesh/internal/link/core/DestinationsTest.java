@@ -18,8 +18,8 @@ class DestinationsTest {
 
     assertThat(destinations.find(TestLink.target(1))).isSameAs(first);
     assertThat(destinations.of(first.number)).isSameAs(first);
-    assertThat(first.post()).isTrue();
-    assertThat(first.post()).isFalse();
+    assertThat(first.name()).isTrue();
+    assertThat(first.name()).isFalse();
   }
 
   @Test
@@ -58,7 +58,7 @@ class DestinationsTest {
     Destination fresh = destinations.find(TestLink.target(0));
 
     assertThat(fresh.number).isNotEqualTo(old.number);
-    assertThat(fresh.post()).isTrue();
+    assertThat(fresh.name()).isTrue();
     assertThat(destinations.of(old.number)).isSameAs(old);
     assertThat(destinations.find(TestLink.target(0))).isSameAs(fresh);
   }

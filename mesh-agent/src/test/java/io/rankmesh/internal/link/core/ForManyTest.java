@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.TestLink.Returned;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -59,18 +57,15 @@ class ForManyTest {
   private void seal() {
     link.pass(1500);
     assertThat(link.box(1).inboxes.get(0).isOpen(link.now)).isFalse();
-    link.sender.onAck(link.receiver.ack(link.now), link.now);
+    link.sender.onAck(link.receiver.poll(link.now), link.now);
   }
 
   /** Ends an epoch without accepted messages. */
   private LinkAck sealed(long epoch) {
-    return new LinkAck(
-        TestLink.RECEIVER, epoch, link.now, link.now, 0, false, true, false, List.of(), List.of());
+    return TestLink.ack(TestLink.RECEIVER, epoch, link.now, link.now, 0, LinkAck.LeaseState.SEALED);
   }
 
   private void postForMany(int number) {
-    Outgoing alone = TestLink.message(number, 1, link.now);
-    link.sender.post(
-        new Outgoing(alone.sender(), NODE, alone.payload(), 8, link.now, () -> {}), link.now);
+    link.post(number, NODE, 1);
   }
 }

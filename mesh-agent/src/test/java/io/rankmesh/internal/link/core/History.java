@@ -1,7 +1,6 @@
 package io.rankmesh.internal.link.core;
 
 import io.rankmesh.internal.link.core.Channel.Weather;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.Machine.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +98,7 @@ final class History {
     Target first = TwoNodes.target(random.nextInt(TwoNodes.PORTS + 2));
     for (int i = 0; i < count; i++) {
       Target target = one ? first : TwoNodes.target(random.nextInt(TwoNodes.PORTS + 2));
-      int size = random.nextInt(40);
+      int size = random.nextInt(random.nextInt(30) == 0 ? 6 * limits.frameBytes() : 40);
       node.machine().run(Kind.POST, () -> node.post(target, size));
     }
   }
@@ -132,6 +131,9 @@ final class History {
         .sending()
         .post(TwoNodes.target(0), 5); // this message may detect that the node was replaced
     timeline.run(limits.fence() + 4000 * MILLI);
+    for (int i = 0; i < 30 && !nodes.sending().isSettled(); i++) {
+      timeline.run(1000 * MILLI); // a backlog on a narrow link
+    }
   }
 
   /** Posts messages that must all be delivered. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class InboxTest {
   private final Lease lease = new Lease(100);
   private final TestLink.Box box = new TestLink.Box();
-  private final Inbox inbox = new Inbox(7, box, lease);
+  private final Inbox inbox = new Inbox(7, TestLink.target(7), box, lease, () -> {});
 
   private void take(int count) {
     for (int i = 0; i < count; i++) {
@@ -28,7 +28,7 @@ class InboxTest {
 
     Lease held = new Lease(100);
     held.renew(0);
-    Inbox other = new Inbox(7, box, held);
+    Inbox other = new Inbox(7, TestLink.target(7), box, held, () -> {});
     assertThat(other.begin(99)).isTrue();
     assertThat(other.begin(100)).isFalse();
     assertThat(other.begin(99)).isFalse();
@@ -89,8 +89,8 @@ class InboxTest {
     for (int round = 0; round < 300; round++) {
       Lease held = new Lease(100);
       held.renew(0);
-      Inboxes inboxes = new Inboxes(held);
-      inboxes.put(0, box);
+      Inboxes inboxes = new Inboxes(held, () -> {});
+      inboxes.put(0, TestLink.target(0), box);
       Inbox raced = inboxes.of(0);
       inboxes.taken(raced);
       AtomicLong begun = new AtomicLong();

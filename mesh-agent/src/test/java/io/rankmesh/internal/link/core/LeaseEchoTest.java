@@ -3,7 +3,6 @@ package io.rankmesh.internal.link.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.internal.link.core.Lease.LeaseEcho;
-import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +10,7 @@ class LeaseEchoTest {
   private final LeaseEcho echo = new LeaseEcho(120);
 
   private static LinkAck ack(long number, long time) {
-    return new LinkAck(2, 1, number, time, 0, false, false, false, List.of(), List.of());
+    return TestLink.ack(2, 1, number, time, 0, LinkAck.LeaseState.HELD);
   }
 
   @Test

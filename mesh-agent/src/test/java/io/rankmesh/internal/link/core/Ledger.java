@@ -5,7 +5,8 @@ import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.internal.link.core.Frame.Target;
+import io.rankmesh.actor.UndeliverableReason.TooLarge;
+import io.rankmesh.protocol.routing.Payload;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,17 +41,17 @@ final class Ledger {
     final int id;
     final long sender;
     final Target target;
-    long since; // when it was posted, or was last known to wait in a live mailbox; sender's clock
-    long inMailboxOf;
+    final long postedAt; // by the sender's clock
+    Payload payload;
     boolean isNew = true; // until the sender has taken it
     boolean begun;
     UndeliverableReason returned;
 
-    Entry(int id, long sender, Target target, long since) {
+    Entry(int id, long sender, Target target, long postedAt) {
       this.id = id;
       this.sender = sender;
       this.target = target;
-      this.since = since;
+      this.postedAt = postedAt;
     }
 
     boolean isOpen() {
@@ -96,7 +97,7 @@ final class Ledger {
     Integer last = lastBegun.put(entry.sender + " " + entry.target, id);
     require(last == null || last < id, () -> id + " begins after " + last);
     entry.begun = true;
-    count("delivered", 1);
+    count(entry.payload.attachments().isEmpty() ? "delivered" : "delivered with attachments", 1);
   }
 
   /** From now on, accepted messages must not be returned. */
@@ -121,7 +122,9 @@ final class Ledger {
   }
 
   private static boolean isAnswer(UndeliverableReason why) {
-    return why instanceof CannotDeserialize || why instanceof StaleIncarnation;
+    return why instanceof CannotDeserialize
+        || why instanceof StaleIncarnation
+        || why instanceof TooLarge;
   }
 
   void require(boolean holds, Supplier<String> what) {

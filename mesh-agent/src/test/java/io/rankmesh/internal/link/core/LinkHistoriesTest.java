@@ -19,11 +19,11 @@ class LinkHistoriesTest {
 
   /** Settings of a link, from small limits to limits that every message reaches. */
   private enum Size {
-    ROOMY(3000, 1000, 200, 4000, 40, 40, 200, 8),
-    HASTY(800, 300, 500, 100_000, 500, 20, 2000, 4),
-    NARROW(5000, 2000, 30, 600, 3, 3, 60, 1),
-    CROWDED(3000, 1000, 20, 100_000, 500, 10, 500, 4),
-    WIDE(4000, 800, 2000, 1_000_000, 2000, 500, 3000, 64);
+    ROOMY(3000, 1000, 200, 4000, 40, 8000, 200, 8),
+    HASTY(800, 300, 500, 100_000, 500, 200_000, 2000, 4),
+    NARROW(5000, 2000, 30, 600, 3, 1024, 60, 1),
+    CROWDED(3000, 1000, 20, 100_000, 500, 64_000, 500, 4),
+    WIDE(4000, 800, 2000, 1_000_000, 2000, 1_000_000, 3000, 64);
 
     private final LinkSettings limits;
 
@@ -33,7 +33,7 @@ class LinkHistoriesTest {
         int queued,
         int bytes,
         int perDestination,
-        int inFlight,
+        int window,
         int frameBytes,
         int ackEvery) {
       limits =
@@ -41,11 +41,12 @@ class LinkHistoriesTest {
               deliveryMillis * MILLI,
               leaseMillis * MILLI,
               queued,
-              bytes,
               perDestination,
-              inFlight,
+              bytes,
+              bytes / 4,
+              window,
               frameBytes,
-              2 * frameBytes,
+              8L * frameBytes,
               ackEvery,
               20 * MILLI,
               200 * MILLI);
@@ -63,6 +64,8 @@ class LinkHistoriesTest {
     assertThat(counts)
         .containsKeys(
             "delivered",
+            "delivered with attachments",
+            "TooLarge",
             "refused",
             "resent",
             "duplicates",

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.internal.link.core.Destinations.Destination;
-import io.rankmesh.internal.link.core.Frame.Parcel;
+import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.TestLink.Returned;
+import io.rankmesh.topology.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,20 +18,19 @@ import org.junit.jupiter.api.Test;
 class ReceiverTest {
   private final TestLink link = new TestLink();
 
-  private Frame frame(long echo, long first, Parcel... messages) {
-    return new Frame(1, TestLink.RECEIVER, 1, echo, 0, first, List.of(messages));
+  private Frame frame(long echo, long number, Parcel... messages) {
+    return new Frame(1, TestLink.RECEIVER, 1, echo, 0, number, 1, false, List.of(messages));
   }
 
   private Parcel parcel(int number) {
-    Outgoing message = TestLink.message(number, 1, link.now);
-    message.destination = new Destination(message.target(), 0);
-    message.namesDestination = number == 1;
-    message.namesType = number == 1;
-    return message.parcel();
+    Optional<Target> target = Optional.of(TestLink.target(1)).filter(named -> number == 1);
+    Optional<PayloadType> type = target.map(named -> new PayloadType(1, "text"));
+    Head head = new Head(0, target, 0, type, Labels.none(), false);
+    return new Parcel.Whole(head, new byte[] {(byte) number}, List.of());
   }
 
   private LinkAck ack() {
-    return Optional.ofNullable(link.receiver.ack(link.now)).orElseThrow();
+    return Optional.ofNullable(link.receiver.poll(link.now)).orElseThrow();
   }
 
   @Test
@@ -39,11 +40,11 @@ class ReceiverTest {
     Frame frame = frame(link.now, 1, parcel(1), parcel(2));
     link.receiver.onFrame(frame, link.now);
     link.pass(20);
-    assertThat(ack().accepted()).isEqualTo(2);
+    assertThat(ack().accepted()).isEqualTo(1);
 
     link.receiver.onFrame(frame, link.now);
 
-    assertThat(ack().accepted()).isEqualTo(2);
+    assertThat(ack().accepted()).isEqualTo(1);
     assertThat(link.box(1).messages).containsExactly(1, 2);
     assertThat(link.receiver.duplicates()).isEqualTo(2);
     assertThat(link.receiver.received()).isEqualTo(2);
@@ -57,32 +58,39 @@ class ReceiverTest {
     link.receiver.onFrame(frame(link.now, 3, parcel(3)), link.now);
 
     LinkAck ack = ack();
-    assertThat(ack.resend()).isTrue();
+    assertThat(ack.lostIn()).isEqualTo(1);
     assertThat(ack.accepted()).isEqualTo(1);
     assertThat(link.box(1).messages).containsExactly(1);
   }
 
   @Test
-  @DisplayName("RT-5: the new messages of a partly known frame are accepted")
-  void acceptsTheNewPartOfAFrame() {
+  @DisplayName("RT-5: a message that arrives without a valid lease is held until it is renewed")
+  void holdsMessagesWithoutALease() {
     link.box(1);
-    link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
-    link.receiver.onFrame(frame(link.now, 1, parcel(1), parcel(2)), link.now);
-    assertThat(link.box(1).messages).containsExactly(1, 2);
+    link.receiver.onFrame(frame(Frame.NO_ECHO, 1, parcel(1)), link.now);
+    assertThat(ack())
+        .extracting(LinkAck::accepted, LinkAck::lease)
+        .containsExactly(1L, LeaseState.EXPIRED);
+    link.receiver.onFrame(frame(link.now - 1000 * TestLink.MILLI, 2, parcel(2)), link.now);
+    link.receiver.onFrame(new Frame(1, 0, 1, link.now, 0, 3, 1, false, List.of()), link.now);
+    ack();
+    assertThat(link.box(1).messages).isEmpty();
+
+    link.receiver.onFrame(frame(link.now, 3, parcel(3)), link.now);
+    link.receiver.poll(link.now);
+    assertThat(link.box(1).messages).containsExactly(1, 2, 3);
   }
 
   @Test
-  @DisplayName("RT-5: no message is accepted without a valid lease")
-  void acceptsNothingWithoutALease() {
+  @DisplayName("RT-5: a message that was held without a lease is dropped when its sender exits")
+  void dropsUnleasedMessagesOfAnEndedSender() {
     link.box(1);
     link.receiver.onFrame(frame(Frame.NO_ECHO, 1, parcel(1)), link.now);
-    assertThat(ack().resend()).isTrue();
-    link.receiver.onFrame(frame(link.now - 1000 * TestLink.MILLI, 1, parcel(1)), link.now);
-    link.receiver.onFrame(new Frame(1, 0, 1, link.now, 0, 1, List.of(parcel(1))), link.now);
-    assertThat(link.box(1).messages).isEmpty();
+    link.receiver.free(link.now);
+    link.receiver.poll(link.now);
 
-    link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
-    assertThat(link.box(1).messages).containsExactly(1);
+    assertThat(link.box(1).messages).isEmpty();
+    assertThat(link.receiver.holdsMessages()).isFalse();
   }
 
   @Test
@@ -91,7 +99,7 @@ class ReceiverTest {
     link.box(1);
     link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
     Inbox before = link.box(1).inboxes.get(0);
-    Frame next = new Frame(1, 2, 2, link.now, 0, 1, List.of(parcel(1)));
+    Frame next = new Frame(1, 2, 2, link.now, 0, 1, 1, false, List.of(parcel(1)));
     link.receiver.onFrame(next, link.now);
     link.receiver.onFrame(frame(link.now, 2, parcel(2)), link.now);
 
@@ -111,9 +119,9 @@ class ReceiverTest {
 
     for (int i = 0; i < 3; i++) {
       LinkAck ack = ack();
-      assertThat(ack.sealed()).isTrue();
+      assertThat(ack.lease()).isEqualTo(LeaseState.SEALED);
       assertThat(ack.progress()).containsExactly(new LinkAck.Progress(0, 1, false));
-      link.receiver.onFrame(frame(link.now, 3, parcel(3)), link.now);
+      link.receiver.onFrame(frame(link.now, 2, parcel(3)), link.now);
       link.pass(200);
     }
     assertThat(link.box(1).inboxes.get(1).begin(link.now)).isFalse();
@@ -126,19 +134,20 @@ class ReceiverTest {
     link.box(1).rejects = Optional.of(new CannotDeserialize("no"));
     link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
     LinkAck first = ack();
-    assertThat(first.rejects()).containsExactly(new LinkAck.Reject(1, new CannotDeserialize("no")));
+    assertThat(first.rejects())
+        .containsExactly(new LinkAck.Reject(0, 1, new CannotDeserialize("no")));
     link.pass(200);
     LinkAck second = ack();
     assertThat(second.rejects()).isEqualTo(first.rejects());
 
     link.receiver.onFrame(
-        new Frame(1, 2, 1, second.time(), first.number(), 2, List.of()), link.now);
+        new Frame(1, 2, 1, second.time(), first.number(), 2, 1, false, List.of()), link.now);
 
     assertThat(link.receiver.isBusy()).isFalse();
   }
 
   @Test
-  @DisplayName("RT-5: no message is accepted while 1000 rejects are unconfirmed")
+  @DisplayName("RT-5: no message is delivered while 1000 rejects are unconfirmed")
   void boundsItsRejects() {
     link.box(1).rejects = Optional.of(new CannotDeserialize("no"));
     List<Parcel> messages = new ArrayList<>();
@@ -147,13 +156,12 @@ class ReceiverTest {
     }
     link.receiver.onFrame(frame(link.now, 1, messages.toArray(Parcel[]::new)), link.now);
     LinkAck ack = ack();
-    assertThat(ack.accepted()).isEqualTo(1000);
     assertThat(ack.rejects()).hasSize(1000);
-    assertThat(ack.resend()).isTrue();
+    assertThat(ack.lease()).isEqualTo(LeaseState.ECHO_DUE);
 
-    List<Parcel> rest = messages.subList(1000, 1200);
-    link.receiver.onFrame(new Frame(1, 2, 1, link.now, ack.number(), 1001, rest), link.now);
-    assertThat(ack().accepted()).isEqualTo(1200);
+    link.receiver.onFrame(
+        new Frame(1, 2, 1, link.now, ack.number(), 2, 1, false, List.of()), link.now);
+    assertThat(ack().rejects()).hasSize(200);
   }
 
   @Test
@@ -165,6 +173,7 @@ class ReceiverTest {
     link.post(2, 1);
     List<Frame> late = link.frames();
     box.closed = true;
+    link.pass(20);
     link.sender.onAck(ack(), link.now);
     assertThat(link.returned).extracting(Returned::message).containsExactly(1);
     List<Frame> heard = new ArrayList<>(late);
@@ -184,6 +193,6 @@ class ReceiverTest {
     link.box(1);
     link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
     link.receiver.free(link.now);
-    assertThat(link.box(1).inboxes.get(0).begin(link.now + 1000 * link.limits().lease())).isTrue();
+    assertThat(link.box(1).inboxes.get(0).begin(link.now + 1000 * link.limits.lease())).isTrue();
   }
 }

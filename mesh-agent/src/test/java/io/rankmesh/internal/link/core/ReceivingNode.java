@@ -2,7 +2,6 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.Machine.Kind;
 import io.rankmesh.topology.Incarnation;
@@ -20,13 +19,14 @@ final class ReceivingNode implements Directory {
   private final Machine machine;
   private final Random random;
   private final LinkSettings limits;
+  private final Receiver.Node node;
   private final Ledger ledger;
   private final BiConsumer<Long, LinkAck> out;
   private final Map<Long, Link> links = new HashMap<>();
   private final Map<Target, SimulatedPort> ports = new HashMap<>();
 
   private final class Link {
-    final Receiver receiver = new Receiver(uid, limits, ReceivingNode.this, machine.now());
+    final Receiver receiver = new Receiver(node, () -> {}, machine.now());
     long usedAt = machine.now();
     boolean ticks;
   }
@@ -44,6 +44,12 @@ final class ReceivingNode implements Directory {
     this.limits = limits;
     this.ledger = ledger;
     this.out = out;
+    ReassemblyMemory memory = new ReassemblyMemory(8L * limits.frameBytes());
+    this.node = new Receiver.Node(uid, limits, this, memory, this::readLater);
+  }
+
+  private void readLater(Runnable read) {
+    machine.in(random.nextInt(random.nextInt(20) == 0 ? 1500 : 10) * MILLI, Kind.MAILBOX, read);
   }
 
   long uid() {
@@ -60,7 +66,7 @@ final class ReceivingNode implements Directory {
 
   /** Starts an actor in place of an ended one of the same name. */
   SimulatedPort open(Target target, boolean atOnce) {
-    SimulatedPort port = new SimulatedPort(machine, uid, random, ledger, atOnce);
+    SimulatedPort port = new SimulatedPort(machine, random, ledger, atOnce);
     ports.put(target, port);
     return port;
   }
@@ -84,18 +90,18 @@ final class ReceivingNode implements Directory {
   private void handle(Frame frame) {
     ledger.step(() -> uid + " gets " + Texts.of(frame));
     if (frame.to() != 0 && frame.to() != uid) {
-      out.accept(frame.from(), Receiver.notMe(uid, frame, machine.now()));
+      out.accept(frame.from(), LinkAck.notMe(uid, frame, machine.now()));
       return;
     }
     Link link = links.computeIfAbsent(frame.from(), from -> new Link());
     link.usedAt = machine.now();
     link.receiver.onFrame(frame, machine.now());
-    echoRequested(frame.from(), link);
+    poll(frame.from(), link);
     tickLater(frame.from(), link);
   }
 
-  private void echoRequested(long sender, Link link) {
-    LinkAck ack = link.receiver.ack(machine.now());
+  private void poll(long sender, Link link) {
+    LinkAck ack = link.receiver.poll(machine.now());
     if (ack != null) {
       link.usedAt = machine.now();
       out.accept(sender, ack);
@@ -112,7 +118,7 @@ final class ReceivingNode implements Directory {
   private void tick(long sender, Link link) {
     link.ticks = false;
     if (links.get(sender) == link) {
-      echoRequested(sender, link);
+      poll(sender, link);
       tickLater(sender, link);
     }
   }

@@ -7,6 +7,7 @@ import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.admin.LinkStats.State;
+import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.internal.link.core.TestLink.Returned;
 import java.time.Duration;
 import java.util.List;
@@ -22,15 +23,16 @@ class SenderEndsTest {
 
   private final TestLink link = new TestLink();
 
-  /** One message waits in a mailbox, five are in flight, one is queued. */
+  /** One message waits in a mailbox, five are in flight, a large one is queued. */
   private void fill() {
     link.box(1);
     link.post(1, 1);
     link.exchange();
-    for (int i = 2; i <= 7; i++) {
+    for (int i = 2; i <= 6; i++) {
       link.post(i, 1);
     }
     link.frames();
+    link.post(7, TestLink.target(1), 10 * TestLink.WINDOW);
   }
 
   private void assertAllReturned(Object whyOfTheQueued) {
@@ -41,7 +43,7 @@ class SenderEndsTest {
   }
 
   private LinkAck ack(long from, long number, long epoch) {
-    return new LinkAck(from, epoch, number, link.now, 0, false, false, false, List.of(), List.of());
+    return TestLink.ack(from, epoch, number, link.now, 0, LeaseState.HELD);
   }
 
   @Test
@@ -69,7 +71,7 @@ class SenderEndsTest {
     assertThat(probes).hasSize(1);
     assertThat(probes.get(0).parcels()).isEmpty();
     link.receiver.onFrame(probes.get(0), link.now);
-    assertThat(link.receiver.ack(link.now)).isNotNull(); // is lost
+    assertThat(link.receiver.poll(link.now)).isNotNull(); // is lost
     link.pass(1000);
     link.exchange();
 
@@ -96,10 +98,11 @@ class SenderEndsTest {
   @Test
   @DisplayName("RT-5: each probe is answered, so a lost answer does not keep the link down")
   void answersEachProbe() {
-    Frame probe = new Frame(1, TestLink.RECEIVER, 7, Frame.NO_ECHO, Long.MIN_VALUE, 1, List.of());
+    Frame probe =
+        new Frame(1, TestLink.RECEIVER, 7, Frame.NO_ECHO, Long.MIN_VALUE, 1, 1, true, List.of());
     for (int i = 0; i < 3; i++) {
       link.receiver.onFrame(probe, link.now);
-      assertThat(link.receiver.ack(link.now)).isNotNull();
+      assertThat(link.receiver.poll(link.now)).isNotNull();
       link.pass(1000);
     }
   }
@@ -114,6 +117,19 @@ class SenderEndsTest {
     assertAllReturned(REMOVED);
     link.post(8, 1);
     assertThat(link.returned.get(7)).isEqualTo(new Returned(8, REMOVED));
+  }
+
+  @Test
+  @DisplayName("RT-5: when this node terminates, all messages are returned")
+  void returnsAllOnTermination() {
+    fill();
+    assertThat(link.sender.isDrained(link.now)).isFalse();
+    link.silence(400);
+    assertThat(link.sender.isDrained(link.now)).isTrue();
+
+    link.sender.terminate(new NodeRemoved("here"), link.now);
+
+    assertAllReturned(new NodeRemoved("here"));
   }
 
   @Test
@@ -146,9 +162,7 @@ class SenderEndsTest {
   void remembersThatTheNodeWasRemoved() {
     fill();
     link.sender.onRemoved(TestLink.RECEIVER, link.now);
-    link.sender.onAck(
-        new LinkAck(2, 1, link.now + 99, link.now, 1, false, true, false, List.of(), List.of()),
-        link.now);
+    link.sender.onAck(TestLink.ack(2, 1, link.now + 99, link.now, 1, LeaseState.SEALED), link.now);
     link.silence(1250);
 
     assertThat(link.sender.stats(0, 0).state()).isEqualTo(State.CLOSED);
@@ -176,7 +190,7 @@ class SenderEndsTest {
     link.sender.onPeerExited(TestLink.RECEIVER, link.now);
     assertAllReturned(REMOVED);
     link.sender.onKnown(OTHER);
-    link.receiver = new Receiver(OTHER, TestLink.LIMITS, link, link.now);
+    link.replaceReceiver(OTHER);
     link.box(1).messages.clear();
 
     link.post(8, 1);
@@ -190,8 +204,8 @@ class SenderEndsTest {
   @DisplayName("RT-5: the answer of a new process proves that the previous one has ended")
   void aNewProcessProvesTheEndOfThePreviousOne() {
     fill();
-    Frame frame = new Frame(1, TestLink.RECEIVER, 1, Frame.NO_ECHO, 0, 7, List.of());
-    link.sender.onAck(Receiver.notMe(OTHER, frame, link.now), link.now);
+    Frame frame = new Frame(1, TestLink.RECEIVER, 1, Frame.NO_ECHO, 0, 7, 1, true, List.of());
+    link.sender.onAck(LinkAck.notMe(OTHER, frame, link.now), link.now);
     assertAllReturned(REMOVED);
   }
 
@@ -200,8 +214,8 @@ class SenderEndsTest {
   void ignoresOldAcksOfOtherProcesses() {
     fill();
     link.sender.onAck(ack(OTHER, link.now, 1), link.now);
-    Frame old = new Frame(1, 77, 0, Frame.NO_ECHO, 0, 1, List.of());
-    link.sender.onAck(Receiver.notMe(OTHER, old, link.now), link.now);
+    Frame old = new Frame(1, 77, 0, Frame.NO_ECHO, 0, 1, 1, true, List.of());
+    link.sender.onAck(LinkAck.notMe(OTHER, old, link.now), link.now);
     assertThat(link.returned).isEmpty();
     assertThat(link.sender.stats(0, 0).state()).isEqualTo(State.OPEN);
   }
@@ -224,8 +238,8 @@ class SenderEndsTest {
   }
 
   @Test
-  @DisplayName("RT-5: each message has its own timeout, also behind one that is sent again")
-  void eachMessageHasItsOwnTimeout() {
+  @DisplayName("RT-5: a sealed epoch does not extend the timeout")
+  void aSealDoesNotExtendTheTimeout() {
     link.box(1);
     link.post(1, 1);
     link.exchange();
@@ -236,7 +250,7 @@ class SenderEndsTest {
     link.frames();
     link.pass(6000);
     assertThat(old.begin(link.now)).isFalse();
-    LinkAck sealed = Optional.ofNullable(link.receiver.ack(link.now)).orElseThrow();
+    LinkAck sealed = Optional.ofNullable(link.receiver.poll(link.now)).orElseThrow();
     link.sender.onAck(sealed, link.now);
 
     link.silence((posted - link.now) / TestLink.MILLI + 10_050);

@@ -3,10 +3,7 @@ package io.rankmesh.internal.link.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.TestLink.Returned;
-import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.ActorId;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -61,21 +58,24 @@ class SenderTest {
   @Test
   @DisplayName("RT-5: messages over the byte limit are returned until others have begun")
   void returnsMessagesOverTheByteLimit() {
+    link = new TestLink(TestLink.limits(10, 1000, 8));
     link.box(1);
-    link.sender.post(TestLink.message(1, 1, 600, link.now), link.now);
-    link.sender.post(TestLink.message(2, 1, 401, link.now), link.now);
-    assertThat(returned()).containsExactly(2);
+    link.post(1, TestLink.target(1), 600);
+    link.post(2, TestLink.target(1), 400);
+    link.post(3, 1);
+    assertThat(returned()).containsExactly(3);
     assertThat(link.returned.get(0).why())
         .isEqualTo(
-            new Overflow("1000 bytes are queued, the limit of mesh.link.advanced.queue-bytes"));
+            new Overflow(
+                "1000 bytes are queued, the limit of mesh.link.advanced.queue-bytes or a quarter of the heap"));
 
     link.exchange();
-    link.sender.post(TestLink.message(3, 1, 401, link.now), link.now);
+    link.post(4, 1);
     begin(1, 1);
     link.exchange();
-    link.sender.post(TestLink.message(4, 1, 1000, link.now), link.now);
+    link.post(5, 1);
 
-    assertThat(returned()).containsExactly(2, 3);
+    assertThat(returned()).containsExactly(3, 4);
   }
 
   @Test
@@ -121,26 +121,24 @@ class SenderTest {
 
   private void postCasts(Target mesh, int first, int last) {
     for (int i = first; i <= last; i++) {
-      Payload payload = new Payload(1, "text", new byte[] {(byte) i});
-      link.sender.post(
-          new Outgoing(ActorId.parse("w[0].s[0]"), mesh, payload, 8, link.now, () -> {}), link.now);
+      link.post(i, mesh, 1);
     }
   }
 
   @Test
   @DisplayName("RT-5: the messages in flight fit the window, and those of a frame its size")
   void sendsNoMoreThanTheWindow() {
-    for (int i = 1; i <= 8; i++) {
-      link.sender.post(TestLink.message(i, 1, 40, link.now), link.now);
+    link = new TestLink(TestLink.limits(1000, 1_000_000, 1000));
+    for (int i = 1; i <= 100; i++) {
+      link.post(i, TestLink.target(1), TestLink.FRAME / 2 - Outgoing.OVERHEAD);
     }
 
-    assertThat(link.frames()).extracting(f -> f.parcels().size()).containsExactly(1);
-    link.sender.onAck(
-        new LinkAck(TestLink.RECEIVER, 1, 5, link.now, 0, true, false, false, List.of(), List.of()),
-        link.now);
-    assertThat(link.frames()).extracting(f -> f.parcels().size()).containsExactly(1, 2, 2);
-    assertThat(link.sender.stats(0, 0).inFlight()).isEqualTo(5);
-    assertThat(link.sender.stats(0, 0).queued()).isEqualTo(3);
+    List<Frame> first = link.frames();
+    assertThat(first).extracting(f -> f.parcels().size()).containsExactly(1);
+    link.arrive(first.get(0));
+    assertThat(link.frames()).hasSize(32).allMatch(f -> f.parcels().size() == 2);
+    assertThat(link.sender.stats(0, 0).inFlight()).isEqualTo(64);
+    assertThat(link.sender.stats(0, 0).queued()).isEqualTo(35);
   }
 
   @Test
@@ -183,7 +181,7 @@ class SenderTest {
     assertThat(link.receiver.isBusy()).isFalse();
 
     link.pass(2000);
-    link.receiver = new Receiver(TestLink.RECEIVER, TestLink.LIMITS, link, link.now);
+    link.replaceReceiver(TestLink.RECEIVER);
     link.post(2, 1);
     link.exchange();
     begin(1, 1);

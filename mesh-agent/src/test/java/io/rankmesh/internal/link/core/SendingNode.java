@@ -2,11 +2,10 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.admin.LinkStats;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.Machine.Kind;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.ActorId;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -14,7 +13,6 @@ import java.util.function.Consumer;
 final class SendingNode {
   private static final long MILLI = 1_000_000;
   private static final long SLACK = 350 * MILLI; // three ticks
-  private static final ActorId SENDER = ActorId.parse("w[0].sender[0]");
 
   private final long uid;
   private final Machine machine;
@@ -27,6 +25,7 @@ final class SendingNode {
   private long returned;
   private boolean ticks;
   private int firstOpen;
+  private long heardAt; // when the last ack of the current epoch arrived
 
   SendingNode(
       long uid,
@@ -41,7 +40,7 @@ final class SendingNode {
     this.limits = limits;
     this.ledger = ledger;
     this.out = out;
-    this.sender = new Sender("akka://peer", uid, limits, this::onReturned);
+    this.sender = new Sender("akka://peer", uid, limits, 1, machine.now());
   }
 
   /** There are more types than type numbers, so that numbers are reused. */
@@ -69,10 +68,11 @@ final class SendingNode {
   Ledger.Entry post(Target target, int size) {
     Ledger.Entry entry = ledger.post(uid, target, machine.now());
     ledger.step(() -> uid + " posts " + entry.id + " to " + target.port());
-    byte[] bytes = ByteBuffer.allocate(4 + size).putInt(entry.id).array();
-    Payload payload = new Payload(1, manifest(entry.id), bytes);
+    byte[] bytes = ByteBuffer.wrap(random(4 + size)).putInt(entry.id).array();
+    List<byte[]> attachments = size < 40 ? List.of() : List.of(random(size / 2), random(size % 3));
+    entry.payload = new Payload(1, manifest(entry.id), bytes, attachments);
     posted++;
-    sender.post(new Outgoing(SENDER, target, payload, 8, machine.now(), () -> {}), machine.now());
+    sender.post(new Outgoing(target, entry.payload, this::onReturned), machine.now());
     entry.isNew = false;
     LinkStats stats = sender.stats(0, 0);
     ledger.require(
@@ -82,9 +82,15 @@ final class SendingNode {
     return entry;
   }
 
+  private byte[] random(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
   private void onReturned(Outgoing message, UndeliverableReason why) {
     returned++;
-    ledger.returned(ByteBuffer.wrap(message.envelope().payload().bytes()).getInt(), why);
+    ledger.returned(ByteBuffer.wrap(message.payload().bytes()).getInt(), why);
   }
 
   void onAck(LinkAck ack) {
@@ -92,23 +98,11 @@ final class SendingNode {
         Kind.LINK,
         () -> {
           ledger.step(() -> uid + " hears " + Texts.of(ack));
-          ledger.count(ack.sealed() ? "sealed acks" : "acks", 1);
-          long epoch = sender.stats(0, 0).epoch();
+          ledger.count(ack.lease() == LinkAck.LeaseState.SEALED ? "sealed acks" : "acks", 1);
+          heardAt = ack.epoch() == sender.epoch() ? machine.now() : heardAt;
           sender.onAck(ack, machine.now());
-          noteWaiting(ack, sender.stats(0, 0).epoch() != epoch);
           send();
         });
-  }
-
-  /** Messages in a mailbox of a node that answers have no time limit. */
-  private void noteWaiting(LinkAck ack, boolean again) {
-    for (int id = firstOpen; id < ledger.entries().size(); id++) {
-      Ledger.Entry entry = ledger.entry(id);
-      if (entry.sender == uid && entry.inMailboxOf == ack.from() && entry.isOpen()) {
-        entry.since = machine.now();
-        entry.inMailboxOf = again ? 0 : entry.inMailboxOf;
-      }
-    }
   }
 
   void tell(Consumer<Sender> news) {
@@ -143,6 +137,7 @@ final class SendingNode {
     send();
   }
 
+  /** A message has no time limit as long as the other node responds. */
   private void checkDeadlines() {
     while (firstOpen < ledger.entries().size() && !isMineAndOpen(ledger.entry(firstOpen))) {
       firstOpen++;
@@ -150,7 +145,10 @@ final class SendingNode {
     for (int id = firstOpen; id < ledger.entries().size(); id++) {
       Ledger.Entry entry = ledger.entry(id);
       long deadline =
-          Math.max(entry.since + limits.delivery(), machine.resumedAt() + limits.fence()) + SLACK;
+          Math.max(
+                  Math.max(entry.postedAt, heardAt) + limits.delivery(),
+                  machine.resumedAt() + limits.fence())
+              + SLACK;
       ledger.require(
           !isMineAndOpen(entry) || machine.now() < deadline,
           () -> entry.id + " has no outcome in time; " + sender.stats(0, 0));

@@ -14,7 +14,6 @@ final class SimulatedPort implements InboundPort {
   private static final long MILLI = 1_000_000;
 
   private final Machine machine;
-  private final long node;
   private final Random random;
   private final Ledger ledger;
   private final boolean atOnce;
@@ -30,23 +29,27 @@ final class SimulatedPort implements InboundPort {
    *
    * @param atOnce its messages are handled when they are handed over
    */
-  SimulatedPort(Machine machine, long node, Random random, Ledger ledger, boolean atOnce) {
+  SimulatedPort(Machine machine, Random random, Ledger ledger, boolean atOnce) {
     this.machine = machine;
-    this.node = node;
     this.random = random;
     this.ledger = ledger;
     this.atOnce = atOnce;
   }
 
   @Override
-  public Optional<UndeliverableReason> take(Payload payload, Inbox inbox) {
+  public Arrival read(Payload payload) {
     int id = ByteBuffer.wrap(payload.bytes()).getInt();
-    ledger.require(
-        payload.manifest().equals(SendingNode.manifest(id)), () -> id + " is read as " + payload);
+    boolean isIntact = payload.equals(ledger.entry(id).payload);
+    return inbox -> {
+      ledger.require(isIntact, () -> id + " is read as " + payload);
+      return deliver(id, inbox);
+    };
+  }
+
+  private Optional<UndeliverableReason> deliver(int id, Inbox inbox) {
     if (id % 13 == 5) {
       return Optional.of(new CannotDeserialize("13"));
     }
-    ledger.entry(id).inMailboxOf = node;
     if (atOnce && !closed) {
       begin(new Waiting(id, inbox));
     } else {

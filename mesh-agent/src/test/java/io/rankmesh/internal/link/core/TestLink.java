@@ -2,29 +2,36 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
+import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** Both ends of a link with a common clock. The test decides what arrives. */
 final class TestLink implements Directory {
   static final long MILLI = 1_000_000;
   static final long SENDER = 1;
   static final long RECEIVER = 2;
-  static final LinkSettings LIMITS = limits(10, 1000, 8);
+  static final int FRAME = 1000;
+  static final int WINDOW = 256_000;
+  static final int LARGEST = 5_000_000;
+  static final LinkSettings LIMITS = limits(10, 1_000_000, 8);
 
   long now = 100 * MILLI;
   final List<Returned> returned = new ArrayList<>();
   final Map<Target, Box> boxes = new HashMap<>();
+  final LinkSettings limits;
   final Sender sender;
+  ReassemblyMemory memory;
+  Executor readers = Runnable::run;
   Receiver receiver;
+  int wakes;
 
   /** A returned message, identified by its first byte. */
   record Returned(int message, UndeliverableReason why) {}
@@ -32,17 +39,21 @@ final class TestLink implements Directory {
   /** A mailbox. */
   static final class Box implements InboundPort {
     final List<Integer> messages = new ArrayList<>();
+    final List<Payload> payloads = new ArrayList<>();
     final List<Inbox> inboxes = new ArrayList<>();
     boolean closed;
     Optional<UndeliverableReason> rejects = Optional.empty();
 
     @Override
-    public Optional<UndeliverableReason> take(Payload payload, Inbox inbox) {
-      if (rejects.isEmpty()) {
-        messages.add((int) payload.bytes()[0]);
-        inboxes.add(inbox);
-      }
-      return rejects;
+    public Arrival read(Payload payload) {
+      return inbox -> {
+        if (rejects.isEmpty()) {
+          messages.add((int) payload.bytes()[0]);
+          payloads.add(payload);
+          inboxes.add(inbox);
+        }
+        return rejects;
+      };
     }
 
     @Override
@@ -52,55 +63,70 @@ final class TestLink implements Directory {
   }
 
   TestLink(LinkSettings limits) {
-    sender =
-        new Sender("there", SENDER, limits, (m, why) -> returned.add(new Returned(number(m), why)));
-    receiver = new Receiver(RECEIVER, limits, this, now);
+    this.limits = limits;
+    sender = new Sender("there", SENDER, limits, 1, now);
+    memory = new ReassemblyMemory(limits.queueBytes());
+    replaceReceiver(RECEIVER);
   }
 
   TestLink() {
     this(LIMITS);
   }
 
+  void replaceReceiver(long uid) {
+    Receiver.Node node =
+        new Receiver.Node(uid, limits, this, memory, task -> readers.execute(task));
+    receiver = new Receiver(node, () -> wakes++, now);
+  }
+
   static LinkSettings limits(int queued, int bytes, int perDestination) {
+    return limits(queued, bytes, perDestination, bytes);
+  }
+
+  static LinkSettings limits(int queued, int bytes, int perDestination, int credit) {
     return new LinkSettings(
         10_000 * MILLI,
         1000 * MILLI,
         queued,
-        bytes,
         perDestination,
-        5,
-        100,
-        1000,
+        bytes,
+        credit,
+        WINDOW,
+        FRAME,
+        LARGEST,
         4,
         20 * MILLI,
         200 * MILLI);
   }
 
+  /** Returns a target in the lane that all targets of this method share. */
   static Target target(int index) {
     return new Target(PortId.parse("w[1].a[0][" + index + "]"), Target.ANY_INCARNATION);
   }
 
-  static Outgoing message(int number, int target, long now) {
-    return message(number, target, 1, now);
+  static Target inOwnLane(int index) {
+    return new Target(target(index).port(), Target.ANY_INCARNATION, "lane " + index);
   }
 
-  static Outgoing message(int number, int target, int size, long now) {
+  static Payload payload(int number, int size) {
     byte[] bytes = new byte[size];
     bytes[0] = (byte) number;
-    Payload payload = new Payload(1, "text", bytes);
-    return new Outgoing(ActorId.parse("w[0].s[0]"), target(target), payload, 8, now, () -> {});
+    return new Payload(1, "text", bytes);
   }
 
-  private static int number(Outgoing message) {
-    return message.payload().bytes()[0];
-  }
-
-  LinkSettings limits() {
-    return LIMITS;
+  /** Returns an ack that accepts frames and reports nothing else. */
+  static LinkAck ack(
+      long from, long epoch, long number, long time, long accepted, LeaseState lease) {
+    return new LinkAck(
+        from, epoch, number, time, accepted, 0, lease, 1000, List.of(), List.of(), List.of());
   }
 
   Box box(int target) {
-    return boxes.computeIfAbsent(target(target), t -> new Box());
+    return box(target(target));
+  }
+
+  Box box(Target target) {
+    return boxes.computeIfAbsent(target, t -> new Box());
   }
 
   @Override
@@ -110,7 +136,19 @@ final class TestLink implements Directory {
   }
 
   void post(int number, int target) {
-    sender.post(message(number, target, now), now);
+    post(number, target(target), 1);
+  }
+
+  Outgoing post(int number, Target target, int size) {
+    return post(target, payload(number, size));
+  }
+
+  Outgoing post(Target target, Payload payload) {
+    Outgoing message =
+        new Outgoing(
+            target, payload, (m, why) -> returned.add(new Returned(m.payload().bytes()[0], why)));
+    sender.post(message, now);
+    return message;
   }
 
   void pass(long millis) {
@@ -125,16 +163,18 @@ final class TestLink implements Directory {
     return frames;
   }
 
-  /** Delivers all frames and acks immediately. */
+  /** Delivers all frames and acks immediately, for ten round trips. */
   void exchange() {
     for (int round = 0; round < 10; round++) {
-      for (Frame frame : frames()) {
-        receiver.onFrame(frame, now);
-        hear();
-      }
-      pass(20);
-      hear();
+      roundTrip();
     }
+  }
+
+  void roundTrip() {
+    frames().forEach(this::arrive);
+    pass(20);
+    hear();
+    sender.tick(now);
   }
 
   /** Waits until the receiver knows that its last report was received. */
@@ -144,8 +184,14 @@ final class TestLink implements Directory {
     }
   }
 
-  private void hear() {
-    LinkAck ack = receiver.ack(now);
+  /** Delivers a frame, and the ack that it causes. */
+  void arrive(Frame frame) {
+    receiver.onFrame(frame, now);
+    hear();
+  }
+
+  void hear() {
+    LinkAck ack = receiver.poll(now);
     if (ack != null) {
       sender.onAck(ack, now);
     }

@@ -6,27 +6,28 @@ final class Texts {
 
   static String of(Frame frame) {
     String echo = frame.echo() == Frame.NO_ECHO ? "none" : frame.echo() / 1000 + "";
-    return "frame %d->%d epoch %d echo %s heard %d first %d parcels %d"
+    return "frame %d->%d epoch %d echo %s heard %d number %d round %d parcels %d"
         .formatted(
             frame.from(),
             frame.to(),
             frame.epoch(),
             echo,
             frame.ackNumber(),
-            frame.first(),
+            frame.number(),
+            frame.round(),
             frame.parcels().size());
   }
 
   static String of(LinkAck ack) {
-    return "ack of %d epoch %d number %d accepted %d%s%s%s %s %s"
+    return "ack of %d epoch %d number %d accepted %d lost in %d %s grants %s %s %s"
         .formatted(
             ack.from(),
             ack.epoch(),
             ack.number(),
             ack.accepted(),
-            ack.resend() ? " resend" : "",
-            ack.sealed() ? " sealed" : "",
-            ack.echoRequested() ? " answer" : "",
+            ack.lostIn(),
+            ack.lease(),
+            ack.grants(),
             ack.rejects().stream().map(LinkAck.Reject::number).toList(),
             ack.progress().stream()
                 .map(p -> p.destination() + ":" + p.begun() + (p.ended() ? "!" : ""))

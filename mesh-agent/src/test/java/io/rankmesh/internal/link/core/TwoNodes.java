@@ -1,7 +1,6 @@
 package io.rankmesh.internal.link.core;
 
 import io.rankmesh.internal.link.core.Channel.Weather;
-import io.rankmesh.internal.link.core.Frame.Target;
 import io.rankmesh.topology.PortId;
 import java.util.Random;
 
@@ -44,7 +43,8 @@ final class TwoNodes {
   }
 
   static Target target(int index) {
-    return new Target(PortId.parse("w[1].a[0][" + index + "]"), Target.ANY_INCARNATION);
+    return new Target(
+        PortId.parse("w[1].a[0][" + index + "]"), Target.ANY_INCARNATION, "lane " + index % 3);
   }
 
   long randomTime(int mostMillis) {
@@ -134,7 +134,7 @@ final class TwoNodes {
     ledger.step(() -> "receiver " + uid + " starts");
     isRemoved = false;
     Machine machine = new Machine(timeline, random);
-    receiving = new ReceivingNode(uid, machine, random, limits, ledger, this::echoRequested);
+    receiving = new ReceivingNode(uid, machine, random, limits, ledger, this::sendAck);
     for (int i = 0; i < PORTS - 2; i++) {
       receiving.open(target(i), random.nextInt(4) == 0).beBusy(random.nextInt(4) / 8.0);
     }
@@ -151,7 +151,7 @@ final class TwoNodes {
     sending = new SendingNode(uid, machine, random, limits, ledger, there::send);
   }
 
-  private void echoRequested(long to, LinkAck ack) {
+  private void sendAck(long to, LinkAck ack) {
     back.send(new Addressed(to, ack));
   }
 

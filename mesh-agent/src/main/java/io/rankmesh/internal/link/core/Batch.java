@@ -1,0 +1,31 @@
+package io.rankmesh.internal.link.core;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The content of one frame, which the sender keeps until the frame is acknowledged. */
+final class Batch {
+  final List<Parcel> parcels = new ArrayList<>();
+
+  /** The messages whose last byte is in this frame. */
+  final List<Outgoing> completed = new ArrayList<>();
+
+  /** The lanes that the parcels came from. */
+  final List<Lanes.Lane> lanes = new ArrayList<>(2);
+
+  long payloadBytes;
+  long wireBytes;
+  boolean ackRequested;
+  long sentAt;
+  boolean isRetransmitted;
+
+  void add(Parcel parcel, long payload, long wire) {
+    parcels.add(parcel);
+    payloadBytes += payload;
+    wireBytes += wire;
+  }
+
+  boolean isEmpty() {
+    return parcels.isEmpty();
+  }
+}

@@ -1,0 +1,240 @@
+package io.rankmesh.internal.link.core;
+
+import io.rankmesh.internal.link.core.Destinations.Destination;
+import io.rankmesh.internal.link.core.Parcel.Announcement;
+import io.rankmesh.internal.link.core.Parcel.Fragment;
+import io.rankmesh.internal.link.core.Parcel.Head;
+import io.rankmesh.internal.link.core.Parcel.PayloadType;
+import io.rankmesh.internal.link.core.Parcel.Whole;
+import io.rankmesh.protocol.routing.Payload;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The messages of an epoch that are not completely sent. Packs them into frames, round-robin by
+ * lane, and fragments those that exceed a frame.
+ */
+final class Lanes {
+  /** Bytes of a name besides its characters, for its length and the number assigned to it. */
+  private static final int NAME_BYTES = 12;
+
+  private final int frameBytes;
+  private final Quota credit;
+  private final TypeNumbers types = new TypeNumbers();
+  private final Map<String, Lane> byName = new HashMap<>();
+  private final Deque<Lane> turns = new ArrayDeque<>(); // the lanes with queued messages
+  private int queued;
+  private long lastNumber;
+
+  /** The messages of one lane that the other node has not accepted. */
+  static final class Lane {
+    private final String name;
+    private final Deque<Outgoing> queue = new ArrayDeque<>();
+    private int unaccepted;
+    volatile long movedAt;
+
+    // The transfer of the first message, if it is large.
+    private boolean isGranted;
+    private int array;
+    private int offset;
+
+    private Lane(String name, long now) {
+      this.name = name;
+      this.movedAt = now;
+    }
+
+    private boolean awaitsGrant() {
+      return queue.element().number != 0 && !isGranted;
+    }
+  }
+
+  /**
+   * Creates lanes without messages.
+   *
+   * @param credit charged for each message when its head is sent
+   */
+  Lanes(int frameBytes, Quota credit) {
+    this.frameBytes = frameBytes;
+    this.credit = credit;
+  }
+
+  int queued() {
+    return queued;
+  }
+
+  Stream<Outgoing> messages() {
+    return turns.stream().flatMap(lane -> lane.queue.stream());
+  }
+
+  /** Returns true if the message must be fragmented. */
+  boolean isLarge(Outgoing message) {
+    return message.wireSize() > frameBytes;
+  }
+
+  void add(Outgoing message, long now) {
+    Lane lane = byName.get(message.target().lane());
+    if (lane == null) {
+      lane = new Lane(message.target().lane(), now);
+      byName.put(lane.name, lane);
+    }
+    if (lane.queue.isEmpty()) {
+      turns.add(lane);
+    }
+    lane.queue.add(message);
+    lane.unaccepted++;
+    queued++;
+    message.enter(lane);
+  }
+
+  /** Records that the other node has accepted a frame. */
+  void onAccepted(Batch batch, long now) {
+    batch.lanes.forEach(lane -> lane.movedAt = now);
+    for (Outgoing message : batch.completed) {
+      Lane lane = message.lane();
+      message.leaveLane();
+      if (--lane.unaccepted == 0) {
+        byName.remove(lane.name);
+      }
+    }
+  }
+
+  /**
+   * Applies the grants of an ack. Waiting for a grant counts as progress, because the receiver's
+   * memory is in use by transfers that either make progress or fail.
+   *
+   * @return true if a message was waiting for its grant
+   */
+  boolean onGrants(List<Long> grants, long now) {
+    boolean wasWaiting = false;
+    for (Lane lane : turns) {
+      if (lane.awaitsGrant()) {
+        lane.isGranted = grants.contains(lane.queue.element().number);
+        lane.movedAt = now;
+        wasWaiting = true;
+      }
+    }
+    return wasWaiting;
+  }
+
+  /**
+   * Returns the content of the next frame; empty if all lanes are waiting.
+   *
+   * @param room size of the frame, which only its first parcel may exceed
+   */
+  Batch pack(long room) {
+    Batch batch = new Batch();
+    for (int left = turns.size(); left > 0; left--) {
+      Lane lane = turns.element();
+      int before = batch.parcels.size();
+      boolean isFull = fill(batch, lane, room);
+      if (batch.parcels.size() > before) {
+        batch.lanes.add(lane);
+      } else if (isFull) {
+        break; // this lane keeps its turn
+      }
+      turns.remove();
+      if (!lane.queue.isEmpty()) {
+        turns.add(lane);
+      }
+    }
+    return batch;
+  }
+
+  /** Adds parcels of a lane. Returns true if the next one does not fit. */
+  private boolean fill(Batch batch, Lane lane, long room) {
+    while (!lane.queue.isEmpty() && !lane.awaitsGrant()) {
+      Outgoing message = lane.queue.element();
+      long free = room - batch.wireBytes;
+      if (lane.isGranted) {
+        if (free <= Outgoing.OVERHEAD && !batch.isEmpty()) {
+          return true;
+        }
+        addFragment(batch, lane, Math.max(1, free - Outgoing.OVERHEAD));
+      } else if (!credit.admits(message)) {
+        return false;
+      } else if (firstParcelBytes(message) > free && !batch.isEmpty()) {
+        return true;
+      } else {
+        addHead(batch, lane);
+      }
+    }
+    return false;
+  }
+
+  private long firstParcelBytes(Outgoing message) {
+    return isLarge(message) ? message.headerBytes() + Outgoing.OVERHEAD : message.wireSize();
+  }
+
+  private void addHead(Batch batch, Lane lane) {
+    Outgoing message = lane.queue.element();
+    message.number = ++lastNumber;
+    credit.charge(message);
+    Head head = head(message);
+    long bytes = firstParcelBytes(message) + nameBytes(head);
+    if (isLarge(message)) {
+      batch.add(new Announcement(head, message.size(), message.arrays()), 0, bytes);
+      batch.ackRequested = true;
+    } else {
+      Payload payload = message.payload();
+      batch.add(new Whole(head, payload.bytes(), payload.attachments()), message.size(), bytes);
+      complete(batch, lane);
+    }
+  }
+
+  private Head head(Outgoing message) {
+    Destination destination = message.destination;
+    PayloadType type = PayloadType.of(message.payload());
+    boolean isNewType = types.add(type);
+    return new Head(
+        destination.number,
+        destination.name() ? Optional.of(destination.target) : Optional.empty(),
+        types.numberOf(type),
+        isNewType ? Optional.of(type) : Optional.empty(),
+        message.headers(),
+        isLarge(message) || message.listener().isAwaited()); // a large one holds much credit
+  }
+
+  private static int nameBytes(Head head) {
+    int bytes = 0;
+    if (head.newDestination().isPresent()) {
+      Target target = head.newDestination().get();
+      bytes += target.port().toString().length() + target.lane().length() + NAME_BYTES;
+    }
+    if (head.newType().isPresent()) {
+      bytes += head.newType().get().manifest().length() + NAME_BYTES;
+    }
+    return bytes;
+  }
+
+  private void addFragment(Batch batch, Lane lane, long maxLength) {
+    Outgoing message = lane.queue.element();
+    byte[] array = message.array(lane.array);
+    int length = (int) Math.min(maxLength, array.length - lane.offset);
+    ByteBuffer bytes = ByteBuffer.wrap(array, lane.offset, length);
+    batch.add(
+        new Fragment(message.number, array.length, bytes), length, length + Outgoing.OVERHEAD);
+    lane.offset += length;
+    if (lane.offset == array.length) {
+      lane.offset = 0;
+      lane.array++;
+    }
+    if (lane.array == message.arrays()) {
+      lane.array = 0;
+      lane.isGranted = false;
+      complete(batch, lane);
+    }
+  }
+
+  private void complete(Batch batch, Lane lane) {
+    Outgoing message = lane.queue.remove();
+    queued--;
+    message.sent = true;
+    batch.completed.add(message);
+  }
+}

@@ -1,0 +1,183 @@
+package io.rankmesh.internal.link.core;
+
+import static io.rankmesh.internal.link.core.TestLink.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.internal.link.core.TestLink.Box;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Links that are slower than their senders. */
+class BackPressureTest {
+  private static final Target SLOW = TestLink.inOwnLane(1);
+  private static final Target FAST = TestLink.inOwnLane(2);
+  private static final int SIZE = 900;
+
+  private TestLink link = new TestLink(TestLink.limits(10_000, 10_000_000, 10_000));
+
+  private void open() {
+    link.box(FAST);
+    link.post(0, FAST, 1);
+    link.exchange();
+  }
+
+  private void post(int count) {
+    IntStream.range(0, count).forEach(i -> link.post(i, SLOW, SIZE));
+  }
+
+  @Test
+  @DisplayName("RT-9: a timeout causes probes, but no retransmission")
+  void aTimeoutRetransmitsNothing() {
+    Box box = link.box(SLOW);
+    open();
+    post(10);
+    Deque<Frame> delayed = new ArrayDeque<>(link.frames());
+    for (int i = 0; i < 100; i++) {
+      link.pass(50);
+      link.sender.tick(link.now);
+      List<Frame> probes = link.frames();
+      assertThat(probes).allMatch(frame -> frame.parcels().isEmpty());
+      delayed.addAll(probes);
+    }
+    assertThat(delayed).hasSizeBetween(10 + 5, 10 + 8);
+
+    delayed.forEach(link::arrive);
+    link.exchange();
+
+    assertThat(box.messages).hasSize(10);
+    assertThat(link.sender.stats(0, 0).resent()).isZero();
+  }
+
+  @Test
+  @DisplayName("RT-9: the frames after a loss are retransmitted once, however often it is reported")
+  void retransmitsOnceAfterALoss() {
+    Box box = link.box(SLOW);
+    open();
+    post(10);
+    List<Frame> frames = link.frames();
+    Deque<Frame> again = new ArrayDeque<>();
+    link.arrive(frames.get(0));
+    for (Frame frame : frames.subList(2, 10)) {
+      link.arrive(frame);
+      again.addAll(link.frames());
+    }
+    again.forEach(link::arrive);
+    link.exchange();
+
+    assertThat(box.messages).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+    assertThat(link.sender.stats(0, 0).resent()).isEqualTo(9);
+  }
+
+  @Test
+  @DisplayName("RT-9: a probe reveals the loss of the last frame")
+  void aProbeRevealsTheLossOfTheLastFrame() {
+    Box box = link.box(SLOW);
+    open();
+    post(1);
+    link.frames(); // is lost
+    link.exchangeUntilQuiet();
+
+    assertThat(box.messages).containsExactly(0);
+    assertThat(link.sender.stats(0, 0).resent()).isEqualTo(1);
+  }
+
+  @Test
+  @DisplayName("RT-9: on a network that suddenly slows down, every byte is sent once and arrives")
+  void adaptsToASlowNetwork() {
+    Box box = link.box(SLOW);
+    open();
+    post(1000);
+    link.exchange(); // the window grows to its maximum
+    post(2000);
+    Deque<Frame> network = new ArrayDeque<>();
+    int begun = 0;
+    while (begun < 3000 && link.returned.isEmpty()) {
+      network.addAll(link.frames());
+      link.pass(50); // one frame at a time: the full window takes 13 leases
+      if (!network.isEmpty()) {
+        link.receiver.onFrame(network.remove(), link.now);
+      }
+      link.hear();
+      while (begun < box.inboxes.size()) {
+        assertThat(box.inboxes.get(begun++).begin(link.now)).isTrue();
+      }
+      link.sender.tick(link.now);
+      assertThat(link.now).isLessThan(300_000 * MILLI);
+    }
+
+    assertThat(link.returned).isEmpty();
+    assertThat(network).hasSizeLessThan(5);
+    assertThat(link.sender.stats(0, 0).bytes()).isEqualTo(1 + 3000 * SIZE);
+  }
+
+  @Test
+  @DisplayName("RT-9: messages beyond the credit wait at the sender, and other actors get theirs")
+  void waitsForCredit() {
+    link = new TestLink(TestLink.limits(10_000, 10_000_000, 10_000, 10 * SIZE));
+    Box slow = link.box(SLOW);
+    open();
+    post(100);
+    while (link.now < 2 * link.limits.delivery()) {
+      link.exchange();
+    }
+    link.post(1, FAST, 1);
+    link.exchange();
+    assertThat(slow.messages).hasSize(10);
+    assertThat(link.box(FAST).messages).containsExactly(0, 1);
+
+    for (int i = 0; i < 100; i++) {
+      assertThat(slow.inboxes.get(i).begin(link.now)).isTrue();
+      link.roundTrip();
+    }
+
+    assertThat(link.returned).isEmpty();
+  }
+
+  @Test
+  @DisplayName("RT-9: a link keeps fewer frames in flight than Artery's queue holds")
+  void limitsTheNumberOfFrames() {
+    open();
+    int frames = 0;
+    for (int i = 0; i < 1000; i++) {
+      link.post(i, SLOW, 1);
+      frames += link.frames().size();
+    }
+    assertThat(frames).isEqualTo(256);
+  }
+
+  @Test
+  @DisplayName("RT-9: the receiver reports at once that an awaited message has begun")
+  void reportsAnAwaitedMessageAtOnce() {
+    Box box = link.box(SLOW);
+    open();
+    link.sender.post(new Outgoing(SLOW, TestLink.payload(1, 1), new Awaiting()), link.now);
+    link.post(2, SLOW, 1);
+    link.roundTrip();
+    link.wakes = 0;
+
+    box.inboxes.get(0).begin(link.now);
+    link.hear();
+    box.inboxes.get(1).begin(link.now);
+    link.hear();
+
+    assertThat(link.wakes).isEqualTo(1);
+    assertThat(link.sender.stats(0, 0).begun()).isEqualTo(1);
+  }
+
+  private static final class Awaiting implements Outgoing.Listener {
+    @Override
+    public void onReturned(Outgoing message, UndeliverableReason why) {
+      throw new AssertionError(why);
+    }
+
+    @Override
+    public boolean isAwaited() {
+      return true;
+    }
+  }
+}
