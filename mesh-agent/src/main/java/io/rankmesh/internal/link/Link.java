@@ -178,7 +178,12 @@ public final class Link {
       this.endpoint = resolver.resolveActorRef(link.peer() + LinkEndpoint.PATH);
       this.sender =
           new Sender(
-              link.peer(), links.uid(), links.settings(), links.firstEpoch(), System.nanoTime());
+              link.peer(),
+              links.uid(),
+              links.settings(),
+              links.sendMemory,
+              links.firstEpoch(),
+              System.nanoTime());
     }
 
     static Behavior<Command> create(Links links, Link link) {

@@ -18,6 +18,7 @@ import io.rankmesh.admin.NodeLinks;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
@@ -52,6 +53,7 @@ public final class Links implements Extension {
 
   private static final Id ID = new Id();
 
+  final SendMemory sendMemory;
   private final ActorSystem<?> system;
   private final LinkSettings settings;
   private final long uid;
@@ -67,6 +69,7 @@ public final class Links implements Extension {
   private Links(ActorSystem<?> system) {
     this.system = system;
     this.settings = settings(system.settings().config());
+    this.sendMemory = new SendMemory(settings);
     this.uid = ((ExtendedActorSystem) Adapter.toClassic(system)).uid(); // as in Akka Cluster
     this.self = system.address().toString();
     this.replies = new ReplyPort(ActorRefResolver.get(system), new PayloadCodec(system));

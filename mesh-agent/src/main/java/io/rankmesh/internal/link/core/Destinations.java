@@ -77,9 +77,9 @@ final class Destinations {
     final Target target;
     final int number;
     final Deque<Outgoing> waiting = new ArrayDeque<>(2); // accepted, in the order of their numbers
-    final Quota.Usage credit = new Quota.Usage();
-    final Quota.Usage smallMessages = new Quota.Usage();
-    final Quota.Usage largeMessages = new Quota.Usage();
+    long sentBytes; // charged to the credit
+    long smallBytes; // this and the next are charged to the send memory
+    long largeBytes;
     private boolean named;
     private boolean retired;
     private long begun;

@@ -24,8 +24,8 @@ final class Lanes {
   /** Bytes of a name besides its characters, for its length and the number assigned to it. */
   private static final int NAME_BYTES = 12;
 
-  private final int frameBytes;
-  private final Quota credit;
+  private final LinkSettings limits;
+  private final Credit credit;
   private final TypeNumbers types = new TypeNumbers();
   private final Map<String, Lane> byName = new HashMap<>();
   private final Deque<Lane> turns = new ArrayDeque<>(); // the lanes with queued messages
@@ -59,8 +59,8 @@ final class Lanes {
    *
    * @param credit charged for each message when its head is sent
    */
-  Lanes(int frameBytes, Quota credit) {
-    this.frameBytes = frameBytes;
+  Lanes(LinkSettings limits, Credit credit) {
+    this.limits = limits;
     this.credit = credit;
   }
 
@@ -70,11 +70,6 @@ final class Lanes {
 
   Stream<Outgoing> messages() {
     return turns.stream().flatMap(lane -> lane.queue.stream());
-  }
-
-  /** Returns true if the message must be fragmented. */
-  boolean isLarge(Outgoing message) {
-    return message.wireSize() > frameBytes;
   }
 
   void add(Outgoing message, long now) {
@@ -168,7 +163,7 @@ final class Lanes {
   }
 
   private long firstParcelBytes(Outgoing message) {
-    return isLarge(message) ? message.headerBytes() + Outgoing.OVERHEAD : message.wireSize();
+    return message.isLarge(limits) ? message.headerBytes() + Outgoing.OVERHEAD : message.wireSize();
   }
 
   private void addHead(Batch batch, Lane lane) {
@@ -177,7 +172,7 @@ final class Lanes {
     credit.charge(message);
     Head head = head(message);
     long bytes = firstParcelBytes(message) + nameBytes(head);
-    if (isLarge(message)) {
+    if (message.isLarge(limits)) {
       batch.add(new Announcement(head, message.size(), message.arrays()), 0, bytes);
       batch.ackRequested = true;
     } else {
@@ -197,7 +192,7 @@ final class Lanes {
         types.numberOf(type),
         isNewType ? Optional.of(type) : Optional.empty(),
         message.headers(),
-        isLarge(message) || message.listener().isAwaited()); // a large one holds much credit
+        message.isLarge(limits) || message.listener().isAwaited()); // a large one holds much credit
   }
 
   private static int nameBytes(Head head) {

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param lease how long after an echoed ack was sent handling may begin
  * @param queued maximum number of messages that the other node has not accepted
  * @param perDestination maximum number of messages to one destination that have not begun
- * @param queueBytes total size of the messages that have not begun, at which the sender refuses
+ * @param queueBytes total size of the messages that have not begun, at which a node refuses to send
  *     more; also the memory of a node for reassembly
  * @param credit total size of the messages that another node may send before they have begun
  * @param window maximum size of the frames that are sent but not acknowledged

@@ -17,6 +17,7 @@ public final class Outgoing {
   private final Labels headers = CurrentHeaders.get();
   private final Listener listener;
   private final long size;
+  private final long wireSize;
   private volatile Lanes.Lane lane; // until the other node has accepted all of the message
   private volatile long movedAt = Long.MIN_VALUE;
 
@@ -53,6 +54,7 @@ public final class Outgoing {
     this.payload = payload;
     this.listener = listener;
     this.size = payload.size();
+    this.wireSize = size + headerBytes() + (long) OVERHEAD * arrays();
   }
 
   public Target target() {
@@ -129,7 +131,12 @@ public final class Outgoing {
 
   /** Returns the approximate number of bytes that the whole message takes in a frame. */
   long wireSize() {
-    return size + headerBytes() + (long) OVERHEAD * arrays();
+    return wireSize;
+  }
+
+  /** Returns true if the message must be fragmented. */
+  boolean isLarge(LinkSettings limits) {
+    return wireSize > limits.frameBytes();
   }
 
   /** Returns the number of bytes that count towards the limits of the link. */

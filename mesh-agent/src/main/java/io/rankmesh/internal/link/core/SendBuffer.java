@@ -19,25 +19,21 @@ final class SendBuffer {
   private final LinkSettings limits;
   private final Outcomes outcomes;
   private final Destinations destinations = new Destinations();
-  private final Quota credit;
+  private final Credit credit;
   private final Lanes lanes;
   private final Window window;
-
-  // Separate quotas, so that small messages can queue behind a message of any size.
-  private final Quota smallMessages;
-  private final Quota largeMessages;
+  private final SendMemory memory;
 
   private long posted;
   private int unaccepted;
   private int waiting;
 
-  SendBuffer(LinkSettings limits, Outcomes outcomes) {
+  SendBuffer(LinkSettings limits, SendMemory memory, Outcomes outcomes) {
     this.limits = limits;
     this.outcomes = outcomes;
-    this.credit = new Quota(limits.credit(), destination -> destination.credit);
-    this.smallMessages = new Quota(limits.queueBytes(), destination -> destination.smallMessages);
-    this.largeMessages = new Quota(limits.queueBytes(), destination -> destination.largeMessages);
-    this.lanes = new Lanes(limits.frameBytes(), credit);
+    this.memory = memory;
+    this.credit = new Credit(limits.credit());
+    this.lanes = new Lanes(limits, credit);
     this.window = new Window(limits);
   }
 
@@ -86,7 +82,7 @@ final class SendBuffer {
       return "its headers exceed %s bytes, the limit of mesh.link.advanced.frame-bytes"
           .formatted(limits.frameBytes());
     }
-    if (!queueOf(message).admits(message)) {
+    if (!memory.admits(message)) {
       return limits.queueBytes()
           + " bytes are queued, the limit of mesh.link.advanced.queue-bytes or a quarter of the heap";
     }
@@ -111,13 +107,9 @@ final class SendBuffer {
     message.position = posted++;
     message.number = 0;
     message.destination.post();
-    queueOf(message).charge(message);
+    memory.charge(message);
     lanes.add(message, now);
     unaccepted++;
-  }
-
-  private Quota queueOf(Outgoing message) {
-    return lanes.isLarge(message) ? largeMessages : smallMessages;
   }
 
   /** Returns the content of the next frame, or null if nothing may be sent now. */
@@ -185,17 +177,18 @@ final class SendBuffer {
     waiting--;
     message.destination.closed();
     credit.release(message);
-    queueOf(message).release(message);
+    memory.release(message);
     return message;
   }
 
-  /** Returns all messages in the order in which they were posted. */
-  List<Outgoing> all() {
+  /** Ends the epoch. Returns all messages in the order in which they were posted. */
+  List<Outgoing> close() {
     List<Outgoing> all = new ArrayList<>();
     destinations.forEach(destination -> all.addAll(destination.waiting));
     window.messages().forEach(all::add);
     lanes.messages().forEach(all::add);
     all.sort(Comparator.comparingLong(message -> message.position));
+    all.forEach(memory::release);
     return all;
   }
 }

@@ -28,6 +28,7 @@ public final class Sender {
   private final String address;
   private final long self;
   private final LinkSettings limits;
+  private final SendMemory memory;
   private final Outcomes outcomes = new Outcomes();
   private final LeaseEcho echo;
   private final ProbeTimer probes;
@@ -51,16 +52,24 @@ public final class Sender {
    *
    * @param address address of the other node
    * @param self unique id of this node
+   * @param memory shared by the senders of this node
    * @param firstEpoch positive, and greater than the epochs of earlier senders to that node
    */
-  public Sender(String address, long self, LinkSettings limits, long firstEpoch, long now) {
+  public Sender(
+      String address,
+      long self,
+      LinkSettings limits,
+      SendMemory memory,
+      long firstEpoch,
+      long now) {
     this.address = address;
     this.self = self;
     this.limits = limits;
+    this.memory = memory;
     this.echo = new LeaseEcho(limits.fence());
     this.probes = new ProbeTimer(limits.probeAfter());
     this.epoch = firstEpoch;
-    this.buffer = new SendBuffer(limits, outcomes);
+    this.buffer = new SendBuffer(limits, memory, outcomes);
     this.probedUntil = now;
   }
 
@@ -290,7 +299,7 @@ public final class Sender {
       UndeliverableReason why,
       Predicate<Outgoing> isKept,
       long now) {
-    List<Outgoing> all = buffer.all();
+    List<Outgoing> all = buffer.close();
     state = next;
     down = fromNowOn;
     reopen(now);
@@ -310,7 +319,7 @@ public final class Sender {
    * recipients, which may have partially begun.
    */
   private void retransmitAll(long now) {
-    List<Outgoing> all = buffer.all();
+    List<Outgoing> all = buffer.close();
     reopen(now);
     for (Outgoing message : all) {
       message.onSealed();
@@ -320,7 +329,7 @@ public final class Sender {
 
   private void reopen(long now) {
     epoch++;
-    buffer = new SendBuffer(limits, outcomes);
+    buffer = new SendBuffer(limits, memory, outcomes);
     isAcknowledged = false;
     probes.restart(now);
   }

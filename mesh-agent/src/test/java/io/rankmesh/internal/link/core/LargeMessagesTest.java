@@ -217,4 +217,24 @@ class LargeMessagesTest {
     assertThat(link.returned).extracting(Returned::message).containsExactly(4);
     assertThat(link.returned.get(0).why()).isInstanceOf(Overflow.class);
   }
+
+  @Test
+  @DisplayName(
+      "RT-9: the links of a node share one limit, in which a shared attachment counts once")
+  void theLinksOfANodeShareOneLimit() {
+    SendMemory memory = new SendMemory(link.limits);
+    TestLink first = new TestLink(link.limits, memory);
+    TestLink second = new TestLink(link.limits, memory);
+    Payload shared = new Payload(1, "cast", new byte[] {1}, List.of(new byte[600_000]));
+    first.post(ONE, shared);
+    second.post(ONE, shared);
+    first.post(2, ONE, 600_000);
+
+    second.post(3, ONE, 600_000);
+    first.sender.terminate(new NodeRemoved("here"), first.now);
+    second.post(4, ONE, 600_000);
+
+    assertThat(first.returned).extracting(Returned::why).hasOnlyElementsOfType(NodeRemoved.class);
+    assertThat(second.returned).extracting(Returned::message).containsExactly(3);
+  }
 }

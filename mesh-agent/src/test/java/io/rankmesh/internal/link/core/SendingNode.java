@@ -40,7 +40,7 @@ final class SendingNode {
     this.limits = limits;
     this.ledger = ledger;
     this.out = out;
-    this.sender = new Sender("akka://peer", uid, limits, 1, machine.now());
+    this.sender = new Sender("akka://peer", uid, limits, new SendMemory(limits), 1, machine.now());
   }
 
   /** There are more types than type numbers, so that numbers are reused. */

@@ -63,8 +63,12 @@ final class TestLink implements Directory {
   }
 
   TestLink(LinkSettings limits) {
+    this(limits, new SendMemory(limits));
+  }
+
+  TestLink(LinkSettings limits, SendMemory sendMemory) {
     this.limits = limits;
-    sender = new Sender("there", SENDER, limits, 1, now);
+    sender = new Sender("there", SENDER, limits, sendMemory, 1, now);
     memory = new ReassemblyMemory(limits.queueBytes());
     replaceReceiver(RECEIVER);
   }
