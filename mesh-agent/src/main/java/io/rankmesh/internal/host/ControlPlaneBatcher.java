@@ -153,11 +153,16 @@ final class ControlPlaneBatcher {
     return Behaviors.same();
   }
 
-  /** Sends the first few messages immediately. Later messages wait until the pause has expired. */
+  /**
+   * Sends the first few messages immediately. Later messages wait until the pause has expired or
+   * the batch is full.
+   */
   private Behavior<Object> collect(Object message) {
     batch.add(message);
     if (sentAtOnce < MessageBatch.FEW) {
       sentAtOnce++;
+      send();
+    } else if (batch.isFull()) {
       send();
     }
     return Behaviors.same();

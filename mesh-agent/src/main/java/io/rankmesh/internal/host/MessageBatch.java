@@ -13,7 +13,6 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinLocal;
 import io.rankmesh.protocol.wire.ActorUids;
-import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
@@ -38,18 +37,22 @@ final class MessageBatch {
   static final int FEW = 16;
 
   /**
-   * Estimated size of a stop result without its actors. One message contains results of up to
-   * {@link #PART_BYTES}.
+   * Limits the time for which one host occupies the control plane. It also keeps each message
+   * within a frame, because it travels through the singleton proxy, which follows the control
+   * plane.
    */
-  private static final int RESULT_BYTES = 200;
+  private static final int CAPACITY_BYTES = 100_000;
 
+  // Estimated sizes of a proc in a combined message, of a stop result, and of an actor in it.
+  private static final int PROC_BYTES = 10;
+  private static final int RESULT_BYTES = 200;
   private static final int ACTOR_BYTES = 48;
-  private static final int PART_BYTES = 100_000;
 
   private final HostSetup setup;
   private final ProcAddress hostAgent;
   private final ActorRef<Object> replies;
   private final List<Object> added = new ArrayList<>();
+  private int bytes;
 
   /**
    * Creates an empty batch.
@@ -66,6 +69,15 @@ final class MessageBatch {
   /** Adds a {@link ProcStarted}, {@link Join}, {@link ProcStopResult} or {@link ProcExited}. */
   void add(Object message) {
     added.add(message);
+    bytes +=
+        message instanceof ProcStopResult result && !isPlain(result)
+            ? RESULT_BYTES + ACTOR_BYTES * actors(result)
+            : PROC_BYTES;
+  }
+
+  /** Returns whether the messages must be taken before another one is added. */
+  boolean isFull() {
+    return bytes >= CAPACITY_BYTES;
   }
 
   /** Returns and removes all messages, in the order of a proc's lifecycle. */
@@ -76,6 +88,7 @@ final class MessageBatch {
     messages.addAll(combineStops(all(ProcStopResult.class)));
     messages.addAll(few(ProcExited.class, this::combineExits));
     added.clear();
+    bytes = 0;
     return messages;
   }
 
@@ -103,47 +116,46 @@ final class MessageBatch {
             uids.put(
                 new ProcStart(join.proc(), join.incarnation().start()),
                 ActorUids.of(join.agent().path())));
-    List<SystemMessage> messages = new ArrayList<>();
-    for (ProcStarts all : ProcStarts.of(uids.keySet())) {
-      for (List<ProcStart> part :
-          MessageSplitter.split(all.stream().toList(), JoinLocal.MAX_PROCS, proc -> 1)) {
-        messages.add(
-            new JoinLocal(
-                ProcStarts.of(part).get(0),
-                setup.incarnation().nodeUid(),
-                setup.node(),
-                setup.pid(),
-                setup.settings().labels(),
-                hostAgent,
-                part.stream().map(uids::get).toList(),
-                replies.narrow()));
-      }
-    }
-    return messages;
+    return ProcStarts.of(uids.keySet()).stream()
+        .<SystemMessage>map(
+            procs ->
+                new JoinLocal(
+                    procs,
+                    setup.incarnation().nodeUid(),
+                    setup.node(),
+                    setup.pid(),
+                    setup.settings().labels(),
+                    hostAgent,
+                    procs.stream().map(uids::get).toList(),
+                    replies.narrow()))
+        .toList();
   }
 
-  /** Combines the results of LOCAL procs without actors, and sends the others in parts. */
+  /** Combines the plain results per world and start, and all others into one message. */
   private List<SystemMessage> combineStops(List<ProcStopResult> stopped) {
     List<ProcStart> plain = new ArrayList<>();
     List<ProcStopResult> others = new ArrayList<>();
     for (ProcStopResult result : stopped) {
-      boolean isLocal = result.incarnation().nodeUid() == setup.incarnation().nodeUid();
-      if (isLocal && actors(result) == 0 && result.unnamed() == 0 && result.ignored().isEmpty()) {
+      if (isPlain(result)) {
         plain.add(new ProcStart(result.proc(), result.incarnation().start()));
       } else {
         others.add(result);
       }
     }
     List<SystemMessage> messages = new ArrayList<>();
-    for (List<ProcStopResult> part :
-        MessageSplitter.split(
-            others, PART_BYTES, result -> RESULT_BYTES + ACTOR_BYTES * actors(result))) {
-      WorldId world = part.get(0).proc().world();
-      long start = part.get(0).incarnation().start();
-      messages.add(stopped(new ProcStarts(world, RankSet.none(), start), part));
+    if (!others.isEmpty()) {
+      WorldId world = others.get(0).proc().world();
+      long start = others.get(0).incarnation().start();
+      messages.add(stopped(new ProcStarts(world, RankSet.none(), start), others));
     }
     ProcStarts.of(plain).forEach(procs -> messages.add(stopped(procs, List.of())));
     return messages;
+  }
+
+  /** Returns whether this is the result of a LOCAL proc that has stopped without any actors. */
+  private boolean isPlain(ProcStopResult result) {
+    boolean isLocal = result.incarnation().nodeUid() == setup.incarnation().nodeUid();
+    return isLocal && actors(result) == 0 && result.unnamed() == 0 && result.ignored().isEmpty();
   }
 
   private static int actors(ProcStopResult result) {
