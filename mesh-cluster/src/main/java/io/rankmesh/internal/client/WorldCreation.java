@@ -331,8 +331,16 @@ public final class WorldCreation {
     requestSnapshot();
     return Behaviors.receive(Command.class)
         .onMessage(SnapshotReceived.class, received -> onTooLate(received, why))
+        .onMessage(Received.class, this::onLateMessage)
         .onMessage(Command.class, other -> Behaviors.same())
         .build();
+  }
+
+  /** Keeps the subscription, in case the world turns out to be LIVE. */
+  private Behavior<Command> onLateMessage(Received received) {
+    return isTerminated(changes(received))
+        ? giveUp("it was stopped before it was live")
+        : Behaviors.same();
   }
 
   private void requestSnapshot() {
@@ -347,6 +355,10 @@ public final class WorldCreation {
     if (received.failure() != null) {
       client.stop(spec.id());
       return fail(failure(timedOut + ", and " + received.failure().getMessage()));
+    }
+    if (received.snapshot().worlds().stream()
+        .anyMatch(world -> world.status() instanceof WorldStatus.Live)) {
+      return onLive(received); // its events are late
     }
     return giveUp(
         timedOut
