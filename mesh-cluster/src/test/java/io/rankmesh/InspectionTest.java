@@ -192,13 +192,13 @@ class InspectionTest {
     system
         .expectMessageClass(SystemMessage.Snapshot.class)
         .replyTo()
-        .tell(new SystemSnapshot(List.of(train), List.of(), "run", 1, true));
+        .tell(new SystemSnapshot(List.of(train), List.of(), "run", 1));
     get(found);
   }
 
   private SystemSnapshot answer(List<String> hosts, ProcInfo... procs) {
     SystemSnapshot snapshot =
-        new SystemSnapshot(List.of(world(hosts, List.of(procs))), List.of(), "run", 1, true);
+        new SystemSnapshot(List.of(world(hosts, List.of(procs))), List.of(), "run", 1);
     system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(snapshot);
     return snapshot;
   }
@@ -207,7 +207,7 @@ class InspectionTest {
     system
         .expectMessageClass(SystemMessage.Snapshot.class)
         .replyTo()
-        .tell(new SystemSnapshot(List.of(), List.of(), "run", 1, true));
+        .tell(new SystemSnapshot(List.of(), List.of(), "run", 1));
   }
 
   private static WorldSnapshot world(

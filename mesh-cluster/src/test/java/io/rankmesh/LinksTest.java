@@ -119,7 +119,7 @@ class LinksTest {
     system
         .expectMessageClass(SystemMessage.Snapshot.class)
         .replyTo()
-        .tell(new SystemSnapshot(List.of(world), List.of(NOWHERE), "run", 1, true));
+        .tell(new SystemSnapshot(List.of(world), List.of(NOWHERE), "run", 1));
   }
 
   private static ProcInfo proc(

@@ -8,7 +8,6 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -21,9 +20,6 @@ import java.util.stream.Stream;
 
 /** Merges reports on what ranks are doing, and finds the ranks that hold up the others. */
 public final class StackAnalysis {
-  /** Maximum size of a report that is sent, in characters, far below Artery's frame of 256 KiB. */
-  private static final int MAX_CHARS = 96 * 1024;
-
   private static final int MAX_ASKS = 100;
 
   private static final Duration LONG = Duration.ofSeconds(10);
@@ -119,49 +115,11 @@ public final class StackAnalysis {
         .toList();
   }
 
-  /**
-   * Returns a report that fits into a message. If necessary, it has fewer frames, or omits the
-   * activities that are least likely to hold up others and lists their ranks.
-   */
-  public static WorldStacks limited(WorldStacks stacks) {
+  /** Returns a merged report with only its latest asks, of which a busy sender has very many. */
+  public static WorldStacks withLatestAsks(WorldStacks stacks) {
     List<AskProgress> latest =
         stacks.asks().subList(Math.max(0, stacks.asks().size() - MAX_ASKS), stacks.asks().size());
-    WorldStacks smaller = new WorldStacks(stacks.world(), stacks.activities(), latest);
-    for (int depth = 32; size(smaller) > MAX_CHARS && depth > 0; depth /= 2) {
-      int frames = depth;
-      List<RankActivity> cut =
-          stacks.activities().stream()
-              .map(
-                  one ->
-                      new RankActivity(
-                          one.ranks(),
-                          one.activity().withFrames(frames),
-                          one.shortest(),
-                          one.longest(),
-                          one.minMessages(),
-                          one.maxMessages()))
-              .toList();
-      smaller = merge(stacks.world(), List.of(new WorldStacks(stacks.world(), cut, latest)));
-    }
-    return size(smaller) > MAX_CHARS ? withoutLast(smaller) : smaller;
-  }
-
-  private static int size(WorldStacks stacks) {
-    return stacks.activities().stream().mapToInt(StackAnalysis::size).sum();
-  }
-
-  private static WorldStacks withoutLast(WorldStacks stacks) {
-    List<RankActivity> kept = new ArrayList<>();
-    List<RankActivity> others = new ArrayList<>();
-    int size = 0;
-    for (RankActivity one : stacks.activities()) {
-      size += size(one);
-      (size > MAX_CHARS ? others : kept).add(one);
-    }
-    RankSet omitted = RankSet.of(others.stream().flatMapToInt(one -> one.ranks().stream()));
-    String what = "omitted, because too many ranks do different things; inspect fewer ranks";
-    kept.add(new RankActivity(omitted, new Activity.Other(what, false)));
-    return new WorldStacks(stacks.world(), kept, stacks.asks());
+    return new WorldStacks(stacks.world(), stacks.activities(), latest);
   }
 
   /** Returns the rank that is the last to reply to at least half of the asks, if any. */
@@ -275,17 +233,5 @@ public final class StackAnalysis {
             && actor.state() != Activity.State.WORKING
             && (actor.state() != Activity.State.IDLE || actor.pendingAsk().isPresent())
             && one.longest().compareTo(time) >= 0;
-  }
-
-  /** Returns the approximate size in a message, in characters. */
-  static int size(RankActivity one) {
-    Activity activity = one.activity();
-    int text = 0;
-    if (activity instanceof Activity.Actor actor) {
-      text = actor.frames().stream().mapToInt(String::length).sum();
-    } else if (activity instanceof Activity.UserThread thread) {
-      text = thread.frames().stream().mapToInt(String::length).sum();
-    }
-    return 500 + text + 4 * one.ranks().runs().size();
   }
 }

@@ -13,7 +13,6 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -115,36 +114,6 @@ class StackAnalysisTest {
     assertThat(merged.activities())
         .extracting(RankActivity::activity)
         .containsExactly(holder, busy, blocked, crowd);
-  }
-
-  @Test
-  @DisplayName("ST-1: a report that is too large for a message loses frames, but no ranks")
-  void limitsItsSize() {
-    List<RankActivity> all = new ArrayList<>();
-    for (int rank = 0; rank < 1000; rank++) {
-      List<String> frames = new ArrayList<>();
-      for (int depth = 0; depth < 64; depth++) {
-        frames.add("com.example.Trainer.method" + rank + "(Trainer.java:" + depth + ")");
-      }
-      Actor busy =
-          new Actor(
-              "trainer",
-              State.BUSY,
-              "Step",
-              frames,
-              Optional.empty(),
-              Optional.empty(),
-              false,
-              Optional.empty());
-      all.add(on(rank, rank + 1, busy, 2));
-    }
-
-    WorldStacks limited = StackAnalysis.limited(stacks(all.toArray(RankActivity[]::new)));
-
-    assertThat(limited.activities().stream().mapToInt(StackAnalysis::size).sum())
-        .isLessThan(128 * 1024);
-    assertThat(RankSet.of(limited.activities().stream().flatMapToInt(one -> one.ranks().stream())))
-        .isEqualTo(RankSet.range(0, 1000));
   }
 
   @Test

@@ -70,7 +70,7 @@ final class EventStreams implements AutoCloseable {
   private void onEvent(WorldEvent event) {
     if (event instanceof WorldEvent.Change change) {
       buffer.add(change.world().name(), json(event));
-    } else if (event instanceof WorldEvent.Current current && current.snapshot().last()) {
+    } else if (event instanceof WorldEvent.Current) {
       buffer.clear();
     }
   }
@@ -109,7 +109,7 @@ final class EventStreams implements AutoCloseable {
         all.worlds().stream().filter(world -> isWanted.test(world.world().name())).toList();
     WorldEvent current =
         new WorldEvent.Current(
-            new SystemSnapshot(worlds, all.idleHosts(), all.executionId(), all.epoch(), true));
+            new SystemSnapshot(worlds, all.idleHosts(), all.executionId(), all.epoch()));
     return Source.single(event(now.position(), json(current), RETRY_MILLIS))
         .concat(eventsAfter(now.position(), isWanted));
   }

@@ -4,17 +4,18 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.metrics.Metric.Series;
 import io.rankmesh.report.Words;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Counts the rank exits and restarts of each existing world from its events. Thread-safe. */
@@ -31,9 +32,6 @@ final class RankCounters {
 
   /** In access order: the world with the latest event is last. */
   private final Map<WorldId, World> worlds = new LinkedHashMap<>(16, 0.75f, true);
-
-  /** The worlds in the parts of the current state that have arrived so far. */
-  private final Set<WorldId> listed = new HashSet<>();
 
   private static final class World {
     private final Map<Series, Double> counters = new HashMap<>();
@@ -90,13 +88,11 @@ final class RankCounters {
     }
   }
 
-  private void onState(SystemSnapshot part) {
-    part.worlds().forEach(world -> listed.add(world.world()));
-    if (part.last()) {
-      worlds.keySet().retainAll(listed);
-      listed.forEach(world -> worlds.computeIfAbsent(world, World::new));
-      listed.clear();
-    }
+  private void onState(SystemSnapshot state) {
+    Set<WorldId> listed =
+        state.worlds().stream().map(WorldSnapshot::world).collect(Collectors.toSet());
+    worlds.keySet().retainAll(listed);
+    listed.forEach(world -> worlds.computeIfAbsent(world, World::new));
   }
 
   /** Returns why a rank exited, or nothing if it may still be running. */

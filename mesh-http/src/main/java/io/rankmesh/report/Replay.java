@@ -64,7 +64,7 @@ public final class Replay {
     if (next < position) {
       state = new SystemProjection();
       from = next;
-      while (from > 0 && !isStart(from)) {
+      while (from > 0 && !(entries.get(from).event() instanceof WorldEvent.Current)) {
         from--;
       }
     }
@@ -72,13 +72,6 @@ public final class Replay {
       state.apply(entries.get(i).event(), entries.get(i).time());
     }
     position = next;
-  }
-
-  /** Returns whether a full state begins at this event; it can have several parts. */
-  private boolean isStart(int event) {
-    return entries.get(event).event() instanceof WorldEvent.Current
-        && !(entries.get(event - 1).event() instanceof WorldEvent.Current before
-            && !before.snapshot().last());
   }
 
   /** Moves to the last event that is not after this time, or to the first event. */

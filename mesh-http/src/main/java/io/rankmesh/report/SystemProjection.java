@@ -41,7 +41,6 @@ import java.util.stream.Collectors;
 public final class SystemProjection {
   private final Map<WorldId, World> worlds = new TreeMap<>();
   private final Set<String> hosts = new TreeSet<>();
-  private final List<SystemSnapshot> parts = new ArrayList<>();
   private String executionId = "";
   private long epoch;
 
@@ -52,11 +51,7 @@ public final class SystemProjection {
    */
   public void apply(WorldEvent event, Instant at) {
     if (event instanceof WorldEvent.Current current) {
-      parts.add(current.snapshot());
-      if (current.snapshot().last()) {
-        restore(SystemSnapshot.join(parts));
-        parts.clear();
-      }
+      restore(current.snapshot());
     } else if (event instanceof WorldEvent.Stopped || event instanceof WorldEvent.Evicted) {
       worlds.remove(((Change) event).world());
     } else {
@@ -85,7 +80,7 @@ public final class SystemProjection {
     List<WorldSnapshot> all = worlds.values().stream().map(World::snapshot).toList();
     Set<String> idle = new TreeSet<>(hosts);
     all.forEach(world -> world.hosts().forEach(host -> idle.remove(host.node())));
-    return new SystemSnapshot(all, List.copyOf(idle), executionId, epoch, true);
+    return new SystemSnapshot(all, List.copyOf(idle), executionId, epoch);
   }
 
   /** One world. */

@@ -154,8 +154,7 @@ class ProcReportTest {
 
   @Test
   void showsTheHostsThatNoWorldUses() {
-    SystemSnapshot idle =
-        new SystemSnapshot(List.of(), List.of("akka://mesh@h:1"), "run-1", 1, true);
+    SystemSnapshot idle = new SystemSnapshot(List.of(), List.of("akka://mesh@h:1"), "run-1", 1);
     Inspection nothing = new Inspection(idle, Map.of(), Map.of(), Inspections.TIMEOUT);
 
     assertThat(ProcReport.tree(nothing).text())

@@ -58,7 +58,7 @@ final class Scenes {
   private Scenes() {}
 
   static SystemSnapshot snapshot(WorldSnapshot... worlds) {
-    return new SystemSnapshot(List.of(worlds), List.of(), "run-1", 1, true);
+    return new SystemSnapshot(List.of(worlds), List.of(), "run-1", 1);
   }
 
   /** A control plane node and a host of version 0.1.0, and a host of version 0.2.0. */
@@ -68,7 +68,6 @@ final class Scenes {
         List.of(),
         "run-1",
         1,
-        true,
         Optional.of(
             List.of(
                 new NodeVersion("akka://mesh@10.0.0.1:25520", true, "0.1.0"),

@@ -33,7 +33,7 @@ class SystemProjectionTest {
 
   @BeforeEach
   void create() {
-    apply(current(new SystemSnapshot(List.of(), List.of(NODE + "1", NODE + "9"), "run", 1, true)));
+    apply(current(new SystemSnapshot(List.of(), List.of(NODE + "1", NODE + "9"), "run", 1)));
     apply(new WorldEvent.Created(TRAIN, Shape.of(3)));
     join(0, 1);
     join(1, 2);
@@ -106,7 +106,7 @@ class SystemProjectionTest {
   }
 
   @Test
-  @DisplayName("SY-6: a full state replaces everything before it, when its last part has arrived")
+  @DisplayName("SY-6: a full state replaces everything before it")
   void aFullStateReplacesEverything() {
     WorldId id = new WorldId("other");
     WorldSnapshot other =
@@ -118,13 +118,10 @@ class SystemProjectionTest {
             List.of(),
             List.of(),
             List.of(new PendingRanks(id.proc(0), 1, "waiting for a host")));
-    apply(current(new SystemSnapshot(List.of(other), List.of(), "run", 2, false)));
-    assertThat(train().world()).isEqualTo(TRAIN);
-
-    apply(current(new SystemSnapshot(List.of(), List.of(NODE + "3"), "run", 2, true)));
+    apply(current(new SystemSnapshot(List.of(other), List.of(NODE + "3"), "run", 2)));
 
     assertThat(state.snapshot())
-        .isEqualTo(new SystemSnapshot(List.of(other), List.of(NODE + "3"), "run", 2, true));
+        .isEqualTo(new SystemSnapshot(List.of(other), List.of(NODE + "3"), "run", 2));
   }
 
   @Test

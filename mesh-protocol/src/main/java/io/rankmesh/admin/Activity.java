@@ -84,28 +84,4 @@ public sealed interface Activity {
     return this instanceof Actor actor && actor.blocksOthers()
         || this instanceof UserThread thread && thread.blocksOthers();
   }
-
-  /** Returns the same activity with at most {@code depth} frames. */
-  default Activity withFrames(int depth) {
-    if (this instanceof Actor actor && actor.frames().size() > depth) {
-      return new Actor(
-          actor.name(),
-          actor.state(),
-          actor.message(),
-          actor.frames().subList(0, depth),
-          actor.waitsFor(),
-          actor.lockedBy(),
-          actor.blocksOthers(),
-          actor.pendingAsk());
-    }
-    if (this instanceof UserThread thread && thread.frames().size() > depth) {
-      return new UserThread(
-          thread.name(),
-          thread.state(),
-          thread.frames().subList(0, depth),
-          thread.waitsFor(),
-          thread.blocksOthers());
-    }
-    return this;
-  }
 }

@@ -14,8 +14,8 @@ import java.util.List;
  *     #MAX_PROCS}
  */
 public record HostProcs(String node, long pid, List<HostProc> procs) implements MeshSerializable {
-  /** Limits the size of the message. */
-  public static final int MAX_PROCS = 1500;
+  /** Keeps the reply fast if the host has very many LOCAL procs. */
+  public static final int MAX_PROCS = 10_000;
 
   /**
    * One proc.

@@ -7,11 +7,8 @@ import java.util.List;
  * The links from a node to other nodes.
  *
  * @param node address of the node; all procs in one process share its links
- * @param links ordered by address of the other node; at most the {@value #MAX} links with the most
- *     envelopes
+ * @param links ordered by address of the other node
  * @param lost envelopes that could not be delivered or returned to a sender
  */
-public record NodeLinks(String node, List<LinkStats> links, long lost) implements MeshSerializable {
-  /** Limits the size of the message. */
-  public static final int MAX = 300;
-}
+public record NodeLinks(String node, List<LinkStats> links, long lost)
+    implements MeshSerializable {}

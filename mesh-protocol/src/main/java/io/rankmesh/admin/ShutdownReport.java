@@ -23,19 +23,19 @@ public record ShutdownReport(
     List<ActorId> actorsAborted,
     List<ProcTermination> exited,
     List<String> unresponsive) {
-  /** Combines the reports of several worlds, or the parts of one report. */
-  public static ShutdownReport join(List<ShutdownReport> parts) {
+  /** Combines the reports of several worlds. */
+  public static ShutdownReport join(List<ShutdownReport> reports) {
     return new ShutdownReport(
-        all(parts, ShutdownReport::worlds),
-        all(parts, ShutdownReport::stopped),
-        all(parts, ShutdownReport::actorsStopped),
-        all(parts, ShutdownReport::actorsAborted),
-        all(parts, ShutdownReport::exited),
-        all(parts, ShutdownReport::unresponsive).stream().distinct().toList());
+        all(reports, ShutdownReport::worlds),
+        all(reports, ShutdownReport::stopped),
+        all(reports, ShutdownReport::actorsStopped),
+        all(reports, ShutdownReport::actorsAborted),
+        all(reports, ShutdownReport::exited),
+        all(reports, ShutdownReport::unresponsive).stream().distinct().toList());
   }
 
   private static <T> List<T> all(
-      List<ShutdownReport> parts, Function<ShutdownReport, List<T>> list) {
-    return parts.stream().flatMap(part -> list.apply(part).stream()).toList();
+      List<ShutdownReport> reports, Function<ShutdownReport, List<T>> list) {
+    return reports.stream().flatMap(report -> list.apply(report).stream()).toList();
   }
 }

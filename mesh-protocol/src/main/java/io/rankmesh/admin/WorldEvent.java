@@ -15,10 +15,7 @@ public sealed interface WorldEvent extends MeshSerializable {
     WorldId world();
   }
 
-  /**
-   * The state at the time of the subscription; always the first event. A large state arrives as
-   * several of these events.
-   */
+  /** The state at the time of the subscription; always the first event. */
   record Current(SystemSnapshot snapshot) implements WorldEvent {}
 
   /** A world was created. */

@@ -10,7 +10,6 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The state of one world at the time of the query.
@@ -56,16 +55,6 @@ public record WorldSnapshot(
   /** Returns the same world with other problems. */
   public WorldSnapshot with(WorldProblems otherProblems) {
     return new WorldSnapshot(world, shape, status, labels, hosts, procs, pending, otherProblems);
-  }
-
-  /** Appends the next part of the same world. */
-  WorldSnapshot plus(WorldSnapshot next) {
-    return with(concat(hosts, next.hosts), concat(procs, next.procs), concat(pending, next.pending))
-        .with(problems.isEmpty() ? next.problems : problems);
-  }
-
-  private static <T> List<T> concat(List<T> first, List<T> second) {
-    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   /**

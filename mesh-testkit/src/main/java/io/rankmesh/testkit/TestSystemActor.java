@@ -13,6 +13,7 @@ import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.SystemActor;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
@@ -32,7 +33,6 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -77,7 +77,14 @@ public final class TestSystemActor {
     this.membership = membership;
     SystemSettings settings = SystemSettings.from(kit.system().settings().config());
     var setup =
-        new ControlPlaneSetup(store, lockstep::now, membership, settings, onTerminated, onFailure);
+        new ControlPlaneSetup(
+            store,
+            lockstep::now,
+            membership,
+            LinkTransport.get(kit.system()),
+            settings,
+            onTerminated,
+            onFailure);
     this.ref = lockstep.spawn(SystemActor.create(setup));
     lockstep.await(membership.whenSubscribed());
   }
@@ -194,11 +201,7 @@ public final class TestSystemActor {
   public SystemSnapshot snapshot() {
     TestProbe<SystemSnapshot> caller = kit.createTestProbe(SystemSnapshot.class);
     ref.tell(new SystemMessage.Snapshot(SnapshotFilter.all(), caller.ref()));
-    List<SystemSnapshot> parts = new ArrayList<>();
-    do {
-      parts.add(caller.receiveMessage());
-    } while (!parts.get(parts.size() - 1).last());
-    return SystemSnapshot.join(parts);
+    return caller.receiveMessage();
   }
 
   private TestProbe<ProcMessage> join(ProcStart proc, ClusterNode node) {

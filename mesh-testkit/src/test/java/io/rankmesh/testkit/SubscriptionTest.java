@@ -147,6 +147,18 @@ class SubscriptionTest {
     assertThat(next.snapshot().worlds()).isEmpty();
   }
 
+  @Test
+  @DisplayName("SA-18: Unsubscribe ends the events")
+  void unsubscribingEndsTheEvents() {
+    subscribe(SnapshotFilter.all());
+    current();
+
+    plane.system.tell(new SystemMessage.Unsubscribe(subscriber.ref()));
+    plane.create(TRAIN, 1);
+
+    plane.expectNoMessage(subscriber);
+  }
+
   private void subscribe(SnapshotFilter filter) {
     plane.system.tell(new SystemMessage.Subscribe(filter, subscriber.ref()));
   }

@@ -110,7 +110,6 @@ class SystemActorTest {
                 List.of(),
                 "test",
                 EPOCH.value(),
-                true,
                 Optional.of(List.of(new NodeVersion("h", false, "0.1.0")))));
     plane.create(TRAIN, 1);
     plane.create(new WorldId("eval"), 1);

@@ -61,6 +61,7 @@ class SystemMessageCoverageTest {
         new SystemMessage.DrainHost("h", SystemMessage.DrainHost.Step.BEGIN, anyone()),
         new SystemMessage.ResizeWorld(TRAIN, Shape.of(1), 2, anyone()),
         new SystemMessage.Subscribe(SnapshotFilter.all(), anyone()),
+        new SystemMessage.Unsubscribe(anyone()),
         new SystemMessage.JoinLocal(
             ONE,
             1,

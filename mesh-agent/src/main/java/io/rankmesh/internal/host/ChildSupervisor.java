@@ -31,9 +31,11 @@ import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.SpawnPlanner;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
@@ -580,12 +582,11 @@ final class ChildSupervisor {
       HostStopResult result = HostStopResult.of(setup.node(), stop.exited());
       ActorRef<HostStopResult> caller = stopCallers.get(stop.stop());
       ActorRef<Command> self = context.getSelf();
+      ControlTransport transport = LinkTransport.get(context.getSystem());
+      Runnable notifySelf = () -> self.tell(new StopReplySent(stop.stop()));
       controlPlane.tell(
           new ControlPlaneBatcher.AfterReports(
-              () -> {
-                caller.tell(result);
-                self.tell(new StopReplySent(stop.stop()));
-              }));
+              () -> transport.send(caller, result).thenRun(notifySelf)));
     }
   }
 

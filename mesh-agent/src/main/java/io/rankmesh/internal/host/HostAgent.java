@@ -16,11 +16,13 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.RecordCopies;
+import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.os.FreePort;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.OfEpoch;
 import io.rankmesh.protocol.Refusal;
@@ -28,19 +30,14 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
-import io.rankmesh.protocol.host.RecordCopy;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * The agent of one host. It announces the host to the control plane, and starts and stops procs at
@@ -51,11 +48,9 @@ import java.util.stream.IntStream;
  * that the command was ignored.
  */
 public final class HostAgent {
-  /** Maximum size of the records in one message, far below Artery's limit of 256 KiB. */
-  private static final int RECORDS_BYTES = 96 * 1024;
-
   private final ActorContext<Command> context;
   private final HostSetup setup;
+  private final ControlTransport transport;
   private final ChildTable table;
   private final ProcLogs logs;
   private final ActorRef<Object> batcher;
@@ -136,6 +131,7 @@ public final class HostAgent {
     context.setLoggerName(HostAgent.class);
     this.context = context;
     this.setup = setup;
+    this.transport = LinkTransport.get(context.getSystem());
     this.table = new ChildTable(setup.settings().endedProcs());
     this.logs = new ProcLogs(setup.node(), setup.settings().logLines());
     this.batcher =
@@ -291,15 +287,18 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.KeepRecord keep) {
       records.keep(keep.copy(), keep.time(), setup.now());
     } else if (message instanceof HostMessage.ReadRecords read) {
-      keptRecords().forEach(read.replyTo()::tell);
+      transport.send(read.replyTo(), keptRecords());
     } else if (message instanceof HostMessage.FindPort find) {
       find.replyTo().tell(new HostMessage.FreePort(FreePort.find()));
     } else if (message instanceof HostMessage.Refused refused) {
       context.getLog().error("this host is not used: {}", refused.refusal());
     } else if (message instanceof HostMessage.ListLinks list) {
-      Links.get(context.getSystem()).report().thenAccept(list.replyTo()::tell);
+      Links.get(context.getSystem())
+          .report()
+          .thenAccept(links -> transport.send(list.replyTo(), links));
     } else if (message instanceof HostMessage.ListProcs list) {
-      list.replyTo().tell(new HostProcs(setup.node(), setup.pid(), table.show(setup.now())));
+      transport.send(
+          list.replyTo(), new HostProcs(setup.node(), setup.pid(), table.show(setup.now())));
     } else if (message instanceof HostMessage.ReadLog read) {
       read.replyTo().tell(logs.read(read, table.find(read.proc())));
     } else if (message instanceof HostMessage.ReadLogs read) {
@@ -312,24 +311,10 @@ public final class HostAgent {
     return Behaviors.same();
   }
 
-  /** Returns the copies in parts that fit into a message. The last part may be empty. */
-  private List<HostMessage.KeptRecords> keptRecords() {
-    List<List<RecordCopy>> parts =
-        new ArrayList<>(
-            MessageSplitter.split(
-                records.all(setup.now()), RECORDS_BYTES, copy -> copy.content().bytes().length));
-    parts.add(List.of());
+  private HostMessage.KeptRecords keptRecords() {
     Optional<String> served = table.procs().isEmpty() ? Optional.empty() : servedSystem;
-    return IntStream.range(0, parts.size())
-        .mapToObj(
-            part ->
-                new HostMessage.KeptRecords(
-                    setup.node(),
-                    epochs.newest(),
-                    served,
-                    parts.get(part),
-                    part == parts.size() - 1))
-        .toList();
+    return new HostMessage.KeptRecords(
+        setup.node(), epochs.newest(), served, records.all(setup.now()));
   }
 
   private HostNode announcement() {

@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.proc.inspection.StackReader;
 import io.rankmesh.internal.process.output.OutputLog;
@@ -63,9 +64,9 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
         .thenRun(
             () -> {
               List<WorldStacks> all = parts.stream().map(CompletableFuture::join).toList();
-              request
-                  .replyTo()
-                  .tell(StackAnalysis.limited(StackAnalysis.merge(request.world(), all)));
+              WorldStacks merged = StackAnalysis.merge(request.world(), all);
+              LinkTransport.get(system)
+                  .send(request.replyTo(), StackAnalysis.withLatestAsks(merged));
             });
   }
 

@@ -228,8 +228,7 @@ public final class Links implements Extension {
                     self,
                     stats.stream()
                         .map(CompletableFuture::join)
-                        .sorted(Comparator.comparingLong(link -> -link.posted() - link.received()))
-                        .limit(NodeLinks.MAX)
+                        .sorted(Comparator.comparing(LinkStats::peer))
                         .toList(),
                     lost.get()));
   }

@@ -10,7 +10,6 @@ import io.rankmesh.protocol.host.HostMessage.KeptRecords;
 import io.rankmesh.protocol.host.RecordCopy;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.WorldId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -19,48 +18,31 @@ import org.junit.jupiter.api.Test;
 /** The copies of the control plane's records on a host. */
 class KeptRecordsTest extends HostTest {
   @Test
-  @DisplayName("SA-19: a host returns all its copies, in messages of limited size")
-  void returnsAllCopiesInParts() {
+  @DisplayName("SA-19: a host returns all its copies")
+  void returnsAllCopies() {
     List<RecordCopy> copies = IntStream.range(0, 10).mapToObj(KeptRecordsTest::large).toList();
     copies.forEach(copy -> host.agent.tell(new HostMessage.KeepRecord(copy, TestHost.LONG)));
 
-    List<KeptRecords> parts = read();
-
-    assertThat(parts).hasSizeGreaterThan(3);
-    assertThat(parts)
-        .allSatisfy(
-            part ->
-                assertThat(part.copies().stream().mapToInt(KeptRecordsTest::size).sum())
-                    .isLessThan(128 * 1024));
-    assertThat(parts.stream().flatMap(part -> part.copies().stream()))
-        .containsExactlyElementsOf(copies);
+    assertThat(read().copies()).containsExactlyElementsOf(copies);
   }
 
   @Test
   @DisplayName("SA-19: a host names the system that it serves while it runs procs")
   void namesItsSystemWhileItRunsProcs() {
     host.announce(TestHost.EPOCH);
-    assertThat(read().get(0).servedSystem()).isEmpty();
+    assertThat(read().servedSystem()).isEmpty();
 
     host.spawn(new Environment.Local(), TestHost.TRAIN, 0);
     host.joins.receiveMessage();
 
-    assertThat(read().get(0).servedSystem()).contains("run");
-    assertThat(read().get(0).newest()).isEqualTo(TestHost.EPOCH);
+    assertThat(read().servedSystem()).contains("run");
+    assertThat(read().newest()).isEqualTo(TestHost.EPOCH);
   }
 
-  private static int size(RecordCopy copy) {
-    return copy.content().bytes().length;
-  }
-
-  private List<KeptRecords> read() {
+  private KeptRecords read() {
     TestProbe<KeptRecords> caller = host.probe(KeptRecords.class);
     host.agent.tell(new HostMessage.ReadRecords(caller.getRef()));
-    List<KeptRecords> parts = new ArrayList<>();
-    do {
-      parts.add(caller.receiveMessage());
-    } while (!parts.get(parts.size() - 1).isLast());
-    return parts;
+    return caller.receiveMessage();
   }
 
   private static RecordCopy large(int number) {

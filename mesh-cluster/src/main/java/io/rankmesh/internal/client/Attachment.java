@@ -6,6 +6,7 @@ import akka.actor.Identify;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.MeshException;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
+import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.settings.UnknownSettings;
@@ -31,6 +32,7 @@ public final class Attachment {
   public static CompletableFuture<ControlPlaneClient> start(
       ActorSystem<?> system, List<String> contacts, Duration timeout) {
     UnknownSettings.warn(system);
+    Links.get(system); // receives events and large replies
     CompletableFuture<ControlPlaneClient> result = new CompletableFuture<>();
     CompletableFuture<?>[] attempts =
         contacts.stream()

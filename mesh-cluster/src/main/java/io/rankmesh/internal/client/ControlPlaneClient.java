@@ -15,6 +15,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.system.DrainReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
@@ -173,15 +174,12 @@ public final class ControlPlaneClient {
     return request(snapshotRequest(filter, settings.controlPlaneTimeout()));
   }
 
-  private static ReplyAssembler.Request<SystemSnapshot> snapshotRequest(
-      SnapshotFilter filter, Duration timeout) {
-    return new ReplyAssembler.Request<>(
+  private static Request<SystemSnapshot> snapshotRequest(SnapshotFilter filter, Duration timeout) {
+    return new Request<>(
         "the snapshot request",
+        SystemSnapshot.class,
         timeout,
-        replyTo -> new SystemMessage.Snapshot(filter, replyTo),
-        SystemSnapshot::last,
-        SystemSnapshot::join,
-        /* isQuery= */ true);
+        replyTo -> new SystemMessage.Snapshot(filter, replyTo));
   }
 
   /**
@@ -230,13 +228,11 @@ public final class ControlPlaneClient {
             owner.map(this::addressOf));
     forgetStop(spec.id());
     return request(
-        new ReplyAssembler.Request<>(
+        new Request<>(
             "the request to create a world",
+            UpsertWorldReply.class,
             settings.controlPlaneTimeout(),
-            replyTo -> new SystemMessage.UpsertWorld(world, replyTo),
-            only -> true,
-            all -> all.get(0),
-            /* isQuery= */ false));
+            replyTo -> new SystemMessage.UpsertWorld(world, replyTo)));
   }
 
   /**
@@ -275,22 +271,12 @@ public final class ControlPlaneClient {
     Timeouts.check(procTimeout);
     rememberStop(scope);
     return request(
-            new ReplyAssembler.Request<StopReply>(
+            new Request<>(
                 "the stop request",
+                StopReply.class,
                 procTimeout.plus(settings.controlPlaneTimeout()),
-                replyTo -> new SystemMessage.Stop(scope, procTimeout, true, replyTo),
-                part -> ((StopReply.Stopped) part).last(),
-                parts -> new StopReply.Stopped(ShutdownReport.join(reports(parts)), true),
-                /* isQuery= */ false))
+                replyTo -> new SystemMessage.Stop(scope, procTimeout, true, replyTo)))
         .thenApply(reply -> ((StopReply.Stopped) reply).report());
-  }
-
-  /**
-   * The control plane sends only reports here, because the request does not ask to be notified that
-   * the stop has begun.
-   */
-  private static List<ShutdownReport> reports(List<StopReply> replies) {
-    return replies.stream().map(reply -> ((StopReply.Stopped) reply).report()).toList();
   }
 
   public CompletableFuture<ShutdownReport> stop(WorldId world) {
@@ -300,44 +286,38 @@ public final class ControlPlaneClient {
   CompletableFuture<RestartReply> restart(
       WorldId world, RankSet ranks, long newestStart, Optional<Move> move) {
     return request(
-        new ReplyAssembler.Request<>(
+        new Request<>(
             "the request to restart ranks",
+            RestartReply.class,
             settings.controlPlaneTimeout(),
-            replyTo -> new SystemMessage.RestartRanks(world, ranks, newestStart, move, replyTo),
-            only -> true,
-            all -> all.get(0),
-            /* isQuery= */ false));
+            replyTo -> new SystemMessage.RestartRanks(world, ranks, newestStart, move, replyTo)));
   }
 
   CompletableFuture<ResizeReply> resize(WorldId world, Shape before, int size) {
     return request(
-        new ReplyAssembler.Request<>(
+        new Request<>(
             "the request to resize a world",
+            ResizeReply.class,
             settings.controlPlaneTimeout(),
-            replyTo -> new SystemMessage.ResizeWorld(world, before, size, replyTo),
-            only -> true,
-            all -> all.get(0),
-            /* isQuery= */ false));
+            replyTo -> new SystemMessage.ResizeWorld(world, before, size, replyTo)));
   }
 
   CompletableFuture<DrainReply> drain(String node, DrainHost.Step step) {
     return request(
-        new ReplyAssembler.Request<>(
+        new Request<>(
             "the request to drain a host",
+            DrainReply.class,
             settings.controlPlaneTimeout(),
-            replyTo -> new DrainHost(node, step, replyTo),
-            only -> true,
-            all -> all.get(0),
-            /* isQuery= */ false));
+            replyTo -> new DrainHost(node, step, replyTo)));
   }
 
-  private <T> CompletableFuture<T> request(ReplyAssembler.Request<T> request) {
+  private <T> CompletableFuture<T> request(Request<T> request) {
     return request(request, settings.retryInterval());
   }
 
-  private <T> CompletableFuture<T> request(ReplyAssembler.Request<T> request, Duration retry) {
+  private <T> CompletableFuture<T> request(Request<T> request, Duration retry) {
     CompletableFuture<T> result = pending();
-    start(ReplyAssembler.create(controlPlane, request, retry, result), "ask");
+    start(RetriedRequest.create(controlPlane, request, retry, result), "ask");
     return result;
   }
 

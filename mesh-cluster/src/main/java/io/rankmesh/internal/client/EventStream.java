@@ -4,7 +4,7 @@ import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.MeshException;
+import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.WorldSubscription.Update;
@@ -26,6 +26,7 @@ public final class EventStream {
    */
   private static final int SILENT_RENEWALS = 6;
 
+  private final TimerScheduler<Command> timers;
   private final WorldSubscription<Command> subscription;
   private final Duration maxSilence;
   private final Consumer<WorldEvent> consumer;
@@ -39,14 +40,15 @@ public final class EventStream {
 
   private record Received(WorldSubscription.Message message) implements Command {}
 
-  /** The control plane sends the state once. If that is lost, it still replies to renewals. */
-  private record StateOverdue(Instant since) implements Command {}
+  private record TimedOut(Instant since) implements Command {}
 
   private EventStream(
+      TimerScheduler<Command> timers,
       WorldSubscription<Command> subscription,
       Duration maxSilence,
       Consumer<WorldEvent> consumer,
       CompletableFuture<Done> terminated) {
+    this.timers = timers;
     this.subscription = subscription;
     this.maxSilence = maxSilence;
     this.consumer = consumer;
@@ -64,44 +66,50 @@ public final class EventStream {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startSingleTimer(new StateOverdue(Instant.now()), maxSilence);
                   WorldSubscription<Command> subscription =
                       new WorldSubscription<>(context, timers, client, filter, Received::new);
-                  return new EventStream(subscription, maxSilence, consumer, terminated).behavior();
+                  return new EventStream(timers, subscription, maxSilence, consumer, terminated)
+                      .start();
                 }));
   }
 
-  private Behavior<Command> behavior() {
+  private Behavior<Command> start() {
+    startTimeout();
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, received -> onMessage(received.message()))
-        .onMessage(StateOverdue.class, this::onStateOverdue)
+        .onMessage(TimedOut.class, this::onTimedOut)
         .onMessage(Close.class, close -> Behaviors.stopped())
         .onSignal(PostStop.class, stopped -> onStopped())
         .build();
   }
 
-  /** Renewals are periodic, so they also detect an unresponsive control plane. */
-  private Behavior<Command> onMessage(WorldSubscription.Message message) {
-    Optional<Update> update = subscription.on(message);
-    Instant since = subscription.lastMessage();
-    if (since.plus(maxSilence).isBefore(Instant.now())) {
-      String what = "the renewal of a subscription to events";
-      return fail(ControlPlaneClient.silent(what, since, maxSilence));
-    }
-    return update.map(this::onUpdate).orElse(Behaviors.same());
+  private void startTimeout() {
+    timers.startSingleTimer(TimedOut.class, new TimedOut(Instant.now()), maxSilence);
   }
 
-  private Behavior<Command> onStateOverdue(StateOverdue overdue) {
+  /** Changes that precede the first state are skipped, because that state includes them. */
+  private Behavior<Command> onMessage(WorldSubscription.Message message) {
+    Optional<Update> update = subscription.on(message);
+    hasState |= update.flatMap(Update::state).isPresent();
+    if (isProgress(message)) {
+      startTimeout();
+    }
+    return update.filter(any -> hasState).map(this::onUpdate).orElse(Behaviors.same());
+  }
+
+  /** Before the first state, a mere reply to a renewal is no progress. */
+  private boolean isProgress(WorldSubscription.Message message) {
     return hasState
-        ? Behaviors.same()
-        : fail(ControlPlaneClient.silent("a subscription to events", overdue.since(), maxSilence));
+        ? !(message instanceof WorldSubscription.Renew)
+        : message instanceof WorldSubscription.Progressed;
+  }
+
+  private Behavior<Command> onTimedOut(TimedOut over) {
+    String what = (hasState ? "the renewal of " : "") + "a subscription to events";
+    return fail(ControlPlaneClient.silent(what, over.since(), maxSilence));
   }
 
   private Behavior<Command> onUpdate(Update update) {
-    hasState |= update.state().isPresent();
-    if (!hasState || !update.isComplete()) {
-      return fail(new MeshException("system: part of the state of the worlds was lost; try again"));
-    }
     List<? extends WorldEvent> events =
         update.isNewRun()
             ? List.of(new WorldEvent.Current(update.state().orElseThrow()))

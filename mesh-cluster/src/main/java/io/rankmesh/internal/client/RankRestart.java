@@ -17,7 +17,6 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -178,7 +177,7 @@ public final class RankRestart {
             .orElse(List.of());
     ClientSettings settings = client.settings();
     Duration timeout = settings.controlPlaneTimeout().plus(settings.subscriptionRenewal());
-    if (subscription.lastMessage().plus(timeout).isBefore(Instant.now())) {
+    if (subscription.silence().compareTo(timeout) > 0) {
       return failUnknown();
     }
     for (WorldEvent.Change change : changes) {

@@ -1,23 +1,27 @@
 package io.rankmesh.internal.client;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An actor's subscription to world events. Renews its lease, reassembles the parts of a state, and
- * turns a repeated state into the changes that were missed.
+ * An actor's subscription to world events. Renews its lease, turns a repeated state into the
+ * changes that were missed, and unsubscribes when the actor stops.
  *
  * <p>The control plane does not reply to a renewal, so each renewal is accompanied by a request
  * that does get a reply. This detects an unresponsive control plane without death watch, which does
@@ -35,10 +39,9 @@ final class WorldSubscription<C> {
   private final SystemMessage.Subscribe subscribe;
   private final SystemMessage isAlive;
   private final WorldView view = new WorldView();
-  private final List<SystemSnapshot> parts = new ArrayList<>();
   private Instant lastMessage = Instant.now();
+  private long lastMessageNanos = System.nanoTime();
   private boolean isAwaitingReply;
-  private boolean hasReplySincePart;
 
   /** A message for the subscription. */
   sealed interface Message {}
@@ -47,7 +50,11 @@ final class WorldSubscription<C> {
 
   private record Replied() implements Message {}
 
-  private record Renew() implements Message {}
+  /** The control plane is still sending the state or events. */
+  record Progressed() implements Message {}
+
+  /** The next renewal is due. All other messages come from the control plane. */
+  record Renew() implements Message {}
 
   /**
    * What an event has changed.
@@ -55,13 +62,9 @@ final class WorldSubscription<C> {
    * @param state the whole state, if the control plane has sent it
    * @param isNewRun whether {@code state} is the first one of this run of the system
    * @param changes the event itself, or the changes between the known state and {@code state}
-   * @param isComplete false if a part of a state was lost before this event
    */
   record Update(
-      Optional<SystemSnapshot> state,
-      boolean isNewRun,
-      List<WorldEvent.Change> changes,
-      boolean isComplete) {}
+      Optional<SystemSnapshot> state, boolean isNewRun, List<WorldEvent.Change> changes) {}
 
   /** Subscribes. The control plane replies with its state. */
   WorldSubscription(
@@ -82,40 +85,57 @@ final class WorldSubscription<C> {
         new SystemMessage.Snapshot(
             SnapshotFilter.world(WorldId.SYSTEM),
             context.messageAdapter(SystemSnapshot.class, nothing -> wrap.apply(new Replied())));
+    context.messageAdapter(ReplyInTransit.class, progress -> wrap.apply(new Progressed()));
+    context.spawnAnonymous(unsubscribeOnStop(), DispatcherSelector.sameAsParent());
     controlPlane.tell(subscribe);
     awaitReply();
+  }
+
+  /** Returns the behavior of a child, which stops with the subscriber for whatever reason. */
+  private Behavior<Void> unsubscribeOnStop() {
+    return Behaviors.receive(Void.class)
+        .onSignal(
+            PostStop.class,
+            stopped -> {
+              controlPlane.tell(new SystemMessage.Unsubscribe(subscriber()));
+              return Behaviors.same();
+            })
+        .build();
   }
 
   /** Handles a message. Returns an update if worlds have changed or the state has arrived. */
   Optional<Update> on(Message message) {
     if (message instanceof Renew) {
-      controlPlane.tell(isAlive); // first, so that its reply precedes a repeated state
+      controlPlane.tell(isAlive);
       controlPlane.tell(subscribe);
       awaitReply();
       return Optional.empty();
     }
     lastMessage = Instant.now();
+    lastMessageNanos = System.nanoTime();
     if (isAwaitingReply) {
       isAwaitingReply = false;
       renewAfter(settings.subscriptionRenewal());
     }
     if (!(message instanceof Happened happened)) {
-      hasReplySincePart = true;
       return Optional.empty();
     }
     if (happened.event() instanceof WorldEvent.Current current) {
       return onState(current.snapshot());
     }
-    boolean isComplete = parts.isEmpty();
-    parts.clear();
     WorldEvent.Change change = (WorldEvent.Change) happened.event();
     List<WorldEvent.Change> changes = view.apply(change) ? List.of(change) : List.of();
-    return Optional.of(new Update(Optional.empty(), false, changes, isComplete));
+    return Optional.of(new Update(Optional.empty(), false, changes));
   }
 
   /** Returns when the control plane last sent a message. */
   Instant lastMessage() {
     return lastMessage;
+  }
+
+  /** Returns the monotonic time since {@link #lastMessage}. */
+  Duration silence() {
+    return Duration.ofNanos(System.nanoTime() - lastMessageNanos);
   }
 
   /** Returns the reference that identifies this subscription. */
@@ -127,21 +147,9 @@ final class WorldSubscription<C> {
     return view;
   }
 
-  /**
-   * The parts of one state are sent together, however late they arrive. Parts that precede another
-   * reply, or that come from another control plane, will never be completed and are discarded.
-   */
-  private Optional<Update> onState(SystemSnapshot part) {
-    parts.removeIf(earlier -> hasReplySincePart || earlier.epoch() != part.epoch());
-    hasReplySincePart = false;
-    parts.add(part);
-    if (!part.last()) {
-      return Optional.empty();
-    }
-    SystemSnapshot state = SystemSnapshot.join(parts);
-    parts.clear();
+  private Optional<Update> onState(SystemSnapshot state) {
     boolean isNewRun = view.isNewRun(state);
-    return Optional.of(new Update(Optional.of(state), isNewRun, view.apply(state), true));
+    return Optional.of(new Update(Optional.of(state), isNewRun, view.apply(state)));
   }
 
   private void awaitReply() {

@@ -124,8 +124,7 @@ public final class Inspector {
       Ranks ranks = Ranks.of(where, world);
       worlds.add(world.with(hosts.apply(world), ranks.joined(world), ranks.pending(world)));
     }
-    return new SystemSnapshot(
-        worlds, system.idleHosts(), system.executionId(), system.epoch(), system.last());
+    return new SystemSnapshot(worlds, system.idleHosts(), system.executionId(), system.epoch());
   }
 
   private CompletableFuture<Inspection> inspect(SystemSnapshot system) {

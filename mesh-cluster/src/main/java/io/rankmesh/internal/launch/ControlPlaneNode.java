@@ -17,6 +17,7 @@ import io.rankmesh.internal.controlplane.ControlPlaneSetup;
 import io.rankmesh.internal.controlplane.SystemActor;
 import io.rankmesh.internal.controlplane.SystemSettings;
 import io.rankmesh.internal.controlplane.WorldStore;
+import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.membership.ClusterMembership;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.proc.ProcSettings;
@@ -113,6 +114,7 @@ final class ControlPlaneNode {
                         store,
                         InstantSource.system(),
                         new ClusterMembership(system, Cluster.get(system)),
+                        LinkTransport.get(system),
                         settings,
                         this::terminateEverywhere,
                         this::leave)));

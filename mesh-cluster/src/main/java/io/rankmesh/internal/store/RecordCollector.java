@@ -110,9 +110,7 @@ final class RecordCollector {
     kept.copies().forEach(copy -> read(copy).ifPresent(records::add));
     kept.servedSystem().ifPresent(systems::add);
     newest = kept.newest().compareTo(newest) > 0 ? kept.newest() : newest;
-    if (kept.isLast()) {
-      waiting.remove(kept.node());
-    }
+    waiting.remove(kept.node());
     return waiting.isEmpty() ? complete() : Behaviors.same();
   }
 

@@ -63,26 +63,25 @@ public final class Events {
     return new WorldEvent.ActorFailed(failed, new Incarnation(1, 1));
   }
 
-  /** A complete snapshot with these failed actors on rank 0. */
+  /** A snapshot with these failed actors on rank 0. */
   public static WorldEvent current(FailedActor... failed) {
     WorldSnapshot train = world(List.of(proc(0, 1, ALIVE, failed)));
-    return new WorldEvent.Current(new SystemSnapshot(List.of(train), List.of(), "run", 1, true));
+    return new WorldEvent.Current(new SystemSnapshot(List.of(train), List.of(), "run", 1));
   }
 
-  /** A complete snapshot with ranks from 0 on, in these states of health. */
+  /** A snapshot with ranks from 0 on, in these states of health. */
   public static WorldEvent current(ProcHealth... healths) {
-    return part("run", true, 0, healths);
+    return state("run", 0, healths);
   }
 
-  /** A part of a snapshot that contains the world, with ranks from {@code first} on. */
-  public static WorldEvent part(
-      String executionId, boolean last, int first, ProcHealth... healths) {
+  /** A snapshot that contains the world, with ranks from {@code first} on. */
+  public static WorldEvent state(String executionId, int first, ProcHealth... healths) {
     List<ProcInfo> procs = new ArrayList<>();
     for (ProcHealth health : healths) {
       procs.add(proc(first + procs.size(), 1, health));
     }
     return new WorldEvent.Current(
-        new SystemSnapshot(List.of(world(procs)), List.of(), executionId, 1, last));
+        new SystemSnapshot(List.of(world(procs)), List.of(), executionId, 1));
   }
 
   /** A proc in the incarnation with this number. */
@@ -108,8 +107,8 @@ public final class Events {
         TRAIN, Shape.of(8), new WorldStatus.Live(), Labels.none(), List.of(), procs, List.of());
   }
 
-  /** A part of a snapshot that does not contain the world. */
-  public static WorldEvent nothing(String executionId, boolean last) {
-    return new WorldEvent.Current(new SystemSnapshot(List.of(), List.of(), executionId, 1, last));
+  /** A snapshot that does not contain the world. */
+  public static WorldEvent nothing(String executionId) {
+    return new WorldEvent.Current(new SystemSnapshot(List.of(), List.of(), executionId, 1));
   }
 }

@@ -18,6 +18,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
@@ -55,20 +56,27 @@ class RepeatedRequestsTest {
     var snapshot = calls.snapshot(SnapshotFilter.all());
     system.expectMessageClass(SystemMessage.Snapshot.class);
     passRetryInterval();
-    system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part("run", true));
+    system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(snapshot("run"));
 
-    assertThat(get(snapshot)).isEqualTo(part("run", true));
+    assertThat(get(snapshot)).isEqualTo(snapshot("run"));
   }
 
   @Test
-  @DisplayName("SA-19: partial replies of two control planes are not combined")
-  void partialAnswersAreNotCombined() {
+  @DisplayName("SA-22: a request waits as long as its reply is in transit, and no longer")
+  void aReplyInTransitRestartsTheTimeout() {
+    Duration timeout = calls.settings().controlPlaneTimeout();
     var snapshot = calls.snapshot(SnapshotFilter.all());
-    system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part("before", false));
-    passRetryInterval();
-    system.expectMessageClass(SystemMessage.Snapshot.class).replyTo().tell(part("after", true));
+    var replyTo = system.expectMessageClass(SystemMessage.Snapshot.class).replyTo();
 
-    assertThat(get(snapshot)).isEqualTo(part("after", true));
+    for (int i = 0; i < 3; i++) {
+      ManualTime.get(kit.system()).timePasses(timeout.minusSeconds(1));
+      replyTo.unsafeUpcast().tell(new ReplyInTransit());
+    }
+    assertThat(snapshot).isNotDone();
+    ManualTime.get(kit.system()).timePasses(timeout);
+
+    assertThatThrownBy(() -> get(snapshot))
+        .hasMessageStartingWith("system: the control plane did not reply to the snapshot request");
   }
 
   @Test
@@ -101,7 +109,7 @@ class RepeatedRequestsTest {
     assertThat(second.scope()).isEqualTo(first.scope());
     var outcome =
         new ShutdownReport(List.of(TRAIN), List.of(), List.of(), List.of(), List.of(), List.of());
-    first.replyTo().tell(new StopReply.Stopped(outcome, true));
+    first.replyTo().tell(new StopReply.Stopped(outcome));
 
     assertThat(get(stopped)).isEqualTo(outcome);
   }
@@ -129,7 +137,7 @@ class RepeatedRequestsTest {
     system
         .expectMessageClass(SystemMessage.Snapshot.class)
         .replyTo()
-        .tell(new SystemSnapshot(List.of(world), List.of(), "run", 1, true));
+        .tell(new SystemSnapshot(List.of(world), List.of(), "run", 1));
 
     ManualTime.get(kit.system()).timePasses(calls.settings().controlPlaneTimeout());
 
@@ -201,7 +209,7 @@ class RepeatedRequestsTest {
     ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(2));
   }
 
-  private static SystemSnapshot part(String run, boolean last) {
-    return new SystemSnapshot(List.of(), List.of(), run, 1, last);
+  private static SystemSnapshot snapshot(String run) {
+    return new SystemSnapshot(List.of(), List.of(), run, 1);
   }
 }

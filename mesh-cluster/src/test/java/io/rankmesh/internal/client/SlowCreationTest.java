@@ -76,7 +76,7 @@ class SlowCreationTest {
     answerSnapshot();
     next(SystemMessage.Stop.class, stop -> true)
         .replyTo()
-        .tell(new StopReply.Stopped(ShutdownReport.join(List.of()), true));
+        .tell(new StopReply.Stopped(ShutdownReport.join(List.of())));
     assertThatThrownBy(() -> Waiting.get(result))
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith("world train: not live; no progress for 60000 ms");
@@ -96,7 +96,7 @@ class SlowCreationTest {
     SnapshotFilter filter = SnapshotFilter.world(TRAIN);
     next(SystemMessage.Snapshot.class, question -> question.filter().equals(filter))
         .replyTo()
-        .tell(new SystemSnapshot(List.of(world), List.of(), "run", 1, true));
+        .tell(new SystemSnapshot(List.of(world), List.of(), "run", 1));
   }
 
   private <T extends SystemMessage> T next(Class<T> type, Predicate<T> like) {

@@ -169,6 +169,19 @@ class WorldCreationTest {
   }
 
   @Test
+  @DisplayName("AM-1: a world that is LIVE at the timeout is not stopped, even if no event said so")
+  void aLiveWorldIsNotStopped() {
+    begin(SPEC.within(Duration.ofMillis(300)));
+    upsert.replyTo().tell(new UpsertWorldReply.Accepted(TRAIN));
+
+    TIME.timePasses(Duration.ofMillis(300));
+    answerSnapshot(world(new WorldStatus.Live()));
+
+    assertThatItStoppedNothing();
+    assertThat(get(result).status()).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
   @DisplayName(
       "SA-19: an unanswered request is repeated with its id, and a second reply has no effect")
   void anUnansweredRequestIsRepeated() {
@@ -315,8 +328,7 @@ class WorldCreationTest {
         .tell(
             new StopReply.Stopped(
                 new ShutdownReport(
-                    List.of(TRAIN), List.of(), List.of(), List.of(), List.of(), List.of()),
-                true));
+                    List.of(TRAIN), List.of(), List.of(), List.of(), List.of(), List.of())));
   }
 
   private void answerSnapshot(WorldSnapshot world) {
@@ -357,7 +369,7 @@ class WorldCreationTest {
   }
 
   private static SystemSnapshot snapshot(WorldSnapshot world) {
-    return new SystemSnapshot(List.of(world), List.of(), "run-1", 1, true);
+    return new SystemSnapshot(List.of(world), List.of(), "run-1", 1);
   }
 
   private static WorldSnapshot world(WorldStatus status) {

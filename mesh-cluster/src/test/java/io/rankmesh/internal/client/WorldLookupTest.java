@@ -88,7 +88,7 @@ class WorldLookupTest {
     system
         .expectMessageClass(SystemMessage.Snapshot.class)
         .replyTo()
-        .tell(new SystemSnapshot(List.of(answer), List.of(), "run", 1, true));
+        .tell(new SystemSnapshot(List.of(answer), List.of(), "run", 1));
     return world;
   }
 

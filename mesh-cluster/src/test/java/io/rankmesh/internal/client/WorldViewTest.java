@@ -94,7 +94,7 @@ class WorldViewTest {
   @Test
   @DisplayName("SA-19: missed creations and terminations of worlds are reported")
   void missedWorldsAreReported() {
-    SystemSnapshot none = new SystemSnapshot(List.of(), List.of(), "run", 1, true);
+    SystemSnapshot none = new SystemSnapshot(List.of(), List.of(), "run", 1);
     assertThat(known.apply(none)).containsExactly(new WorldEvent.Stopped(TRAIN));
     assertThat(known.apply(none)).isEmpty();
     assertThat(known.apply(state(LIVE, proc(1, 2, ALIVE))))
@@ -117,7 +117,7 @@ class WorldViewTest {
   @Test
   @DisplayName("SA-18: the state of another run replaces the previous state")
   void anotherRunReplacesTheState() {
-    SystemSnapshot another = new SystemSnapshot(List.of(), List.of(), "another run", 1, true);
+    SystemSnapshot another = new SystemSnapshot(List.of(), List.of(), "another run", 1);
     assertThat(known.isNewRun(another)).isTrue();
     assertThat(known.apply(another)).isEmpty();
     assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE)))).contains(Events.joined(0, 1));
@@ -143,6 +143,6 @@ class WorldViewTest {
     WorldSnapshot train =
         new WorldSnapshot(
             TRAIN, Shape.of(8), status, Labels.none(), List.of(), Arrays.asList(procs), List.of());
-    return new SystemSnapshot(List.of(train), List.of(), "run", 1, true);
+    return new SystemSnapshot(List.of(train), List.of(), "run", 1);
   }
 }

@@ -90,7 +90,7 @@ class WorldWatchTest {
     SystemMessage.Snapshot areYouThere =
         controlPlane.expectMessageClass(SystemMessage.Snapshot.class);
     controlPlane.expectMessage(subscription);
-    areYouThere.replyTo().tell(new SystemSnapshot(List.of(), List.of(), "run", 1, true));
+    areYouThere.replyTo().tell(new SystemSnapshot(List.of(), List.of(), "run", 1));
     settle();
     TIME.expectNoMessageFor(RENEWAL.minusMillis(1), controlPlane);
     TIME.timePasses(Duration.ofMillis(1));
@@ -267,7 +267,7 @@ class WorldWatchTest {
   void aWorldStoppedByThisClientEndsNormally() {
     answer();
     client.stop(TRAIN);
-    events.tell(Events.nothing("run", true));
+    events.tell(Events.nothing("run"));
 
     controlPlane.expectTerminated(watch);
     assertThat(end).isCompletedWithValue(TerminationCause.STOPPED);
@@ -286,11 +286,9 @@ class WorldWatchTest {
   @DisplayName("SA-16: a world that the control plane no longer knows has terminated")
   void anUnknownWorldHasEnded() {
     events.tell(current(ALIVE));
-    events.tell(Events.nothing("run", false));
     settle();
     assertThat(end).isNotDone();
-    events.tell(current(ALIVE));
-    events.tell(Events.nothing("run", true));
+    events.tell(Events.nothing("run"));
 
     controlPlane.expectTerminated(watch);
     assertThat(end).isCompletedWithValue(TerminationCause.GONE);
@@ -300,11 +298,11 @@ class WorldWatchTest {
   @DisplayName("SA-1: an unknown world has not terminated if the system was restarted")
   void aRestartedSystemMayReportTheWorldLater() {
     events.tell(current(ALIVE));
-    events.tell(Events.nothing("another run", true));
+    events.tell(Events.nothing("another run"));
     settle();
     assertThat(end).isNotDone();
-    events.tell(Events.part("another run", true, 0, ALIVE));
-    events.tell(Events.nothing("another run", true));
+    events.tell(Events.state("another run", 0, ALIVE));
+    events.tell(Events.nothing("another run"));
 
     controlPlane.expectTerminated(watch);
     assertThat(end).isDone();

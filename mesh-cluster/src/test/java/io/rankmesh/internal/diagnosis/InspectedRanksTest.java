@@ -136,9 +136,7 @@ class InspectedRanksTest {
 
   private static SystemSnapshot system(Shape shape) {
     List<ProcInfo> procs =
-        Stream.of(
-                Events.part("run", true, 0, ALIVE, ALIVE),
-                Events.part("run", true, 4, ALIVE, ALIVE))
+        Stream.of(Events.state("run", 0, ALIVE, ALIVE), Events.state("run", 4, ALIVE, ALIVE))
             .map(event -> ((WorldEvent.Current) event).snapshot().worlds().get(0))
             .flatMap(world -> world.procs().stream())
             .toList();
@@ -153,7 +151,7 @@ class InspectedRanksTest {
             List.of(
                 new PendingRanks(rank(2), 2, "starting"),
                 new PendingRanks(rank(6), 2, "starting")));
-    return new SystemSnapshot(List.of(train), List.of(), "run", 1, true);
+    return new SystemSnapshot(List.of(train), List.of(), "run", 1);
   }
 
   private static HostInfo host(int index, String node) {

@@ -47,7 +47,7 @@ public final class EventFeed implements AutoCloseable {
 
   private void onEvent(WorldEvent event) {
     consumer.accept(event);
-    if (event instanceof WorldEvent.Current current && current.snapshot().last()) {
+    if (event instanceof WorldEvent.Current) {
       subscribed.complete(null);
     }
   }

@@ -51,7 +51,7 @@ public sealed interface HostMessage extends MeshSerializable {
 
   /**
    * Requests the copies of records that this host keeps. A new control plane sends this message
-   * once to each host, before its first command. The reply is one or more {@link KeptRecords}.
+   * once to each host, before its first command. The reply is {@link KeptRecords}.
    */
   record ReadRecords(ActorRef<KeptRecords> replyTo) implements HostMessage {}
 
@@ -61,15 +61,9 @@ public sealed interface HostMessage extends MeshSerializable {
    * @param node address of the host
    * @param newest the newest epoch that the host has seen
    * @param servedSystem the run of the system whose procs the host runs; empty if it runs none
-   * @param copies some of the copies
-   * @param isLast whether this is the last part of the reply
    */
   record KeptRecords(
-      String node,
-      Epoch newest,
-      Optional<String> servedSystem,
-      List<RecordCopy> copies,
-      boolean isLast)
+      String node, Epoch newest, Optional<String> servedSystem, List<RecordCopy> copies)
       implements MeshSerializable {}
 
   /**

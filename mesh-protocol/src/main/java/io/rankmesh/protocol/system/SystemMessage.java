@@ -23,7 +23,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** All messages that SystemActor, {@code system[0].root}, handles. */
+/**
+ * All messages that SystemActor, {@code system[0].root}, handles. A repeated {@link Snapshot},
+ * {@link Stop} or {@link QuerySupervision} may get a {@link ReplyInTransit}.
+ */
 public sealed interface SystemMessage extends MeshSerializable
     permits SystemMessage.Join,
         SystemMessage.JoinLocal,
@@ -34,6 +37,7 @@ public sealed interface SystemMessage extends MeshSerializable
         SystemMessage.DrainHost,
         SystemMessage.ResizeWorld,
         SystemMessage.Subscribe,
+        SystemMessage.Unsubscribe,
         SystemMessage.Resolve,
         SystemMessage.ReportUnreachable,
         SystemMessage.ReportSupervision,
@@ -90,9 +94,6 @@ public sealed interface SystemMessage extends MeshSerializable
       List<Integer> uids,
       ActorRef<JoinLocalReply> replyTo)
       implements SystemMessage {
-    /** Limits the message to the size of a frame. */
-    public static final int MAX_PROCS = 10_000;
-
     public JoinLocal {
       uids = List.copyOf(uids);
       if (uids.size() != procs.size()) {
@@ -120,7 +121,7 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Requests the state of the matching worlds. Clients send this message and repeat it until they
-   * receive a reply. The reply is a {@link SystemSnapshot}, which may arrive in several parts.
+   * receive a reply. The reply is a {@link SystemSnapshot}.
    */
   record Snapshot(SnapshotFilter filter, ActorRef<SystemSnapshot> replyTo)
       implements SystemMessage {}
@@ -210,9 +211,18 @@ public sealed interface SystemMessage extends MeshSerializable
    * it by repeating this message several times within that period. The subscriber need not be a
    * member of the cluster. A repetition with the same filter only renews the subscription. Another
    * filter replaces the old one, and the subscriber receives the current state again.
+   *
+   * <p>An event that can't be delivered ends the subscription. The next repetition then starts a
+   * new one, whose state includes everything that the subscriber has missed.
    */
   record Subscribe(SnapshotFilter filter, ActorRef<WorldEvent> subscriber)
       implements SystemMessage {}
+
+  /**
+   * Ends the events of a subscription. A client sends this message once, when the subscriber has
+   * stopped. There is no reply. If it is lost, the subscription expires.
+   */
+  record Unsubscribe(ActorRef<WorldEvent> subscriber) implements SystemMessage {}
 
   /**
    * Requests the address of a proc. A proc sends this message when it has an envelope for a proc

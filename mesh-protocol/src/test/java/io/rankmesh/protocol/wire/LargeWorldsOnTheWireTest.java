@@ -82,7 +82,7 @@ class LargeWorldsOnTheWireTest {
   @ParameterizedTest
   @MethodSource("ranks")
   void joinsFitAFrame(RankSet ranks) {
-    RankSet some = RankSet.of(ranks.stream().limit(JoinLocal.MAX_PROCS));
+    RankSet some = RankSet.of(ranks.stream().limit(10_000));
     List<Integer> uids =
         new Random(1).ints(some.size(), Integer.MIN_VALUE, Integer.MAX_VALUE).boxed().toList();
 

@@ -60,4 +60,7 @@ sealed interface Command {
 
   /** The subscriber has not renewed its subscription in time. */
   record SubscriptionExpired(ActorRef<WorldEvent> subscriber) implements Command {}
+
+  /** An event may not have reached its subscriber. */
+  record EventReturned(ActorRef<WorldEvent> subscriber, Throwable why) implements Command {}
 }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane;
 
+import io.rankmesh.protocol.ControlTransport;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 
@@ -8,6 +9,7 @@ import java.util.function.Consumer;
  *
  * @param store loads the state of the previous control plane and stores the state for the next one
  * @param clock the source of time for deadlines
+ * @param transport sends events, and messages that grow with the size of a world
  * @param onTerminated called once when the whole mesh has stopped
  * @param onFailure called once with the reason if this control plane can't act: another one has
  *     taken over, or the stored state belongs to another mesh. The node must then terminate, so
@@ -17,6 +19,7 @@ public record ControlPlaneSetup(
     WorldStore store,
     InstantSource clock,
     Membership membership,
+    ControlTransport transport,
     SystemSettings settings,
     Runnable onTerminated,
     Consumer<Throwable> onFailure) {}

@@ -5,7 +5,6 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.util.Timeout;
-import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
 import io.rankmesh.internal.controlplane.Command.HostStopped;
@@ -13,7 +12,6 @@ import io.rankmesh.internal.controlplane.Command.PortReplied;
 import io.rankmesh.internal.controlplane.Command.ProcStopped;
 import io.rankmesh.internal.controlplane.Command.SpawnReplied;
 import io.rankmesh.internal.controlplane.Command.StopTimedOut;
-import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.Command.TerminateAcknowledged;
 import io.rankmesh.internal.controlplane.Command.TerminateTimedOut;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -23,15 +21,12 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
-import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import scala.reflect.ClassTag;
@@ -47,13 +42,7 @@ final class EffectRunner {
   private final TimerScheduler<Command> timers;
   private final ControlPlaneSetup setup;
   private final Epoch epoch;
-
-  /**
-   * The subscribers to world events, each with a filter. Each subscription is a lease. Death watch
-   * is not an option because subscribers need not be members of the cluster.
-   */
-  private final Map<ActorRef<WorldEvent>, SnapshotFilter> subscribers = new LinkedHashMap<>();
-
+  private final Subscriptions subscriptions;
   private final ActorRefResolver resolver;
   private boolean hasTerminated;
 
@@ -61,32 +50,14 @@ final class EffectRunner {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       ControlPlaneSetup setup,
-      Epoch epoch) {
+      Epoch epoch,
+      Subscriptions subscriptions) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.epoch = epoch;
+    this.subscriptions = subscriptions;
     this.resolver = ActorRefResolver.get(context.getSystem());
-  }
-
-  /**
-   * Adds a subscription or renews its lease.
-   *
-   * @return whether the subscription or its filter is new, so that the subscriber needs the current
-   *     state first
-   */
-  boolean subscribe(ActorRef<WorldEvent> subscriber, SnapshotFilter filter) {
-    startLease(subscriber);
-    return !filter.equals(subscribers.put(subscriber, filter));
-  }
-
-  private void startLease(ActorRef<WorldEvent> subscriber) {
-    Duration lease = setup.settings().subscriptionLease();
-    timers.startSingleTimer(subscriber, new SubscriptionExpired(subscriber), lease);
-  }
-
-  void unsubscribe(ActorRef<WorldEvent> subscriber) {
-    subscribers.remove(subscriber);
   }
 
   ProcAddress addressOf(ActorRef<?> agent) {
@@ -145,40 +116,20 @@ final class EffectRunner {
     } else if (effect instanceof Effect.CancelDeadline cancel) {
       timers.cancel(cancel.deadline());
     } else if (effect instanceof Effect.AwaitOwner owner) {
-      awaitSubscription(resolver.resolveActorRef(owner.subscriber().reference()));
+      subscriptions.await(resolver.resolveActorRef(owner.subscriber().reference()));
     } else if (effect instanceof Effect.Reply reply) {
       reply.caller().accept(reply.report());
     } else if (effect instanceof Effect.Publish publish) {
       log(publish.event());
-      publish(publish);
+      subscriptions.publish(publish);
     } else if (effect instanceof Effect.NotifyProcs notify) {
-      List<? extends ProcMessage> parts =
-          notify.message() instanceof MailboxAdminMessage.Unbind unbind
-              ? MessageParts.of(unbind)
-              : List.of(notify.message());
-      notify.recipients().forEach(recipient -> parts.forEach(proc(recipient)::tell));
+      notify.recipients().forEach(to -> setup.transport().send(proc(to), notify.message()));
     } else if (effect instanceof Effect.DownNode down) {
       setup.membership().down(down.node());
     } else if (effect instanceof Effect.TerminateSystem) {
       context.getLog().info("system: everything has stopped; the control plane is shutting down");
       hasTerminated = true;
     }
-  }
-
-  /** Starts the lease of a subscriber whose subscription has not arrived yet. */
-  private void awaitSubscription(ActorRef<WorldEvent> subscriber) {
-    if (!subscribers.containsKey(subscriber)) {
-      startLease(subscriber);
-    }
-  }
-
-  private void publish(Effect.Publish publish) {
-    subscribers.forEach(
-        (subscriber, filter) -> {
-          if (filter.matchesWorld(publish.event().world(), publish.worldLabels())) {
-            subscriber.tell(publish.event());
-          }
-        });
   }
 
   private void spawn(Effect.SpawnProcs spawn) {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
@@ -11,8 +12,8 @@ import akka.pattern.Patterns;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
+import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.Greet;
 import io.rankmesh.internal.controlplane.Command.HostAnnounced;
 import io.rankmesh.internal.controlplane.Command.HostStopped;
@@ -44,6 +45,7 @@ import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.JoinLocalReply;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.ResizeReply;
 import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.StopReply;
@@ -78,6 +80,7 @@ public final class SystemActor {
   private final ControlPlaneSetup setup;
   private final WorldStore.StoredState previous;
   private final Worlds worlds;
+  private final Subscriptions subscriptions;
   private final EffectRunner effects;
   private final DurableCommits commits;
   private boolean isRestoring;
@@ -94,7 +97,8 @@ public final class SystemActor {
     this.setup = setup;
     this.previous = previous;
     this.worlds = new Worlds(previous.epoch(), setup.settings().limits());
-    this.effects = new EffectRunner(context, timers, setup, previous.epoch());
+    this.subscriptions = new Subscriptions(context.getSelf(), timers, setup);
+    this.effects = new EffectRunner(context, timers, setup, previous.epoch(), subscriptions);
     this.commits = new DurableCommits(worlds, this::store, effects::run);
   }
 
@@ -194,6 +198,7 @@ public final class SystemActor {
             expired -> handle(() -> worlds.deadlineExpired(expired.deadline(), now())))
         .onMessage(RestoreTimeout.class, over -> onRestoreTimeout())
         .onMessage(SubscriptionExpired.class, this::onSubscriptionExpired)
+        .onMessage(EventReturned.class, this::onEventReturned)
         .onMessage(Stored.class, this::onStored)
         .build();
   }
@@ -219,6 +224,8 @@ public final class SystemActor {
       return onSnapshot(request);
     } else if (message instanceof SystemMessage.Subscribe request) {
       return onSubscribe(request);
+    } else if (message instanceof SystemMessage.Unsubscribe request) {
+      return commit(() -> subscriptions.remove(request.subscriber()));
     } else if (message instanceof SystemMessage.Resolve request) {
       return onResolve(request);
     } else if (message instanceof SystemMessage.QuerySupervision request) {
@@ -246,6 +253,19 @@ public final class SystemActor {
   private Behavior<Command> commit(Runnable reply) {
     commits.submit(reply, now());
     return next();
+  }
+
+  /** Sends a reply that grows with the size of a world, unless an earlier one is in transit. */
+  private <T> void reply(ActorRef<T> replyTo, T reply) {
+    if (setup.transport().isSendingTo(replyTo)) {
+      replyInTransit(replyTo);
+    } else {
+      setup.transport().send(replyTo, reply);
+    }
+  }
+
+  private static void replyInTransit(ActorRef<?> replyTo) {
+    replyTo.unsafeUpcast().tell(new ReplyInTransit());
   }
 
   private void store(List<WorldRecord> records) {
@@ -300,6 +320,7 @@ public final class SystemActor {
             || message instanceof SystemMessage.DrainHost
             || message instanceof SystemMessage.ResizeWorld
             || message instanceof SystemMessage.Subscribe
+            || message instanceof SystemMessage.Unsubscribe
             || message instanceof SystemMessage.Resolve
             || message instanceof SystemMessage.QuerySupervision);
   }
@@ -499,38 +520,54 @@ public final class SystemActor {
   }
 
   private Behavior<Command> onSnapshot(SystemMessage.Snapshot request) {
-    List<SystemSnapshot> parts = snapshot(request.filter());
-    return commit(() -> parts.forEach(request.replyTo()::tell));
+    if (setup.transport().isSendingTo(request.replyTo())) { // saves taking the snapshot
+      replyInTransit(request.replyTo());
+      return Behaviors.same();
+    }
+    SystemSnapshot snapshot = snapshot(request.filter());
+    return commit(() -> reply(request.replyTo(), snapshot));
   }
 
-  private Behavior<Command> onSubscribe(SystemMessage.Subscribe subscribe) {
-    List<SystemSnapshot> current = snapshot(subscribe.filter());
-    return commit(
-        () -> {
-          if (effects.subscribe(subscribe.subscriber(), subscribe.filter())) {
-            current.forEach(part -> subscribe.subscriber().tell(new WorldEvent.Current(part)));
-          }
-        });
+  private Behavior<Command> onSubscribe(SystemMessage.Subscribe request) {
+    if (subscriptions.contains(request)) {
+      subscriptions.renew(request.subscriber());
+      return Behaviors.same();
+    }
+    SystemSnapshot current = snapshot(request.filter());
+    return commit(() -> subscriptions.add(request, current));
   }
 
-  private List<SystemSnapshot> snapshot(SnapshotFilter filter) {
-    return MessageParts.of(
+  private SystemSnapshot snapshot(SnapshotFilter filter) {
+    return new SystemSnapshot(
         worlds.snapshot(filter),
         worlds.idleHosts(filter),
+        previous.executionId(),
+        previous.epoch().value(),
         filter.equals(SnapshotFilter.all())
             ? Optional.of(setup.membership().nodes())
-            : Optional.empty(),
-        previous.executionId(),
-        previous.epoch().value());
+            : Optional.empty());
   }
 
   private Behavior<Command> onSubscriptionExpired(SubscriptionExpired expired) {
-    effects.unsubscribe(expired.subscriber());
+    subscriptions.remove(expired.subscriber());
     return handle(() -> worlds.ownerLost(effects.addressOf(expired.subscriber()), now()));
   }
 
+  private Behavior<Command> onEventReturned(EventReturned returned) {
+    if (subscriptions.remove(returned.subscriber())) {
+      context
+          .getLog()
+          .warn(
+              "system: an event did not reach a subscriber on {}: {}. It receives the current"
+                  + " state when it renews its subscription",
+              returned.subscriber().path().address(),
+              returned.why().getMessage());
+    }
+    return Behaviors.same();
+  }
+
   private Behavior<Command> onQuerySupervision(SystemMessage.QuerySupervision query) {
-    query.replyTo().tell(worlds.supervision(query.world()));
+    reply(query.replyTo(), worlds.supervision(query.world()));
     return Behaviors.same();
   }
 
@@ -538,7 +575,7 @@ public final class SystemActor {
 
   private Behavior<Command> onStop(SystemMessage.Stop stop) {
     Consumer<ShutdownReport> caller =
-        report -> MessageParts.of(report).forEach(stop.replyTo()::tell);
+        report -> reply(stop.replyTo(), new StopReply.Stopped(report));
     List<WorldId> worldIds =
         worlds.stop(
             stop.scope(),

@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.japi.function.Function;
 import io.rankmesh.admin.ProcSnapshot;
+import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.CloseClient;
@@ -197,7 +198,7 @@ public final class ProcAgent {
     } else if (message instanceof ProcMessage.Snapshot request) {
       request.replyTo().tell(snapshot());
     } else if (message instanceof IntrospectMessage.Links request) {
-      Links.get(context.getSystem()).report().thenAccept(request.replyTo()::tell);
+      onLinks(request);
     } else if (message instanceof IntrospectMessage.Stacks request) {
       onStacks(request);
     } else if (message instanceof MailboxAdminMessage update && isObeyed(update)) {
@@ -315,11 +316,19 @@ public final class ProcAgent {
 
   private void onStacks(IntrospectMessage.Stacks request) {
     int rank = setup.proc().rank().value();
-    request
-        .replyTo()
-        .tell(
-            StackReader.read(
-                context.getSystem(), setup.proc().world(), RankSet.range(rank, rank + 1)));
+    RankSet own = RankSet.range(rank, rank + 1);
+    sendReply(request.replyTo(), StackReader.read(context.getSystem(), setup.proc().world(), own));
+  }
+
+  private void onLinks(IntrospectMessage.Links request) {
+    Links.get(context.getSystem())
+        .report()
+        .thenAccept(links -> sendReply(request.replyTo(), links));
+  }
+
+  /** Sends a reply of any size. Thread-safe. */
+  private <T> void sendReply(ActorRef<T> replyTo, T reply) {
+    LinkTransport.get(context.getSystem()).send(replyTo, reply);
   }
 
   private ProcSnapshot snapshot() {

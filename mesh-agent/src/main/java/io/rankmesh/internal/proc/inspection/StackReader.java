@@ -125,7 +125,7 @@ public final class StackReader {
     actors.forEach(seen -> all.add(activity(seen)));
     all.addAll(ranksWithoutActors);
     all.addAll(userThreads());
-    return StackAnalysis.limited(
+    return StackAnalysis.withLatestAsks(
         StackAnalysis.merge(world, List.of(new WorldStacks(world, all, asks))));
   }
 

@@ -1,0 +1,154 @@
+package io.rankmesh.internal.link;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.protocol.ControlTransport;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends control messages over the links of this node.
+ *
+ * <p>{@link #send} leaves a message that fits into a frame to Artery. A short-lived client then
+ * needs no link, and a node can be inspected while its links are full.
+ */
+public final class LinkTransport implements ControlTransport, Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(LinkTransport.class);
+
+  private static final String DISPATCHER = "mesh.control-dispatcher";
+
+  private static final String LANE = "control";
+
+  private static final Id ID = new Id();
+
+  private final ActorSystem<?> system;
+  private final PayloadCodec codec;
+  private final Executor serializers;
+
+  /** The last message to each recipient, while it is in transit. The next one waits for it. */
+  private final Map<ActorRef<?>, Transfer> latest = new ConcurrentHashMap<>();
+
+  /**
+   * The progress of one message.
+   *
+   * @param posted completes when Artery or the link has the message
+   * @param outcome completes when Artery has the message, or the link has delivered or returned it
+   */
+  private record Transfer(CompletableFuture<Done> posted, CompletableFuture<Done> outcome)
+      implements Outgoing.Listener {
+    Transfer() {
+      this(new CompletableFuture<>(), new CompletableFuture<>());
+    }
+
+    @Override
+    public void onBegun() {
+      outcome.complete(Done.getInstance());
+    }
+
+    @Override
+    public void onReturned(Outgoing message, UndeliverableReason why) {
+      outcome.completeExceptionally(new IOException(why.toString()));
+    }
+  }
+
+  private LinkTransport(ActorSystem<?> system) {
+    this.system = system;
+    this.codec = new PayloadCodec(system);
+    this.serializers = system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER));
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeServiceUnbind(), "mesh-control-flush", this::whenPosted);
+  }
+
+  public static LinkTransport get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  @Override
+  public <T> CompletionStage<Done> send(ActorRef<T> recipient, T message) {
+    return enqueue(recipient, message, /* isReliable= */ false)
+        .exceptionally(
+            why -> {
+              String kind = message.getClass().getSimpleName();
+              LOG.warn("{} was not delivered to {}: {}", kind, recipient.path(), why.getMessage());
+              return Done.getInstance();
+            });
+  }
+
+  @Override
+  public <T> CompletionStage<Done> deliver(ActorRef<T> recipient, T message) {
+    return enqueue(recipient, message, /* isReliable= */ true);
+  }
+
+  @Override
+  public boolean isSendingTo(ActorRef<?> recipient) {
+    return latest.containsKey(recipient);
+  }
+
+  /**
+   * The link keeps the order of what is posted. A message that Artery may carry must wait until the
+   * previous one has arrived.
+   */
+  private <T> CompletionStage<Done> enqueue(ActorRef<T> recipient, T message, boolean isReliable) {
+    if (recipient.path().address().hasLocalScope()) {
+      recipient.tell(message);
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+    Transfer transfer = new Transfer();
+    Transfer previous = latest.put(recipient, transfer);
+    transfer.outcome().whenComplete((done, why) -> latest.remove(recipient, transfer));
+    Runnable post = () -> post(recipient, message, isReliable, transfer);
+    if (previous == null) {
+      serializers.execute(post);
+    } else {
+      (isReliable ? previous.posted() : previous.outcome())
+          .whenCompleteAsync((done, why) -> post.run(), serializers);
+    }
+    return transfer.outcome();
+  }
+
+  private <T> void post(ActorRef<T> recipient, T message, boolean isReliable, Transfer transfer) {
+    try {
+      Links links = Links.get(system);
+      Payload payload = codec.encode(message);
+      if (isReliable || payload.size() > links.settings().frameBytes()) {
+        links.tellRemote(recipient, payload, LANE, transfer);
+      } else {
+        recipient.tell(message);
+        transfer.outcome().complete(Done.getInstance());
+      }
+    } catch (RuntimeException | OutOfMemoryError e) { // later messages must not wait for ever
+      transfer.outcome().completeExceptionally(e);
+    }
+    transfer.posted().complete(Done.getInstance());
+  }
+
+  /** Completes when the messages so far are serialized, so that a node may exit after a reply. */
+  private CompletionStage<Done> whenPosted() {
+    return CompletableFuture.allOf(
+            latest.values().stream().map(Transfer::posted).toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> Done.getInstance());
+  }
+
+  private static final class Id extends ExtensionId<LinkTransport> {
+    @Override
+    public LinkTransport createExtension(ActorSystem<?> system) {
+      return new LinkTransport(system);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.rankmesh.internal.client;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.MeshException;
+import io.rankmesh.protocol.system.ReplyInTransit;
+import io.rankmesh.protocol.system.SystemMessage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Sends one request to the control plane until the reply arrives, then stops. The control plane may
+ * fail over at any time and lose the request or the reply. Cancelling the result stops the retries.
+ *
+ * <p>All attempts share one recipient, so that the first reply wins: a repeated stop finds nothing
+ * to stop, and its empty report must not overtake the real one.
+ */
+final class RetriedRequest<T> {
+  private final TimerScheduler<Object> timers;
+  private final ActorRef<SystemMessage> controlPlane;
+  private final Request<T> request;
+  private final SystemMessage message;
+  private final CompletableFuture<T> result;
+  private final Instant sentAt = Instant.now();
+
+  /**
+   * An idempotent request.
+   *
+   * @param what name of the request for error messages, such as {@code the snapshot request}
+   * @param timeout how long to wait for the reply. It restarts while a large reply is in transit.
+   */
+  record Request<T>(
+      String what,
+      Class<T> replyType,
+      Duration timeout,
+      Function<ActorRef<T>, SystemMessage> message) {}
+
+  private record Retry() {}
+
+  private record TimedOut() {}
+
+  private RetriedRequest(
+      ActorRef<Object> self,
+      TimerScheduler<Object> timers,
+      ActorRef<SystemMessage> controlPlane,
+      Request<T> request,
+      CompletableFuture<T> result) {
+    this.timers = timers;
+    this.controlPlane = controlPlane;
+    this.request = request;
+    this.message = request.message().apply(self.narrow());
+    this.result = result;
+  }
+
+  /**
+   * Creates the behavior. Fails {@code result} with {@link MeshException} after the timeout.
+   *
+   * @param retry interval between the attempts
+   */
+  static <T> Behavior<Object> create(
+      ActorRef<SystemMessage> controlPlane,
+      Request<T> request,
+      Duration retry,
+      CompletableFuture<T> result) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new RetriedRequest<>(context.getSelf(), timers, controlPlane, request, result)
+                        .start(retry)));
+  }
+
+  private Behavior<Object> start(Duration retry) {
+    startTimeout();
+    timers.startTimerWithFixedDelay(new Retry(), retry);
+    send();
+    return Behaviors.receive(Object.class)
+        .onMessage(request.replyType(), this::onReply)
+        .onMessage(ReplyInTransit.class, progress -> startTimeout())
+        .onMessage(Retry.class, again -> result.isDone() ? Behaviors.stopped() : send())
+        .onMessage(TimedOut.class, over -> onTimedOut())
+        .build();
+  }
+
+  private Behavior<Object> send() {
+    controlPlane.tell(message);
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> startTimeout() {
+    timers.startSingleTimer(new TimedOut(), request.timeout());
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onReply(T reply) {
+    result.complete(reply);
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Object> onTimedOut() {
+    result.completeExceptionally(
+        ControlPlaneClient.silent(request.what(), sentAt, request.timeout()));
+    return Behaviors.stopped();
+  }
+}
