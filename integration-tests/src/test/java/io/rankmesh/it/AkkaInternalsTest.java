@@ -27,6 +27,8 @@ class AkkaInternalsTest {
       Set.of(
           // Mailbox size, children and current message of an actor that may be blocked.
           "io.rankmesh.internal.proc.lifecycle.ActorCells",
+          // The list of serialization bindings.
+          "io.rankmesh.protocol.wire.AkkaSerializers",
           // PriorityMessage, which puts heartbeats on Artery's control stream.
           "io.rankmesh.internal.host.HostAgent$Heartbeat",
           // The reachability table and the up number of a member.

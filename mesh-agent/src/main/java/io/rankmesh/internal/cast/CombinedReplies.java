@@ -172,7 +172,7 @@ final class CombinedReplies implements ReplyParts {
     }
 
     int size() {
-      int size = RUN_BYTES + payload.map(encoded -> encoded.bytes().length).orElse(0);
+      int size = RUN_BYTES + payload.map(encoded -> (int) encoded.size()).orElse(0);
       for (Failure failure : failures.values()) {
         size += RUN_BYTES + failure.cause().length();
       }

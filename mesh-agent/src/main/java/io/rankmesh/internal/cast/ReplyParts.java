@@ -63,9 +63,9 @@ interface ReplyParts {
      */
     Payload encode(Object reply) {
       Payload payload = codec.encode(reply);
-      if (payload.bytes().length > largest) {
+      if (payload.size() > largest) {
         throw new IllegalArgumentException(
-            payload.bytes().length
+            payload.size()
                 + " bytes of "
                 + payload.manifest()
                 + ", the limit is "
@@ -112,7 +112,7 @@ interface ReplyParts {
         return failure.cause().length();
       }
       Payload payload = ((MemberReply.Value) reply).value();
-      return payload.bytes().length + payload.manifest().length();
+      return (int) payload.size() + payload.manifest().length();
     }
   }
 }

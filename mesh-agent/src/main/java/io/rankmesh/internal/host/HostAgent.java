@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.remote.PriorityMessage;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination.Step;
@@ -25,6 +24,7 @@ import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.OfEpoch;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
@@ -118,7 +118,7 @@ public final class HostAgent {
    * stream, as it does with the heartbeats of Akka Cluster, so that user messages can neither delay
    * nor displace it.
    */
-  public record Heartbeat(ProcStart proc) implements Command, MeshSerializable, PriorityMessage {}
+  public record Heartbeat(ProcStart proc) implements Command, ProtocolMessage, PriorityMessage {}
 
   /** The next check of the lease is due. */
   record CheckLease() implements Command {}

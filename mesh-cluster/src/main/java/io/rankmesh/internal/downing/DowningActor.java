@@ -13,9 +13,9 @@ import akka.event.Logging;
 import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.protocol.ProtocolMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,7 +53,7 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /** Reply to {@link WaitingNode}: this control plane node already has other hosts. */
-  record OtherMesh(String address) implements MeshSerializable {}
+  record OtherMesh(String address) implements ProtocolMessage {}
 
   private DowningActor(Duration stableAfter, LeaseSettings settings) {
     this.strategy = new DowningStrategy(self, stableAfter, settings);

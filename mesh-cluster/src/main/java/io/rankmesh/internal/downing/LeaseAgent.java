@@ -12,8 +12,8 @@ import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import io.rankmesh.MeshRoles;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
+import io.rankmesh.protocol.ProtocolMessage;
 import io.rankmesh.protocol.host.ClusterNode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +56,7 @@ final class LeaseAgent {
   sealed interface Command {}
 
   /** Asks for a {@link Confirmed}. A node that is down or unknown gets no reply. */
-  record Confirm(String node, long askedNs) implements Command, MeshSerializable {}
+  record Confirm(String node, long askedNs) implements Command, ProtocolMessage {}
 
   /**
    * The reply to {@link Confirm}. Loss, repetition and delay only shorten the lease.
@@ -64,13 +64,13 @@ final class LeaseAgent {
    * @param lostVoters the voters that do not reply to the sender
    */
   record Confirmed(Confirm request, String sender, LeaseSettings settings, List<String> lostVoters)
-      implements Command, MeshSerializable {}
+      implements Command, ProtocolMessage {}
 
   /**
    * The ranks of a host have stopped. If this message is lost, the voter waits for the lease to
    * expire.
    */
-  record Released(ClusterNode host) implements Command, MeshSerializable {}
+  record Released(ClusterNode host) implements Command, ProtocolMessage {}
 
   private record NextRound() implements Command {}
 

@@ -1,6 +1,6 @@
 package io.rankmesh.internal.downing;
 
-import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.protocol.ProtocolMessage;
 
 /**
  * Reports that a node is waiting for a control plane in a cluster of its own. Sent to a control
@@ -9,4 +9,4 @@ import io.rankmesh.actor.MeshSerializable;
  *
  * @param address the waiting node, {@code akka://mesh@127.0.0.1:41234}
  */
-public record WaitingNode(String address) implements MeshSerializable {}
+public record WaitingNode(String address) implements ProtocolMessage {}

@@ -13,9 +13,9 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import io.rankmesh.MeshException;
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.internal.discovery.SeedDiagnosis;
 import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.protocol.ProtocolMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class ManualDowning {
    *
    * @param nodes addresses, with or without {@code akka://mesh@}
    */
-  record Down(List<String> nodes, ActorRef<Reply> replyTo) implements MeshSerializable {
+  record Down(List<String> nodes, ActorRef<Reply> replyTo) implements ProtocolMessage {
     Down {
       nodes = List.copyOf(nodes);
     }
@@ -47,7 +47,7 @@ public final class ManualDowning {
    * @param refusal why no node was downed
    * @param unreachable the unreachable members that are not down
    */
-  record Reply(Optional<String> refusal, List<String> unreachable) implements MeshSerializable {}
+  record Reply(Optional<String> refusal, List<String> unreachable) implements ProtocolMessage {}
 
   private ManualDowning() {}
 

@@ -2,10 +2,11 @@ package io.rankmesh.protocol.wire;
 
 import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.rankmesh.protocol.routing.Payload;
 
 /**
- * Registers the sealed types of the mesh with Jackson. Only the mesh's own bindings load this
- * module.
+ * Registers the sealed types and the payloads of the mesh with Jackson. Only the mesh's own
+ * bindings load this module.
  */
 public final class MeshJacksonModule extends SimpleModule {
   private static final long serialVersionUID = 1L;
@@ -15,6 +16,7 @@ public final class MeshJacksonModule extends SimpleModule {
 
   public MeshJacksonModule() {
     super("rankmesh");
+    setMixInAnnotation(Payload.class, Attachments.PayloadMixIn.class);
   }
 
   /**

@@ -4,45 +4,67 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.ActorSystem;
-import akka.serialization.Serialization;
-import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
-import akka.serialization.Serializers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.rankmesh.protocol.routing.Payload;
+import java.io.IOException;
+import java.lang.invoke.MethodType;
+import java.util.Optional;
 
 /**
- * Converts user values to {@link Payload} and back, with the serializer that is bound for their
- * class in Akka's registry.
+ * Converts values to {@link Payload} and back, on the caller's thread. Thread-safe, and cheap to
+ * create.
+ *
+ * <p>A value is written by the serializer that the application has bound for its class, or else by
+ * the {@link MeshSerializer}. A payload shares no memory with the value, except for nested
+ * payloads, which are immutable. It can be decoded any number of times.
  */
 public final class PayloadCodec {
-  /** Identifier of the serializer {@code mesh-json} in this module's reference.conf. */
-  private static final int MESH_JSON = 7370618;
-
-  private final Serialization serialization;
+  private final MeshSerializer mesh;
 
   public PayloadCodec(ActorSystem<?> system) {
-    this.serialization = SerializationExtension.get(system);
+    this.mesh = MeshSerializer.of(system);
+  }
+
+  /** Returns {@code mesh.max-message-size} in bytes. */
+  public long maxMessageSize() {
+    return mesh.maxMessageSize();
   }
 
   /**
-   * Serializes a value on the caller's thread.
+   * Serializes a value. The mesh's own messages have no size limit, because each user value in them
+   * was checked when it was encoded.
    *
-   * @throws IllegalArgumentException if no serializer is bound for the class or the serializer
-   *     fails; names the class
+   * @throws IllegalArgumentException if the value can't be serialized, exceeds {@code
+   *     mesh.max-message-size}, or can't be copied for lack of heap; names the type and the cause
    */
   public Payload encode(Object value) {
-    requireNonNull(value, "value");
+    Class<?> type = requireNonNull(value, "value").getClass();
+    long limit = AllowedTypes.isProtocol(type) ? Long.MAX_VALUE : maxMessageSize();
+    PayloadOutput out = PayloadOutput.withAttachments(limit);
+    long size;
     try {
-      Serializer serializer = serialization.findSerializerFor(value);
-      return new Payload(
-          serializer.identifier(),
-          Serializers.manifestFor(serializer, value),
-          serialization.serialize(value).get());
-    } catch (Exception e) { // Akka and Jackson also throw undeclared checked exceptions.
+      Optional<Serializer> bound = mesh.types().foreignSerializer(type);
+      if (bound.isPresent()) {
+        Payload payload = mesh.registry().write(bound.get(), value);
+        size = payload.size();
+        if (size <= limit) {
+          return payload;
+        }
+      } else {
+        String manifest = mesh.write(value, out);
+        size = out.size();
+        if (size <= limit) {
+          return new Payload(MeshSerializer.ID, manifest, out.bytes(), out.attachments());
+        }
+      }
+    } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
       throw new IllegalArgumentException(
-          "cannot serialize " + value.getClass().getName() + ": " + rootCause(e), e);
+          "cannot serialize " + type.getTypeName() + ": " + rootCause(e), e);
     }
+    throw new IllegalArgumentException(
+        "cannot send a %s of %s bytes: mesh.max-message-size is %s bytes; send it in parts"
+            .formatted(type.getTypeName(), size, limit));
   }
 
   /**
@@ -51,38 +73,43 @@ public final class PayloadCodec {
    * read.
    */
   public static Payload json(String text) {
-    return new Payload(MESH_JSON, "", text.getBytes(UTF_8));
+    return new Payload(MeshSerializer.ID, "", text.getBytes(UTF_8));
   }
 
   /**
-   * Deserializes a value of the given type.
+   * Deserializes a value of the given type. A primitive type stands for its wrapper.
    *
-   * @throws IllegalArgumentException if the bytes cannot be read or contain another type
+   * @throws IllegalArgumentException if the bytes cannot be read, contain another type, or do not
+   *     fit into the heap
    */
+  @SuppressWarnings("unchecked") // long.class is a Class<Long>
   public <T> T decode(Payload payload, Class<T> type) {
+    Class<?> expected = type.isPrimitive() ? MethodType.methodType(type).wrap().returnType() : type;
     Object value;
     try {
-      value =
-          serialization
-              .deserialize(payload.bytes(), payload.serializerId(), manifest(payload, type))
-              .get();
-    } catch (Exception | LinkageError e) { // Akka and Jackson throw undeclared checked exceptions.
-      throw new IllegalArgumentException(
-          "cannot read a " + type.getName() + ": " + rootCause(e), e);
+      value = read(payload, expected);
+    } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
+      String name = expected == Object.class ? payload.toString() : expected.getTypeName();
+      throw new IllegalArgumentException("cannot read a " + name + ": " + rootCause(e), e);
     }
-    if (!type.isInstance(value)) {
+    if (!expected.isInstance(value)) {
       throw new IllegalArgumentException(
           "expected a "
-              + type.getName()
+              + expected.getTypeName()
               + ", got "
-              + (value == null ? "nothing" : "a " + value.getClass().getName()));
+              + (value == null ? "nothing" : "a " + value.getClass().getTypeName()));
     }
-    return type.cast(value);
+    return (T) value;
   }
 
-  private static String manifest(Payload payload, Class<?> type) {
-    boolean byHand = payload.serializerId() == MESH_JSON && payload.manifest().isEmpty();
-    return byHand ? type.getName() : payload.manifest();
+  private Object read(Payload payload, Class<?> expected) throws IOException {
+    if (payload.serializerId() != MeshSerializer.ID) {
+      mesh.types().checkForeign(payload);
+      return mesh.registry().read(payload);
+    }
+    return payload.manifest().isEmpty()
+        ? mesh.readJson(payload.bytes(), expected)
+        : mesh.read(payload);
   }
 
   private static String rootCause(Throwable e) {
@@ -90,11 +117,18 @@ public final class PayloadCodec {
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
+    if (cause instanceof OutOfMemoryError) {
+      return "out of memory (%s) with a heap of %s MiB; raise -Xmx"
+          .formatted(cause.getMessage(), Runtime.getRuntime().maxMemory() >> 20);
+    }
+    if (cause instanceof StackOverflowError) {
+      return "it is nested too deeply, or contains itself";
+    }
     // Jackson's full message adds a position in the bytes, which does not help users.
     String message =
         cause instanceof JsonProcessingException json
             ? json.getOriginalMessage()
             : cause.getMessage();
-    return message == null ? cause.toString() : message;
+    return message == null || cause instanceof LinkageError ? cause.toString() : message;
   }
 }

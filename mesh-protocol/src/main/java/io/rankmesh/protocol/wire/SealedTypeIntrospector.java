@@ -87,7 +87,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
         && !type.getPackageName().equals("io.rankmesh.topology");
   }
 
-  private static boolean isOfTheMesh(Class<?> type) {
+  static boolean isOfTheMesh(Class<?> type) {
     String name = type.getPackageName();
     return name.startsWith("io.rankmesh.protocol") || API.contains(name);
   }

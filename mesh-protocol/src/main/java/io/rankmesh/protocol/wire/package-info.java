@@ -1,8 +1,8 @@
 /**
- * Serialization of messages: the mesh's own Jackson CBOR binding, the payload codec, and the
- * splitting of content that does not fit in one message.
+ * Serialization: the mesh's own Jackson CBOR serializer, the format of user values, and the payload
+ * codec.
  *
- * <p>The binding is named {@code mesh-cbor} and configured in this module's reference.conf. It does
- * not affect other serializers of the application.
+ * <p>The serializer is named {@code mesh-cbor} and configured in this module's reference.conf. It
+ * does not affect other serializers of the application.
  */
 package io.rankmesh.protocol.wire;

@@ -128,7 +128,7 @@ class OtherVersionsTest {
       assertThat(wire.read(tree, type)).extracting(component.getName()).isEqualTo(List.of());
     } else {
       assertThatThrownBy(() -> wire.read(tree, type))
-          .isInstanceOf(JsonMappingException.class)
+          .hasCauseInstanceOf(JsonMappingException.class)
           .hasMessageContaining(component.getName());
     }
   }
@@ -154,7 +154,7 @@ class OtherVersionsTest {
     tree.putArray("actors").addNull();
 
     assertThatThrownBy(() -> wire.read(tree, ProcSnapshot.class))
-        .isInstanceOf(JsonMappingException.class)
+        .hasCauseInstanceOf(JsonMappingException.class)
         .hasMessageContaining("null")
         .hasMessageContaining("actors");
   }
@@ -171,7 +171,7 @@ class OtherVersionsTest {
     change.to(tree);
 
     assertThatThrownBy(() -> wire.read(tree, ProcSnapshot.class))
-        .isInstanceOf(JsonMappingException.class)
+        .hasCauseInstanceOf(JsonMappingException.class)
         .hasMessageContaining("[\"" + field + "\"]");
   }
 }

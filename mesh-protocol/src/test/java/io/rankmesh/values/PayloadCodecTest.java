@@ -1,4 +1,4 @@
-package io.rankmesh.protocol.wire;
+package io.rankmesh.values;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,23 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Reducers;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.wire.PayloadCodec;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class PayloadCodecTest {
-  private static final MeshWire wire = MeshWire.SHARED;
-  private static PayloadCodec codec;
+  private static final int MESH_CBOR = 7370617;
 
-  @BeforeAll
-  static void start() {
-    codec = new PayloadCodec(wire.system());
-  }
+  private final PayloadCodec codec = Application.CODEC;
 
   /** A message of a user. */
   record Greeting(String text, List<Integer> times) implements MeshSerializable {}
@@ -53,7 +50,7 @@ class PayloadCodecTest {
 
     assertThat(codec.decode(payload, Greeting.class)).isEqualTo(greeting);
     assertThat(codec.decode(payload, Object.class)).isEqualTo(greeting);
-    assertThat(payload.serializerId()).isEqualTo(MeshWire.MESH_CBOR);
+    assertThat(payload.serializerId()).isEqualTo(MESH_CBOR);
     assertThat(payload.manifest()).isEqualTo(Greeting.class.getName());
   }
 
@@ -88,6 +85,21 @@ class PayloadCodecTest {
     assertThatThrownBy(() -> codec.decode(payload, Unbound.class))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("cannot read a " + Unbound.class.getName() + ": ");
+  }
+
+  /** Parameters with the types whose binary form differs from their JSON. */
+  record Weights(double[][] rows, Map<String, Object> options) implements MeshSerializable {}
+
+  @Test
+  @DisplayName("PA-3: JSON has plain arrays and objects")
+  void jsonHasPlainArraysAndObjects() {
+    Payload payload = PayloadCodec.json("{\"rows\": [[1.5, 2]], \"options\": {\"a\": [\"b\"]}}");
+
+    Weights weights = codec.decode(payload, Weights.class);
+
+    assertThat(weights.rows()).isDeepEqualTo(new double[][] {{1.5, 2}});
+    assertThat(weights.options()).isEqualTo(Map.of("a", List.of("b")));
+    assertThat(codec.decode(PayloadCodec.json("[1, 2]"), int[].class)).containsExactly(1, 2);
   }
 
   @Test

@@ -1,0 +1,152 @@
+package io.rankmesh.protocol.wire;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
+import com.fasterxml.jackson.annotation.JsonMerge;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import java.io.IOException;
+import java.lang.annotation.Annotation;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Makes Jackson pass the fields of objects to their {@link DeclaredType}. Jackson's own default
+ * typing can't do this: it derives the types of elements from the class of a collection, so sender
+ * and receiver disagree about views such as {@code keySet()} and about Scala's {@code Nil}.
+ */
+final class FieldIntrospector extends NopAnnotationIntrospector {
+  private static final long serialVersionUID = 1L;
+
+  /** With one of these, the user has chosen the form of the field. */
+  private static final List<Class<? extends Annotation>> CUSTOM_FORMS =
+      List.of(
+          JsonSerialize.class,
+          JsonDeserialize.class,
+          JsonTypeInfo.class,
+          JsonUnwrapped.class,
+          JsonAnyGetter.class,
+          JsonAnySetter.class,
+          JsonIdentityInfo.class,
+          JsonIgnoreProperties.class,
+          JsonManagedReference.class,
+          JsonBackReference.class,
+          JsonMerge.class);
+
+  private final transient Function<JavaType, DeclaredType> declaredTypes;
+
+  FieldIntrospector(Function<JavaType, DeclaredType> declaredTypes) {
+    this.declaredTypes = declaredTypes;
+  }
+
+  @Override
+  public Object findSerializer(Annotated member) {
+    // Jackson passes only text to the creator of a class that is written as a string.
+    boolean isText = member.hasAnnotation(JsonValue.class) && member.getRawType() == String.class;
+    return typeOf(member)
+        .filter(type -> !isText)
+        .map(type -> new FieldSerializer(declaredTypes.apply(type)))
+        .orElse(null);
+  }
+
+  @Override
+  public Object findDeserializer(Annotated member) {
+    return typeOf(member)
+        .map(type -> new FieldDeserializer(type, declaredTypes.apply(type)))
+        .orElse(null);
+  }
+
+  /** Returns the type of a field, accessor or parameter, unless it is left to Jackson. */
+  private static Optional<JavaType> typeOf(Annotated member) {
+    JavaType type;
+    if (member instanceof AnnotatedMethod method && method.getParameterCount() == 1) {
+      type = method.getParameterType(0);
+    } else if (member instanceof AnnotatedMethod
+        || member instanceof AnnotatedField
+        || member instanceof AnnotatedParameter) {
+      type = member.getType();
+    } else {
+      return Optional.empty();
+    }
+    boolean isPlain =
+        type.isPrimitive()
+            || type.isEnumImplType()
+            || type.isRecordType() && !type.hasGenericTypes();
+    return isPlain || CUSTOM_FORMS.stream().anyMatch(member::hasAnnotation)
+        ? Optional.empty()
+        : Optional.of(type);
+  }
+
+  private static final class FieldSerializer extends JsonSerializer<Object> {
+    private final DeclaredType declared;
+
+    FieldSerializer(DeclaredType declared) {
+      this.declared = declared;
+    }
+
+    @Override
+    public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      declared.sequence().write(value, out, provider);
+    }
+
+    @Override
+    public void serializeWithType(
+        Object value, JsonGenerator out, SerializerProvider provider, TypeSerializer unused)
+        throws IOException {
+      serialize(value, out, provider);
+    }
+  }
+
+  private static final class FieldDeserializer extends JsonDeserializer<Object> {
+    private final JavaType type;
+    private final DeclaredType declared;
+
+    FieldDeserializer(JavaType type, DeclaredType declared) {
+      this.type = type;
+      this.declared = declared;
+    }
+
+    @Override
+    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      return declared.sequence().read(in, context);
+    }
+
+    @Override
+    public Object deserializeWithType(
+        JsonParser in, DeserializationContext context, TypeDeserializer unused) throws IOException {
+      return deserialize(in, context);
+    }
+
+    /** An Optional that an older version of the class did not have is empty. */
+    @Override
+    public Object getAbsentValue(DeserializationContext context) throws JsonMappingException {
+      return type.isReferenceType()
+          ? context.findRootValueDeserializer(type).getNullValue(context)
+          : null;
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.rankmesh.protocol.wire;
+
+import akka.actor.ExtendedActorSystem;
+import akka.serialization.jackson.JacksonObjectMapperProvider;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.Module;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.deser.std.UntypedObjectDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the Jackson mappers from their sections of reference.conf. Those for user values also get
+ * the modules on the class path.
+ */
+final class Mappers {
+  private static final Logger LOG = LoggerFactory.getLogger(Mappers.class);
+
+  /** mesh.max-message-size limits values. Jackson's limits would only fail at the receiver. */
+  private static final StreamReadConstraints ANY_LENGTH =
+      StreamReadConstraints.builder()
+          .maxStringLength(Integer.MAX_VALUE)
+          .maxNameLength(Integer.MAX_VALUE)
+          .maxNumberLength(Integer.MAX_VALUE)
+          .build();
+
+  /** Ends the search if ServiceLoader fails without advancing, as it may for an unreadable jar. */
+  private static final int MAX_FAILED_MODULES = 100;
+
+  private final JacksonObjectMapperProvider provider;
+  private final AllowedTypes types;
+  private final List<Module> modules;
+  private ObjectMapper json; // created at the first use
+
+  Mappers(ExtendedActorSystem system, AllowedTypes types) {
+    this.provider = JacksonObjectMapperProvider.get(system);
+    this.types = types;
+    this.modules = findModules(system.dynamicAccess().classLoader());
+  }
+
+  /** Returns the mapper for the mesh's own messages. */
+  ObjectMapper protocol() {
+    return provider.getOrCreate("mesh-cbor", factory(new CBORFactory()));
+  }
+
+  /** Creates a mapper for user values. */
+  ObjectMapper values() {
+    return forUsers(provider.create("mesh-values", factory(new CBORFactory())));
+  }
+
+  /** Returns the mapper for JSON that users write. */
+  synchronized ObjectMapper json() {
+    if (json == null) {
+      json = forUsers(provider.create("mesh-json", factory(new JsonFactory())));
+    }
+    return json;
+  }
+
+  private static Optional<JsonFactory> factory(JsonFactory format) {
+    return Optional.of(format.setStreamReadConstraints(ANY_LENGTH));
+  }
+
+  private ObjectMapper forUsers(ObjectMapper mapper) {
+    boolean hasKotlinModule =
+        modules.stream()
+            .map(module -> module.getClass().getPackageName())
+            .anyMatch("com.fasterxml.jackson.module.kotlin"::equals);
+    // Scala's module would give Java programs Scala collections for JSON without a declared type.
+    Module untyped =
+        new SimpleModule().addDeserializer(Object.class, new UntypedObjectDeserializer(null, null));
+    return mapper
+        .registerModules(modules)
+        .registerModules(untyped, new KotlinSupport(hasKotlinModule), new ClassNameModule(types));
+  }
+
+  /** Returns the usable modules, in an order that does not depend on that of the class path. */
+  private static List<Module> findModules(ClassLoader loader) {
+    List<Module> modules = new ArrayList<>();
+    Iterator<Module> found = ServiceLoader.load(Module.class, loader).iterator();
+    for (int failures = 0; failures < MAX_FAILED_MODULES; ) {
+      String name = "on the class path";
+      try {
+        if (!found.hasNext()) {
+          break;
+        }
+        Module module = found.next();
+        name = module.getClass().getName();
+        new ObjectMapper().registerModule(module); // A failure leaves a mapper half changed.
+        modules.add(module);
+      } catch (ServiceConfigurationError | LinkageError | RuntimeException e) {
+        failures++;
+        LOG.warn(
+            "A Jackson module ({}) is not used for messages: {}{}; use its version for Jackson {},"
+                + " or remove it",
+            name,
+            e,
+            e.getCause() == null ? "" : ", caused by " + e.getCause(),
+            new ObjectMapper().version());
+      }
+    }
+    modules.sort(Comparator.comparing(module -> module.getClass().getName()));
+    return modules;
+  }
+}

@@ -1,0 +1,428 @@
+package io.rankmesh.values;
+
+import static io.rankmesh.values.Application.CODEC;
+import static io.rankmesh.values.Application.sent;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static scala.jdk.javaapi.CollectionConverters.asScala;
+
+import akka.actor.typed.ActorRef;
+import akka.serialization.Serialization;
+import akka.serialization.SerializationExtension;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.Status;
+import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Run;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.ValueMesh;
+import io.rankmesh.values.Application.Money;
+import io.rankmesh.values.Application.Ticket;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.Stack;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import scala.Option;
+import scala.Tuple2;
+import scala.Tuple3;
+import scala.collection.immutable.Nil$;
+import scala.collection.immutable.Range;
+import scala.util.Left;
+import scala.util.Right;
+
+class OrdinaryValuesTest {
+  record Point(int x, long y) implements MeshSerializable {}
+
+  record Box<T>(T content) implements MeshSerializable {}
+
+  record Unmarked(String text) {}
+
+  enum Colour {
+    RED,
+    GREEN {
+      @Override
+      public String toString() {
+        return "a subclass";
+      }
+    }
+  }
+
+  sealed interface Result<T> {}
+
+  record Ok<T>(T value) implements Result<T> {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes(@JsonSubTypes.Type(Cat.class))
+  interface Animal {}
+
+  record Cat(double[] weights) implements Animal {}
+
+  static class Base implements MeshSerializable {
+    final List<Long> numbers;
+
+    Base(List<Long> numbers) {
+      this.numbers = numbers;
+    }
+
+    public List<String> getDerived() {
+      return List.of("not a field");
+    }
+  }
+
+  /** The declared types tell the classes, so they need no marker. */
+  record Declared(
+      Set<Unmarked> keys,
+      Collection<Unmarked> values,
+      Collection<Long> set,
+      List<Set<Unmarked>> nested,
+      Map<Unmarked, Box<Unmarked>> map,
+      Optional<Unmarked> present,
+      Optional<Long> missing,
+      Result<Unmarked> result,
+      EnumSet<Colour> colours,
+      scala.collection.immutable.List<Unmarked> nil,
+      scala.collection.immutable.Map<Long, Unmarked> scalaMap)
+      implements MeshSerializable {}
+
+  static Stream<Object> valuesThatKeepTheirClass() {
+    return Stream.of(
+        true,
+        (byte) -1,
+        'x',
+        (short) 2,
+        3,
+        4L,
+        5.5f,
+        6.5,
+        Float.NaN,
+        Double.NEGATIVE_INFINITY,
+        -0.0,
+        "",
+        "gr\u00fc\u00df \ud83d\ude00",
+        new BigDecimal("1.50"),
+        BigInteger.TEN.pow(5000),
+        new UUID(1, 2),
+        Instant.ofEpochSecond(1, 2),
+        Duration.ofNanos(3),
+        ZoneId.of("Europe/Paris"),
+        OffsetDateTime.parse("2026-01-02T03:04:05+06:00"),
+        ZonedDateTime.parse("2026-01-02T03:04:05+01:00[Europe/Paris]"),
+        OptionalLong.of(1),
+        Colour.RED,
+        Colour.GREEN,
+        new Point(1, 2),
+        new Box<>(null),
+        new Ticket("bound by the application"),
+        new boolean[] {true, false},
+        new byte[] {-1, 0},
+        new char[] {'a', '\ud800'},
+        new short[] {-1, 2},
+        new int[] {Integer.MIN_VALUE, 2},
+        new long[] {Long.MAX_VALUE},
+        new float[] {1.5f},
+        new double[0],
+        new double[][] {{1}, null, {2, 3}},
+        new String[] {"a", null},
+        new Long[] {1L},
+        new Point[] {new Point(1, 2)},
+        new Object[] {1, 1L, null, 1L, "a"},
+        new ArrayList<>(Arrays.asList(1L, null, 2L, 3, 4.0, 5f)),
+        new LinkedList<>(List.of(1L)),
+        new HashSet<>(Set.of(1L, 1)),
+        new LinkedHashSet<>(List.of(2L, 1L)),
+        new TreeSet<>(Set.of(1L, 2L)),
+        new HashMap<>(Map.of(1L, "long", 1, "int", new Point(1, 2), "point")),
+        new LinkedHashMap<>(Map.of(Colour.RED, 1L)),
+        new TreeMap<>(Map.of(1.5, 'c')),
+        new ConcurrentHashMap<>(Map.of("a", 1L)),
+        Optional.empty(),
+        Optional.of(Optional.empty()),
+        Optional.of(List.of(1L)),
+        Nil$.MODULE$,
+        asScala(List.of(1L, 2L)).toList(),
+        asScala(List.of(new Point(1, 2))).toVector(),
+        asScala(List.of(1L, 2L)).toSet(),
+        asScala(List.of(1.5f)).toBuffer(),
+        scalaMap(1L, Option.apply(2L)),
+        Option.empty(),
+        new Left<>(1L),
+        new Right<>(2f),
+        new Tuple3<>(1L, "b", new Point(1, 2)));
+  }
+
+  @ParameterizedTest(name = "VA-1: {0}")
+  @MethodSource("valuesThatKeepTheirClass")
+  void arrivesUnchangedAloneInARecordAndInAList(Object value) {
+    List<Object> arrived =
+        List.of(
+            CODEC.decode(CODEC.encode(value), value.getClass()),
+            sent(new Box<>(value)).content(),
+            sent(List.of(value, value)).get(1));
+
+    assertThat(arrived).allSatisfy(each -> assertThat(each).isEqualTo(value).hasSameClassAs(value));
+  }
+
+  static Stream<Object> valuesThatKeepTheirInterface() {
+    return Stream.of(
+        List.of(),
+        List.of("a"),
+        List.of(new Point(1, 2), new Point(3, 4)),
+        Arrays.asList(1L, 2L).subList(0, 1),
+        Set.of(1L),
+        EnumSet.of(Colour.RED),
+        new HashMap<>(Map.of(1L, 2L)).keySet(),
+        Map.of(List.of(1L), Set.of(2.0)),
+        new EnumMap<>(Map.of(Colour.RED, 1L)),
+        Map.entry("a", 1L),
+        new Range.Exclusive(0, 3, 1));
+  }
+
+  @ParameterizedTest(name = "VA-1: {0}")
+  @MethodSource("valuesThatKeepTheirInterface")
+  void arrivesAsAnEqualCollection(Object value) {
+    assertThat(sent(value)).isEqualTo(value);
+    assertThat(sent(new Box<>(value))).isEqualTo(new Box<>(value));
+  }
+
+  @Test
+  void aReplyTypeMayBeAnInterfaceOrAPrimitive() {
+    List<?> arrays = CODEC.decode(CODEC.encode(List.of(new double[] {1})), List.class);
+
+    assertThat(arrays.toArray()).isEqualTo(new Object[] {new double[] {1}});
+    assertThat(CODEC.decode(CODEC.encode(1L), long.class)).isEqualTo(1L);
+  }
+
+  @Test
+  void collectionsKeepTheirOrder() {
+    Set<Long> set = new LinkedHashSet<>(List.of(3L, 1L, 2L));
+
+    assertThat(sent(Collections.unmodifiableSet(set))).containsExactly(3L, 1L, 2L);
+    assertThat(sent(new ArrayDeque<>(set))).containsExactly(3L, 1L, 2L);
+  }
+
+  @Test
+  @DisplayName("VA-1: floating-point numbers keep their bits")
+  void keepsTheBitsOfNaN() {
+    long bits = 0x7ff8_0000_dead_beefL;
+    double[] doubles = new double[20_000];
+    doubles[0] = Double.longBitsToDouble(bits);
+    float[] floats = {Float.intBitsToFloat(0x7fc0_beef)};
+
+    assertThat(Double.doubleToRawLongBits(sent(doubles)[0])).isEqualTo(bits);
+    assertThat(Double.doubleToRawLongBits(sent(doubles[0]))).isEqualTo(bits);
+    assertThat(Float.floatToRawIntBits(sent(floats)[0])).isEqualTo(0x7fc0_beef);
+  }
+
+  @Test
+  @DisplayName("VA-1: the declared types of fields and their elements need no marker")
+  void declaredTypesNeedNoMarker() {
+    Unmarked one = new Unmarked("one");
+    Map<Unmarked, Unmarked> map = new HashMap<>(Map.of(one, one));
+    Declared declared =
+        new Declared(
+            map.keySet(),
+            map.values(),
+            Set.of(1L),
+            List.of(map.keySet()),
+            Map.of(one, new Box<>(one)),
+            Optional.of(one),
+            null,
+            new Ok<>(one),
+            EnumSet.noneOf(Colour.class),
+            scala.collection.immutable.List$.MODULE$.empty(),
+            scalaMap(1L, one));
+
+    Declared arrived = sent(declared);
+
+    assertThat(arrived).usingRecursiveComparison().ignoringFields("values").isEqualTo(declared);
+    assertThat(arrived.values()).containsExactly(one);
+    assertThat(arrived.set()).isEqualTo(Set.of(1L));
+  }
+
+  record OfTheMesh(
+      ActorRef<String> replyTo, MeshName name, Shape shape, Status status, ValueMesh<Long> values)
+      implements MeshSerializable {}
+
+  @Test
+  void referencesAndTheTypesOfTheMeshCanBeFields() {
+    ActorRef<String> ref = Application.someone();
+    OfTheMesh value =
+        new OfTheMesh(
+            ref,
+            ProcId.parse("train[3]"),
+            Shape.of(2),
+            new Status.Failed("why"),
+            new ValueMesh<>(List.of(new Run<>(0, 2, 7L))));
+
+    assertThat(sent(value)).isEqualTo(value);
+    assertThat(sent(ref)).isEqualTo(ref);
+    assertThat(sent(List.of(ref))).containsExactly(ref);
+  }
+
+  record Text(@JsonValue String text) {}
+
+  record Annotated(Animal animal, List<Animal> animals, Text text, Base base, Class<?> type)
+      implements MeshSerializable {}
+
+  @Test
+  void plainClassesAndJacksonsAnnotationsWork() {
+    Cat cat = new Cat(new double[] {4.5});
+    Annotated value =
+        new Annotated(
+            cat, List.of(cat), new Text("x".repeat(70_000)), new Base(List.of(1L)), int[].class);
+
+    assertThat(sent(value)).usingRecursiveComparison().isEqualTo(value);
+  }
+
+  record Before(String text) implements MeshSerializable {}
+
+  record After(String text, Optional<Long> added) implements MeshSerializable {}
+
+  @Test
+  @DisplayName("SY-2: a user's record can gain an Optional field")
+  void aRecordCanGainAnOptionalField() {
+    Payload before = CODEC.encode(new Before("a"));
+    Payload after = CODEC.encode(new After("a", Optional.of(1L)));
+
+    assertThat(CODEC.decode(renamed(before, after), After.class))
+        .isEqualTo(new After("a", Optional.empty()));
+    assertThat(CODEC.decode(renamed(after, before), Before.class)).isEqualTo(new Before("a"));
+  }
+
+  private static Payload renamed(Payload payload, Payload other) {
+    return new Payload(payload.serializerId(), other.manifest(), payload.bytes());
+  }
+
+  static final class NoCreator implements MeshSerializable {
+    NoCreator(int a, int b) {}
+
+    NoCreator(String a, String b) {}
+  }
+
+  record Typed(Number number, Runnable task, AtomicReference<Object> reference, Unfinished base)
+      implements MeshSerializable {}
+
+  static class Unfinished {}
+
+  static final class Finished extends Unfinished {}
+
+  static Stream<Arguments> unsupported() {
+    Runnable lambda = () -> {};
+    List<Object> cycle = new ArrayList<>();
+    cycle.add(cycle);
+    String noSerializer = " has no serializer; implement io.rankmesh.actor.MeshSerializable";
+    return Stream.of(
+        Arguments.of(List.of(new Unmarked("")), "Unmarked" + noSerializer),
+        Arguments.of(new Box<>(new Unmarked("")), "Unmarked" + noSerializer),
+        Arguments.of(new Unmarked[0], "Unmarked[]" + noSerializer),
+        Arguments.of(new Object(), "java.lang.Object" + noSerializer),
+        Arguments.of(new StringBuilder(), "StringBuilder" + noSerializer),
+        Arguments.of(new Typed(new AtomicLong(), null, null, null), "AtomicLong" + noSerializer),
+        Arguments.of(new Typed(null, lambda, null, null), lambda.getClass().getName()),
+        Arguments.of(new Typed(null, null, new AtomicReference<>(1L), null), "lose their types"),
+        Arguments.of(new Typed(null, null, null, new Finished()), "Finished" + noSerializer),
+        Arguments.of(new NoCreator(1, 2), "make it a record"),
+        Arguments.of(new TreeSet<Long>(Comparator.reverseOrder()), "comparator of a java.util"),
+        Arguments.of(new ConcurrentLinkedQueue<>(), "copy it to an ArrayDeque"),
+        Arguments.of(new Box<>(cycle), "nest"));
+  }
+
+  @ParameterizedTest(name = "VA-2: {1}")
+  @MethodSource("unsupported")
+  void anUnsupportedValueIsRefusedAtTheSender(Object value, String reason) {
+    assertThatThrownBy(() -> CODEC.encode(value))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("cannot serialize " + value.getClass().getTypeName())
+        .hasMessageContaining(reason);
+  }
+
+  @Test
+  @DisplayName("VA-3: the application's serializer wins, and its bindings stay as they are")
+  void theApplicationsSerializerWins() {
+    Stack<String> stack = new Stack<>();
+    stack.push("top");
+    Serialization akka = SerializationExtension.get(Application.SYSTEM);
+
+    assertThat(CODEC.encode(stack).serializerId()).isEqualTo(Application.OWN_SERIALIZER);
+    assertThat(sent(stack)).isEqualTo(stack);
+    assertThat(akka.serialize(new ArrayList<>()).isFailure()).isTrue();
+    assertThat(akka.serialize(new double[0]).isFailure()).isTrue();
+  }
+
+  record Price(Money money, Duration validity) implements MeshSerializable {}
+
+  @Test
+  @DisplayName("VA-3: Jackson modules on the class path are used, and broken ones are reported")
+  void usesTheModulesOnTheClassPath() {
+    Price price = sent(new Price(new Money(1, 50), Duration.ofDays(1)));
+
+    assertThat(price.money().cents).isEqualTo(150);
+    assertThat(price.validity()).isEqualTo(Duration.ofDays(1));
+    assertThat(Application.warnings())
+        .satisfiesExactly(
+            missing -> assertThat(missing).contains("com.example.MissingModule"),
+            broken -> assertThat(broken).contains("IncompatibleModule", "addMagic", "Jackson 2."));
+  }
+
+  @Test
+  @DisplayName("VA-3: Jackson modules do not change the mesh's own messages")
+  void modulesDoNotChangeTheProtocol() {
+    Gspawn spawn =
+        new Gspawn(
+            "type",
+            "name",
+            CODEC.encode(1),
+            Shape.of(1),
+            Optional.empty(),
+            Labels.of("trace-id", "7"),
+            Optional.empty(),
+            Application.someone());
+
+    assertThat(sent(spawn)).isEqualTo(spawn);
+  }
+
+  private static <K, V> scala.collection.immutable.Map<K, V> scalaMap(K key, V value) {
+    return scala.collection.immutable.Map$.MODULE$.from(asScala(List.of(new Tuple2<>(key, value))));
+  }
+}
