@@ -51,6 +51,10 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-stream_${scala.binary.version}</artifactId>
+    </dependency>
     <!-- Akka requires older versions of these. Maven prefers the versions of the nearest POM, so users of
          this module get the tested ones only if they are listed here. -->
     <dependency>

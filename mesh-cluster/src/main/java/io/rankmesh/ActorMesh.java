@@ -1,9 +1,15 @@
 package io.rankmesh;
 
+import akka.Done;
+import akka.NotUsed;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
 import io.rankmesh.actor.StatusMesh;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.GatherActor;
@@ -12,15 +18,21 @@ import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.internal.supervision.MeshSupervisor;
+import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,7 +51,9 @@ import java.util.function.Supplier;
  *
  * <p>Each member receives a cast message once. Messages that one thread casts through a mesh and
  * its slices arrive in order. A message that cannot be delivered to a member is returned ({@link
- * #onReturned}); the other members still receive it.
+ * #onReturned}); the other members still receive it. {@link #cast} does not wait, so a sender that
+ * outpaces the members fills their queues. {@link #deliver}, {@link #sink} and {@link #flow}
+ * provide back-pressure.
  *
  * <p>Indices and ranks are relative to this mesh or slice: ranks are 0 to {@link #size} - 1, in
  * row-major order of its {@link #shape}.
@@ -66,17 +80,8 @@ public final class ActorMesh<M> {
 
     Sender(ActorSystem<?> system, int worldSize) {
       this.outstanding = new OutstandingRequests(worldSize);
-      this.onReturned =
-          message ->
-              system
-                  .log()
-                  .warn(
-                      "{}: a message was returned: {}",
-                      message.destination().owner(),
-                      message.reason());
-      this.caster =
-          Casts.get(system)
-              .caster(returned -> returned.undeliverables().forEach(one -> onReturned.accept(one)));
+      this.onReturned = Links.get(system).undelivered()::add;
+      this.caster = Casts.get(system).caster(returned -> onReturned.accept(returned));
     }
   }
 
@@ -154,6 +159,10 @@ public final class ActorMesh<M> {
   /**
    * Returns a reference to the member at one rank, for use with Akka's own API. Messages to this
    * reference are delivered at most once, and are not ordered with casts.
+   *
+   * <p>To another node, such a message must fit into an Artery frame, 256 KiB by default. Akka
+   * drops a larger one and logs the error "Failed to serialize oversized message". Use {@code
+   * at(rank).cast(message)} instead, which has no such limit.
    */
   public ActorRef<M> member(int rank) {
     return world.actor(slice.baseRank(rank), shared.name());
@@ -163,29 +172,128 @@ public final class ActorMesh<M> {
    * Sends one message to every member. Members on this node receive the message object itself.
    * Members on another node share one deserialized copy.
    *
-   * @throws IllegalArgumentException if no serializer is bound for the class of the message
+   * @throws IllegalArgumentException if no serializer is bound for the class of the message, or if
+   *     it exceeds {@code mesh.max-message-size}
    */
   public void cast(M message) {
-    castAny(message);
+    shared.sender().caster.cast(members.get(), message);
   }
 
-  void castAny(Object message) {
-    shared.sender().caster.cast(members.get(), message);
+  /**
+   * Casts a message and returns its outcome. A returned message is also passed to {@link
+   * #onReturned}, so it is not lost if the future is ignored.
+   *
+   * <p>The future completes on Akka's default dispatcher. It has no timeout, because the message
+   * may wait in the mailbox of a busy member. A node acknowledges the casts to an actor mesh in
+   * order, so the future also waits for earlier casts to other members on the same nodes.
+   * Cancelling it does not withdraw the message.
+   *
+   * @return completes when every member has begun to handle the message. Fails with {@link
+   *     UndeliverableException} when all members have an outcome and the message was returned for
+   *     any of them, and with IllegalStateException if the ActorSystem terminates first.
+   * @throws IllegalArgumentException as {@link #cast}
+   */
+  public CompletableFuture<Done> deliver(M message) {
+    return deliverAny(message).outcome();
+  }
+
+  SentCast deliverAny(Object message) {
+    return shared.sender().caster.deliver(members.get(), message);
   }
 
   /**
    * Sends each member its own message.
    *
    * @param messageOf creates the message for a rank
-   * @throws IllegalArgumentException if no serializer is bound for the class of a message
+   * @throws IllegalArgumentException as {@link #cast}; no message is sent in this case
    */
   public void scatter(IntFunction<M> messageOf) {
     shared.sender().caster.scatter(members.get(), base -> messageOf.apply(slice.rankOf(base)));
   }
 
   /**
+   * Scatters messages as {@link #scatter} does, and returns their outcome as {@link #deliver} does.
+   */
+  public CompletableFuture<Done> deliverEach(IntFunction<M> messageOf) {
+    return shared
+        .sender()
+        .caster
+        .deliverEach(members.get(), base -> messageOf.apply(slice.rankOf(base)))
+        .outcome();
+  }
+
+  /**
+   * Returns a sink that casts each element, in order, at the pace of the slowest member.
+   *
+   * <p>The sink applies back-pressure while a member has not begun to handle 8192 elements or 4
+   * MiB, or less with lower limits in {@code mesh.link}. Elements of any size can be sent; a larger
+   * one is the last in flight.
+   *
+   * @return materializes a future that completes when every member has begun to handle the last
+   *     element. It fails like {@link #deliver} as soon as one element does, which cancels the
+   *     stream; later elements may already have been cast. With a resuming supervision strategy,
+   *     the stream continues instead.
+   */
+  public <T extends M> Sink<T, CompletionStage<Done>> sink() {
+    return window()
+        .<T, Done>flow(
+            message -> {
+              SentCast sent = deliverAny(message);
+              return new StreamWindow.Sent<>(sent.sizeBytes(), sent.outcome());
+            })
+        .toMat(Sink.ignore(), Keep.right());
+  }
+
+  /**
+   * Returns a flow that asks every member for each element, and emits the replies in the order of
+   * the elements. Each ask has the timeout {@code mesh.client.ask-timeout}.
+   *
+   * <p>The stream fails with {@link MeshException} if a member does not reply. With a resuming
+   * supervision strategy, the element is dropped instead.
+   *
+   * @param parallelism maximum number of outstanding asks, at least 1. There are fewer if the
+   *     requests exceed the limits of a {@link #sink}.
+   * @param replies type of the replies
+   * @param message creates the request from an element and the {@code replyTo} reference
+   */
+  public <I, R> Flow<I, ValueMesh<R>, NotUsed> flow(
+      int parallelism, Class<R> replies, BiFunction<I, ActorRef<R>, M> message) {
+    return flow(parallelism, world.settings().askTimeout(), replies, message);
+  }
+
+  /**
+   * Returns a {@linkplain #flow(int, Class, BiFunction) flow} with this timeout for each ask.
+   *
+   * @param timeout as in {@link Ask#within}; includes the time for which a request waits behind
+   *     earlier ones
+   */
+  public <I, R> Flow<I, ValueMesh<R>, NotUsed> flow(
+      int parallelism, Duration timeout, Class<R> replies, BiFunction<I, ActorRef<R>, M> message) {
+    Timeouts.checkPositive(timeout);
+    return window()
+        .atMost(parallelism)
+        .flow(
+            (I element) ->
+                askAsElement(
+                    new AskMessages.OfAll<>(replies, replyTo -> message.apply(element, replyTo)),
+                    timeout));
+  }
+
+  private <R> StreamWindow.Sent<ValueMesh<R>> askAsElement(
+      AskMessages<M, R> request, Duration timeout) {
+    AtomicLong sizeBytes = new AtomicLong();
+    CompletableFuture<Gathered<R>> replies =
+        newAsk(new AskMessages.Measured<>(request, sizeBytes::set)).within(timeout).gather();
+    return new StreamWindow.Sent<>(sizeBytes.get(), replies.thenApply(Gathered::valuesOrThrow));
+  }
+
+  private StreamWindow window() {
+    return StreamWindow.of(Links.get(world.controlPlaneClient().system()).settings());
+  }
+
+  /**
    * Sets the handler for undeliverable messages. It is called once for each message and member,
-   * with the reason. By default, undeliverable messages are logged as warnings.
+   * with the reason. By default, undeliverable messages are logged as warnings, at a limited rate.
    *
    * <p>The handler replaces the previous one. It applies to all handles to actors of this name that
    * come from the same {@link World} object, including slices.

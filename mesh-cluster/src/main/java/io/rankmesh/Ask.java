@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.actor.Reducer;
+import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.GatherActor;
 import io.rankmesh.internal.ask.ReplySink;
@@ -165,17 +166,25 @@ public final class Ask<R> {
    * members.
    *
    * @param message creates the message from the combined value
-   * @return the combined value, once it has been cast; fails with {@link MeshException}, without
-   *     casting, if a member does not reply
+   * @return the combined value, once every member has begun to handle the message. Fails with
+   *     {@link MeshException} if a member does not reply, without casting, or if the message is
+   *     returned for a member; the cause is then an {@link UndeliverableException}.
    */
   public <M> CompletableFuture<R> allReduce(Reducer<R> reducer, Function<R, M> message) {
     return reduce(reducer)
-        .thenApply(
-            reduced -> {
-              R value = reduced.valueOrThrow();
-              mesh.castAny(message.apply(value));
-              return value;
-            });
+        .thenApply(Reduced::valueOrThrow)
+        .thenCompose(value -> deliverResult(message.apply(value)).thenApply(done -> value));
+  }
+
+  private CompletableFuture<Done> deliverResult(Object message) {
+    return mesh.deliverAny(message)
+        .outcome()
+        .exceptionallyCompose(
+            cause ->
+                CompletableFuture.failedFuture(
+                    new MeshException(
+                        mesh + ": the result of allReduce was not delivered: " + cause.getMessage(),
+                        cause)));
   }
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> sink, Optional<Payload> reducer) {

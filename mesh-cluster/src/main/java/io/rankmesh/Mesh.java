@@ -324,6 +324,14 @@ public final class Mesh implements Extension, AutoCloseable {
     return ended.copy();
   }
 
+  /**
+   * Returns the ActorSystem through which this object uses the mesh, for example to run streams.
+   * {@link #close} terminates a system that {@link #connect} has started.
+   */
+  public ActorSystem<?> system() {
+    return client.system();
+  }
+
   /** Returns the address of this ActorSystem, such as {@code akka://mesh@127.0.0.1:25520}. */
   public String address() {
     return client.system().address().toString();

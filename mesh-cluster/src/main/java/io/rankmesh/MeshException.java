@@ -9,4 +9,8 @@ public final class MeshException extends RuntimeException {
   public MeshException(String message) {
     super(message);
   }
+
+  public MeshException(String message, Throwable cause) {
+    super(message, cause);
+  }
 }

@@ -26,6 +26,7 @@ class ReadmeTest {
         source("OwnerExample.java"),
         source("RespawnExample.java"),
         source("ResizeExample.java"));
+    Documentation.assertJavaIsPartOf("docs/how-to/move-data.md", source("DataExample.java"));
     Documentation.assertJavaIsPartOf("docs/how-to/run-programs.md", source("ProgramsExample.java"));
   }
 

@@ -1,10 +1,12 @@
 package io.rankmesh.actor;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends and receives messages by name, for an actor or a client. Thread-safe; no method blocks.
@@ -47,6 +49,29 @@ public interface Ports {
   }
 
   /**
+   * Sends a message like {@link #send(PortId, Object)}, and returns its outcome. A returned message
+   * is also reported as described in {@link #onReturned}, so it is not lost if the future is
+   * ignored.
+   *
+   * <p>The future completes on Akka's default dispatcher; an actor receives it with {@code
+   * pipeToSelf}. It has no timeout, because the message may wait in the mailbox of a busy actor.
+   * Cancelling it does not withdraw the message.
+   *
+   * @return completes when the receiver has begun to handle the message; fails with {@link
+   *     UndeliverableException} if the message is returned, and with IllegalStateException if the
+   *     ActorSystem terminates first
+   * @throws IllegalArgumentException as {@link #send(PortId, Object)}
+   */
+  CompletableFuture<Done> deliver(PortId destination, Object message);
+
+  /**
+   * Sends a message to an actor by name, and returns its outcome: {@link #deliver(PortId, Object)}.
+   */
+  default CompletableFuture<Done> deliver(ActorId destination, Object message) {
+    return deliver(destination.inbox(), message);
+  }
+
+  /**
    * Resends a message that was returned to this sender. If the first outcome was {@code Unknown},
    * the receiver may get the message twice. A message can be resent 64 times; after that it is
    * returned as {@code HopsExhausted}.
@@ -66,7 +91,9 @@ public interface Ports {
 
   /**
    * Sets the actor that receives returned messages, replacing an earlier one. Without a receiver,
-   * each returned message becomes a supervision event of the sender.
+   * each returned message becomes a supervision event of the sender, and is logged as a warning.
+   *
+   * @param receiver an actor on this node
    */
   void onReturned(ActorRef<Undeliverable> receiver);
 

@@ -2,9 +2,13 @@ package io.rankmesh.actor;
 
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
+import java.util.OptionalLong;
 
 /**
- * A message that was returned to its sender, with the reason. {@link Ports#sendAgain} resends it.
+ * A message that was returned to its sender, with the reason. {@link Ports#sendAgain} resends a
+ * message that was sent by name. {@code toString} describes the message and the reason in one line.
+ *
+ * <p>Thread-safe. It is not serializable, and so stays on the sender's node.
  */
 public interface Undeliverable {
   /** Returns the actor or client that sent the message. */
@@ -14,4 +18,20 @@ public interface Undeliverable {
   PortId destination();
 
   UndeliverableReason reason();
+
+  /**
+   * Returns the message. If it was serialized, each call deserializes a copy on the calling thread.
+   *
+   * @throws IllegalArgumentException if the message cannot be deserialized
+   */
+  Object message();
+
+  /** Returns the class of the message, without deserializing it. */
+  Class<?> messageType();
+
+  /**
+   * Returns the size of the serialized message. Empty for a message by name to a receiver on the
+   * sender's node, which is not serialized.
+   */
+  OptionalLong sizeBytes();
 }

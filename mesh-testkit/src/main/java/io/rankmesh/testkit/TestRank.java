@@ -1,5 +1,6 @@
 package io.rankmesh.testkit;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Ports;
@@ -14,6 +15,7 @@ import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A rank without a mesh, for unit tests of one actor with Akka's {@code BehaviorTestKit}. Records
@@ -101,6 +103,12 @@ public final class TestRank {
     @Override
     public void send(PortId destination, Object message, Labels headers) {
       send(destination, message);
+    }
+
+    @Override
+    public CompletableFuture<Done> deliver(PortId destination, Object message) {
+      send(destination, message);
+      return CompletableFuture.completedFuture(Done.getInstance());
     }
 
     @Override

@@ -11,14 +11,11 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.protocol.host.ProcStarts;
-import io.rankmesh.protocol.routing.MessageEnvelope;
-import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
@@ -49,9 +46,6 @@ class SystemMessageCoverageTest {
   }
 
   static Stream<SystemMessage> handled() {
-    ActorId sender = PROC.actor("trainer", 0);
-    MessageEnvelope envelope =
-        MessageEnvelope.of(sender, sender.port(1), new Payload(1, "text", new byte[0]));
     return Stream.of(
         PLANE.join(PROC, "n", anyone(), anyone()),
         TestPlane.upsert(TRAIN, 1, Labels.none()).apply(anyone()),

@@ -1,6 +1,5 @@
 package io.rankmesh.chaos.workload;
 
-import akka.actor.typed.ActorSystem;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.World;
 import io.rankmesh.chaos.fact.Fact;
@@ -8,7 +7,6 @@ import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.chaos.fact.MessageId;
 import io.rankmesh.chaos.workload.Recorder.Message;
 import io.rankmesh.chaos.workload.Recorder.Note;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -16,7 +14,6 @@ import java.util.Map;
 final class Casting {
   private final String self;
   private final FactLog log = FactLog.ofThisProcess();
-  private final PayloadCodec codec;
   private final Map<String, Flow> flows = new HashMap<>();
   private int orders;
 
@@ -32,15 +29,14 @@ final class Casting {
     }
   }
 
-  Casting(String self, ActorSystem<?> system) {
+  Casting(String self) {
     this.self = self;
-    this.codec = new PayloadCodec(system);
   }
 
   /** Casts to the current incarnation of this world from now on. */
   synchronized void to(World world) {
     ActorMesh<Message> mesh = world.actors(Recorder.NAME, Message.class);
-    mesh.onReturned(back -> log.add(Recorder.returned(codec, back)));
+    mesh.onReturned(back -> log.add(Recorder.returned(back)));
     flows.put(world.id().name(), new Flow(mesh, self + "/" + ++orders));
   }
 

@@ -43,7 +43,7 @@ public final class ClientMain {
   private ClientMain(ActorSystem<Void> system) {
     this.system = system;
     this.mesh = Mesh.get(system);
-    this.casting = new Casting(self, system);
+    this.casting = new Casting(self);
     this.population = new Population(mesh, casting);
   }
 

@@ -14,8 +14,6 @@ import io.rankmesh.chaos.fact.InstanceId;
 import io.rankmesh.chaos.fact.MessageId;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
-import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,7 +34,6 @@ final class Recorder {
   private static final int BEATS_A_MESSAGE = 2;
 
   private final SpawnContext where;
-  private final PayloadCodec codec;
   private final FactLog log = FactLog.ofThisProcess();
   private final PlantedFault plant = PlantedFault.ofThisRun();
   private final String self;
@@ -59,7 +56,6 @@ final class Recorder {
 
   private Recorder(ActorContext<Message> context, SpawnContext where) {
     this.where = where;
-    this.codec = new PayloadCodec(context.getSystem());
     this.self = InstanceId.of(where.proc().toString());
     long uid = Links.get(context.getSystem()).uid();
     log.add(new Fact.Started(self, where.proc().toString(), startOf(context), uid));
@@ -129,13 +125,13 @@ final class Recorder {
   }
 
   private Behavior<Message> onCameBack(CameBack back) {
-    log.add(returned(codec, back.note()));
+    log.add(returned(back.note()));
     return Behaviors.same();
   }
 
   /** Returns the fact for a returned message and its reason. */
-  static Fact.Returned returned(PayloadCodec codec, Undeliverable undeliverable) {
-    Note note = codec.decode(((ReturnedMessage) undeliverable).envelope().payload(), Note.class);
+  static Fact.Returned returned(Undeliverable undeliverable) {
+    Note note = (Note) undeliverable.message();
     ProcId destination = undeliverable.destination().owner().owner();
     return new Fact.Returned(
         new MessageId(note.sender(), destination.toString(), note.number()),

@@ -80,7 +80,6 @@ class RollingUpgradeIT {
       Counter.Params params = new Counter.Params(received.toString());
       try (CountedTraffic traffic =
           new CountedTraffic(
-              client.system(),
               Waiting.get(
                   world.spawn("counter", Counter.TYPE, params, Ownership.restartOnFailure())),
               received)) {

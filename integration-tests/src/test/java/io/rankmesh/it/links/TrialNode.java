@@ -21,9 +21,7 @@ import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
@@ -147,12 +145,10 @@ final class TrialNode {
 
   /** Returns an actor that records returned messages. */
   private ActorRef<Undeliverable> returnsTo(OutcomeFile book) {
-    PayloadCodec codec = new PayloadCodec(system);
     return system.systemActorOf(
         Behaviors.receiveMessage(
             back -> {
-              Number number =
-                  codec.decode(((ReturnedMessage) back).envelope().payload(), Number.class);
+              Number number = (Number) back.message();
               book.write(number.value(), Outcome.of(back.reason()));
               return Behaviors.same();
             }),

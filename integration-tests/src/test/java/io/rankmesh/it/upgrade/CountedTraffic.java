@@ -2,12 +2,9 @@ package io.rankmesh.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.typed.ActorSystem;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
 import java.io.IOException;
@@ -38,7 +35,6 @@ public final class CountedTraffic implements AutoCloseable {
 
   private final ActorMesh<Counter.Command> mesh;
   private final Path directory;
-  private final PayloadCodec codec;
   private final List<Move> moves = new ArrayList<>(); // guarded by this
   private final Map<Cast, List<Undeliverable>> returned = new HashMap<>(); // guarded by itself
   private final ConcurrentLinkedQueue<String> refused = new ConcurrentLinkedQueue<>();
@@ -58,10 +54,9 @@ public final class CountedTraffic implements AutoCloseable {
    *
    * @param directory the directory in which the members write
    */
-  public CountedTraffic(ActorSystem<?> system, ActorMesh<Counter.Command> mesh, Path directory) {
+  public CountedTraffic(ActorMesh<Counter.Command> mesh, Path directory) {
     this.mesh = mesh;
     this.directory = directory;
-    this.codec = new PayloadCodec(system);
     mesh.onReturned(this::onReturned);
     this.traffic =
         clock.scheduleAtFixedRate(
@@ -100,8 +95,7 @@ public final class CountedTraffic implements AutoCloseable {
   }
 
   private void onReturned(Undeliverable message) {
-    Counter.Count count =
-        codec.decode(((ReturnedMessage) message).envelope().payload(), Counter.Count.class);
+    Counter.Count count = (Counter.Count) message.message();
     int rank = message.destination().owner().owner().rank().value();
     synchronized (returned) {
       returned

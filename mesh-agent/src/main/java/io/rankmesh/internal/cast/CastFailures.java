@@ -3,20 +3,13 @@ package io.rankmesh.internal.cast;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.cast.MemberReply.Failure;
-import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.topology.ValueOverlay;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The members that one cast cannot be delivered to, in rank order. */
 final class CastFailures {
-  /** Maximum number of reasons that fit into one message. */
-  private static final int PART = 200;
-
   private final CastEnvelope cast;
   private final SortedMap<Integer, UndeliverableReason> reasons = new TreeMap<>(); // by rank
 
@@ -39,25 +32,9 @@ final class CastFailures {
     return reasons.size();
   }
 
-  /**
-   * Returns the notifications for the caster. Members that share a message also share
-   * notifications; otherwise each member has its own.
-   */
-  List<CastReturned> returned() {
-    List<CastReturned> parts = new ArrayList<>();
-    if (cast.messages().size() > 1) {
-      reasons.forEach((rank, why) -> parts.add(returned(ValueOverlay.of(rank, why))));
-    } else {
-      MessageSplitter.split(ValueOverlay.<UndeliverableReason>of(reasons).runs(), PART, run -> 1)
-          .forEach(runs -> parts.add(returned(new ValueOverlay<>(runs))));
-    }
-    return parts;
-  }
-
-  private CastReturned returned(ValueOverlay<UndeliverableReason> some) {
-    int first = some.runs().get(0).start();
-    return new CastReturned(
-        cast.id(), cast.sender(), cast.world(), cast.actor(), some, cast.messageTo(first));
+  /** Returns the reason for each rank of the world. */
+  ValueOverlay<UndeliverableReason> reasons() {
+    return ValueOverlay.of(reasons);
   }
 
   /** Returns the replies to an ask that these members cannot receive, by the caster's rank. */

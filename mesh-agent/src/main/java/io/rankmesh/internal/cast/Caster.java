@@ -1,40 +1,51 @@
 package io.rankmesh.internal.cast;
 
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.internal.cast.SentCast.Part;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
-import io.rankmesh.protocol.cast.CastEnvelope;
+import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.wire.MessageSplitter;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Sends casts from this node. Thread-safe; no method blocks. Casts and messages that one thread
  * sends with casters of the same node reach each member in the order in which they were sent.
+ *
+ * @param onReturned receives a cast once for each member that it cannot be delivered to; called on
+ *     any thread, must not block
  */
-public record Caster(Casts casts, ActorId id) implements AutoCloseable {
-  /** Maximum size of the messages that are sent to one node together. */
-  private static final int BYTES = 48 * 1024;
-
-  /** Maximum number of members that fit into a frame, with their incarnations and a message. */
-  private static final int MEMBERS = 1000;
-
+public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned) {
   /**
    * Sends a message to every member of the group. Each member handles the message once, or it is
    * returned for that member.
    *
-   * @throws IllegalArgumentException if no serializer is bound for the message's class; nothing is
-   *     sent in this case
+   * @throws IllegalArgumentException if the message cannot be serialized or is too large; nothing
+   *     is sent in this case
    */
   public void cast(Group group, Object message) {
-    cast(group, message, Optional.empty());
+    cast(group, message, Optional.empty(), /* isAwaited= */ false);
+  }
+
+  /**
+   * Casts a message whose sender waits. The {@link SentCast#outcome} completes when all members
+   * have an outcome, and fails if the message was returned for any of them. Throws like {@link
+   * #cast}.
+   */
+  public SentCast deliver(Group group, Object message) {
+    return cast(group, message, Optional.empty(), /* isAwaited= */ true);
   }
 
   /**
@@ -42,8 +53,8 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
    *
    * @throws IllegalArgumentException as {@link #cast}, or if the message has no such slot
    */
-  public void ask(Group group, Object message, CastAsk ask) {
-    cast(group, message, Optional.of(ask));
+  public SentCast ask(Group group, Object message, CastAsk ask) {
+    return cast(group, message, Optional.of(ask), /* isAwaited= */ false);
   }
 
   /**
@@ -51,57 +62,94 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
    * #cast}.
    */
   public void scatter(Group group, IntFunction<?> messageOf) {
-    scatter(group, messageOf, Optional.empty());
+    scatter(group, messageOf, Optional.empty(), /* isAwaited= */ false);
+  }
+
+  /** Scatters messages whose sender waits, as in {@link #deliver}. */
+  public SentCast deliverEach(Group group, IntFunction<?> messageOf) {
+    return scatter(group, messageOf, Optional.empty(), /* isAwaited= */ true);
   }
 
   /** Sends every member its own request. Throws like {@link #ask}. */
-  public void askEach(Group group, IntFunction<?> messageOf, CastAsk ask) {
-    scatter(group, messageOf, Optional.of(ask));
+  public SentCast askEach(Group group, IntFunction<?> messageOf, CastAsk ask) {
+    return scatter(group, messageOf, Optional.of(ask), /* isAwaited= */ false);
   }
 
-  private void cast(Group group, Object message, Optional<CastAsk> ask) {
-    List<Payload> payload = List.of(casts.codec.encode(message));
+  private SentCast cast(Group group, Object message, Optional<CastAsk> ask, boolean isAwaited) {
+    Payload payload = casts.codec.encode(message);
     check(message, ask);
-    boolean isTree = !group.tree().isEmpty();
-    for (Branch node : group.nodes()) {
-      if (!isTree || node.node().equals(casts.self())) {
-        for (List<Run<Long>> some : MessageSplitter.split(node.members().runs(), MEMBERS, r -> 1)) {
-          Branch part = new Branch(node.node(), new ValueOverlay<>(some), List.of());
-          send(group, part, List.of(message), payload, ask);
-        }
-      }
+    List<Part> parts = new ArrayList<>();
+    for (Branch branch : group.firstHops(casts.self())) {
+      parts.add(new Part(branch, List.of(message), List.of(payload)));
     }
-    group.tree().forEach(branch -> send(group, branch, List.of(message), payload, ask));
+    MessageBody body = body(message, payload);
+    return new SentCast(this, group, rank -> body, payload.size(), isAwaited).send(parts, ask);
   }
 
-  private void scatter(Group group, IntFunction<?> messageOf, Optional<CastAsk> ask) {
-    List<Runnable> sends = new ArrayList<>(); // nothing is sent unless every message can be
+  /** Sends nothing unless every message can be sent. */
+  private SentCast scatter(
+      Group group, IntFunction<?> messageOf, Optional<CastAsk> ask, boolean isAwaited) {
+    Map<Integer, MessageBody> bodies = new HashMap<>();
+    List<Part> parts = new ArrayList<>();
+    long size = 0;
     for (Branch node : group.nodes()) {
-      List<Addressed> all = new ArrayList<>();
-      node.members()
-          .forEach(
-              (incarnation, rank) -> {
-                Object message = messageOf.apply(rank);
-                check(message, ask);
-                Run<Long> member = new Run<>(rank, rank + 1, incarnation);
-                all.add(new Addressed(member, message, casts.codec.encode(message)));
-              });
-      for (List<Addressed> part : MessageSplitter.split(all, BYTES, Addressed::size)) {
-        ValueOverlay<Long> to = new ValueOverlay<>(part.stream().map(Addressed::member).toList());
-        List<Payload> payloads = part.stream().map(Addressed::payload).toList();
-        List<Object> messages = part.stream().map(Addressed::message).toList();
-        Branch some = new Branch(node.node(), to, List.of());
-        sends.add(() -> send(group, some, messages, payloads, ask));
+      List<Addressed> all = address(node, messageOf, ask);
+      for (Addressed one : all) {
+        bodies.put(one.member().start(), body(one.message(), one.payload()));
+        size += one.payload().size();
       }
+      batches(all).forEach(batch -> parts.add(part(node.node(), batch)));
     }
-    sends.forEach(Runnable::run);
+    return new SentCast(this, group, bodies::get, size, isAwaited).send(parts, ask);
   }
 
   /** A member, with its incarnation, and its own message. */
-  private record Addressed(Run<Long> member, Object message, Payload payload) {
-    int size() {
-      return BYTES / MEMBERS + payload.bytes().length + payload.manifest().length();
+  private record Addressed(Run<Long> member, Object message, Payload payload) {}
+
+  private List<Addressed> address(Branch node, IntFunction<?> messageOf, Optional<CastAsk> ask) {
+    List<Addressed> all = new ArrayList<>();
+    node.members()
+        .forEach(
+            (incarnation, rank) -> {
+              Object message = messageOf.apply(rank);
+              check(message, ask);
+              Run<Long> member = new Run<>(rank, rank + 1, incarnation);
+              all.add(new Addressed(member, message, casts.codec.encode(message)));
+            });
+    return all;
+  }
+
+  /**
+   * Groups the messages for one node. A batch is complete when it exhausts the credit of a link, so
+   * that the node need not hold all messages of a huge scatter at once. Smaller batches would be
+   * taken for a backlog of casts.
+   */
+  private List<List<Addressed>> batches(List<Addressed> all) {
+    List<List<Addressed>> batches = new ArrayList<>();
+    int first = 0;
+    long bytes = 0;
+    for (int end = 1; end <= all.size(); end++) {
+      bytes += all.get(end - 1).payload().size();
+      if (bytes >= casts.links.settings().credit() || end == all.size()) {
+        batches.add(all.subList(first, end));
+        first = end;
+        bytes = 0;
+      }
     }
+    return batches;
+  }
+
+  private static Part part(String node, List<Addressed> batch) {
+    ValueOverlay<Long> members = new ValueOverlay<>(batch.stream().map(Addressed::member).toList());
+    return new Part(
+        new Branch(node, members, List.of()),
+        batch.stream().map(Addressed::message).toList(),
+        batch.stream().map(Addressed::payload).toList());
+  }
+
+  private MessageBody body(Object message, Payload payload) {
+    return MessageBody.serialized(
+        message.getClass(), payload, kept -> casts.codec.decode(kept, Object.class));
   }
 
   private static void check(Object message, Optional<CastAsk> ask) {
@@ -110,32 +158,13 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
     }
   }
 
-  private void send(
-      Group group, Branch to, List<?> messages, List<Payload> payloads, Optional<CastAsk> ask) {
-    CastEnvelope envelope =
-        new CastEnvelope(
-            casts.nextId(),
-            id,
-            casts.self(),
-            group.world(),
-            group.actor(),
-            to.members(),
-            group.slice(),
-            payloads,
-            to.below(),
-            false,
-            ask);
-    if (to.node().equals(casts.self())) {
-      casts.handOutHere(envelope, messages);
-    } else {
-      casts.post(to.node(), id, envelope, () -> {});
+  /** Calls the user's handler, whose failure must not stop the link on whose thread it runs. */
+  void returnToSender(Undeliverable message) {
+    try {
+      onReturned.accept(message);
+    } catch (RuntimeException | AssertionError e) {
+      casts.links.undelivered().add(message + "; its handler has failed: " + e);
     }
-  }
-
-  /** Unregisters this caster. Casts that are returned later are only counted. */
-  @Override
-  public void close() {
-    casts.forget(id);
   }
 
   @Override
@@ -159,6 +188,15 @@ public record Caster(Casts casts, ActorId id) implements AutoCloseable {
     /** Returns the member on a rank. */
     public ActorId member(int rank) {
       return world.proc(rank).actor(actor, 0);
+    }
+
+    /** Returns the nodes to which a node sends a cast itself. */
+    private List<Branch> firstHops(String sender) {
+      if (tree.isEmpty()) {
+        return nodes;
+      }
+      Stream<Branch> own = nodes.stream().filter(branch -> branch.node().equals(sender));
+      return Stream.concat(own, tree.stream()).toList();
     }
   }
 }

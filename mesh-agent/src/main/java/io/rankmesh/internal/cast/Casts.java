@@ -5,10 +5,10 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.admin.AskProgress;
-import io.rankmesh.internal.cast.LocalFanout.DeliveryRoute;
 import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
 import io.rankmesh.internal.cast.ReplyParts.SingleReplies;
 import io.rankmesh.internal.link.LinkedProc;
@@ -23,8 +23,6 @@ import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.CastReturned;
-import io.rankmesh.protocol.routing.CurrentHeaders;
-import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.wire.PayloadCodec;
@@ -32,11 +30,8 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Run;
-import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,17 +52,11 @@ public final class Casts implements Extension, LinkedProc {
 
   static final Target RETURNS_TARGET = new Target(CASTS.inbox(), Target.OF_NODE);
 
-  /** Exceeds the number of casts that nodes usually report shortly before they exit. */
-  private static final int REPORTED_KEPT = 10_000;
-
   /**
    * How late a CPU-starved node may notice a timeout, in nanoseconds. Until then it may retransmit
    * a cast, which members must not handle twice.
    */
   private static final long LATE = Duration.ofSeconds(30).toNanos();
-
-  /** Sender of casts that this node forwards for other nodes. */
-  private static final ActorId RELAY = NODE.actor("relay", 0);
 
   private static final Id ID = new Id();
 
@@ -76,10 +65,9 @@ public final class Casts implements Extension, LinkedProc {
   final ActorSystem<?> system;
   final OpenCasts open;
   final Members.Cache members;
-  private final Map<ActorId, Consumer<CastReturned>> casters = new ConcurrentHashMap<>();
 
-  /** The members for which casts of this node were returned recently. Guarded by itself. */
-  private final Map<CastId, ValueOverlay<Boolean>> reported = new LinkedHashMap<>();
+  /** The casts of this node without a complete outcome, by the id of each of their envelopes. */
+  final Map<CastId, CastHop.Source> sent = new ConcurrentHashMap<>();
 
   private final AtomicLong castsMade = new AtomicLong();
   private final AtomicInteger castersMade = new AtomicInteger();
@@ -107,13 +95,11 @@ public final class Casts implements Extension, LinkedProc {
   /**
    * Creates a caster on this node.
    *
-   * @param returned notified of the members that a cast of this caster could not be delivered to;
-   *     called on any thread, must not block
+   * @param returned as in {@link Caster}
    */
-  public Caster caster(Consumer<CastReturned> returned) {
+  public Caster caster(Consumer<Undeliverable> returned) {
     ActorId id = NODE.actor("caster", castersMade.getAndIncrement() & Integer.MAX_VALUE);
-    casters.put(id, returned);
-    return new Caster(this, id);
+    return new Caster(this, id, returned);
   }
 
   /**
@@ -127,10 +113,6 @@ public final class Casts implements Extension, LinkedProc {
   /** Returns which members on this node have replied to the open and the most recent asks. */
   public List<AskProgress> asks(WorldId world) {
     return open.asks(world);
-  }
-
-  void forget(ActorId caster) {
-    casters.remove(caster);
   }
 
   /**
@@ -163,45 +145,15 @@ public final class Casts implements Extension, LinkedProc {
     actor.tell(new OpenCasts.Flush(replies));
   }
 
-  /** Delivers a cast of this node to members on the same node. */
-  void handOutHere(CastEnvelope envelope, List<?> messages) {
-    new LocalFanout(this, envelope, messages).handOut(DeliveryRoute.HERE);
+  /** Sends a cast, or a notification about one, to another node. */
+  void post(String node, Target target, Object message, Outgoing.Listener listener) {
+    links.to(node).post(new Outgoing(target, codec.encode(message), listener));
   }
 
-  /** Sends a cast to another node. */
-  void post(String node, ActorId sender, CastEnvelope envelope, Runnable whenBegun) {
-    Target target = target(envelope.world(), envelope.actor());
-    post(node, sender, target, codec.encode(envelope), whenBegun);
-  }
-
-  private void post(
-      String node, ActorId sender, Target target, Payload payload, Runnable whenBegun) {
-    int hops = MessageEnvelope.HOP_LIMIT;
-    Outgoing.Listener listener =
-        new Outgoing.Listener() {
-          @Override
-          public void onBegun() {
-            whenBegun.run();
-          }
-
-          @Override
-          public void onReturned(Outgoing message, UndeliverableReason why) {
-            returned(
-                new ReturnedMessage(
-                    new MessageEnvelope(sender, target.port(), payload, message.headers(), hops),
-                    why));
-          }
-        };
-    links.to(node).post(new Outgoing(target, payload, listener));
-  }
-
-  /**
-   * Forwards a cast to another node. The fanout is notified when the cast has begun there, or when
-   * the cast must take another route.
-   */
+  /** Forwards a cast to another node. */
   void relay(CastEnvelope envelope, Branch branch, LocalFanout fanout) {
     Optional<CastAsk> ask = envelope.ask().map(asked -> asked.forwardedBy(actor.narrow()));
-    post(branch.node(), RELAY, envelope.to(branch, ask), fanout::branchDone);
+    CastHop.send(this, branch.node(), envelope.to(branch, ask, self()), fanout);
   }
 
   /** Sends combined replies to the node that forwarded the ask to this one. */
@@ -210,48 +162,16 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /**
-   * Notifies the sender of a cast, on any node, that some members cannot receive it.
-   *
-   * @param whenReceived called on any thread when the sender's node has received the notification;
-   *     not called if the notification is returned
+   * Handles a notification about a cast that this node has sent or forwarded. If the cast is no
+   * longer known, all its members already have an outcome.
    */
-  void returnToSender(String origin, CastReturned returned, Runnable whenReceived) {
-    if (origin.equals(self())) {
-      notifyCaster(returned);
-      whenReceived.run();
-      return;
-    }
-    post(origin, CASTS, RETURNS_TARGET, codec.encode(returned), whenReceived);
-  }
-
-  private void notifyCaster(CastReturned all) {
-    CastReturned news = onlyNew(all);
-    Consumer<CastReturned> caster = casters.get(news.sender());
-    if (caster == null) {
-      links.countLost();
-    } else if (!news.reasons().isEmpty()) {
-      caster.accept(news);
-    }
-  }
-
-  /**
-   * Omits members that were reported before. If a node exits after it has reported some members,
-   * its link returns the cast for all of them.
-   */
-  private CastReturned onlyNew(CastReturned all) {
-    ValueOverlay<Boolean> members =
-        new ValueOverlay<>(
-            all.reasons().runs().stream()
-                .map(run -> new Run<>(run.start(), run.end(), true))
-                .toList());
-    synchronized (reported) {
-      ValueOverlay<Boolean> before = reported.remove(all.cast());
-      reported.put(all.cast(), before == null ? members : before.merge(members));
-      if (reported.size() > REPORTED_KEPT) {
-        reported.remove(reported.keySet().iterator().next());
-      }
-      return before == null ? all : all.without(before);
-    }
+  void onReturned(CastReturned returned) {
+    Optional.ofNullable(sent.get(returned.cast()))
+        .or(
+            () ->
+                Optional.ofNullable(open.find(returned.cast()))
+                    .filter(forwarded -> !forwarded.envelope.origin().equals(self())))
+        .ifPresent(source -> source.report(returned.reasons()));
   }
 
   @Override
@@ -283,53 +203,24 @@ public final class Casts implements Extension, LinkedProc {
     CastReturned returned = codec.decode(payload, CastReturned.class);
     return inbox -> {
       if (inbox.begin(System.nanoTime())) {
-        notifyCaster(returned);
+        onReturned(returned);
       }
       return Optional.empty();
     };
   }
 
-  /** Handles a cast, or a notification about one, that was returned to this node. */
+  /** Casts have no sender on a proc, so nothing is expected here. */
   @Override
   public void returned(ReturnedMessage undeliverable) {
-    MessageEnvelope envelope = undeliverable.envelope();
-    if (envelope.sender().equals(CASTS)) { // a notification for a node that is gone
-      links.countLost();
-      CastReturned lost = codec.decode(envelope.payload(), CastReturned.class);
-      Optional.ofNullable(open.find(lost.cast())).ifPresent(LocalFanout::reported);
-    } else {
-      CastEnvelope cast = codec.decode(envelope.payload(), CastEnvelope.class);
-      boolean wasRelayed = envelope.sender().equals(RELAY);
-      CurrentHeaders.run(
-          envelope.headers(), () -> returned(cast, undeliverable.reason(), wasRelayed));
-    }
+    links.lost(undeliverable);
   }
 
-  /**
-   * Reports the members of a returned cast as failed. Nodes to which the cast would have been
-   * forwarded now receive it directly. A member that already has the cast does not handle it twice.
-   */
-  private void returned(CastEnvelope cast, UndeliverableReason why, boolean wasRelayed) {
-    CastFailures failures = CastFailures.ofAll(cast, why);
-    LocalFanout fanout = wasRelayed ? open.find(cast.id()) : null;
-    if (!cast.members().isEmpty() && cast.ask().isPresent()) {
-      new SingleReplies(new ReplyCodec(codec, Integer.MAX_VALUE))
-          .of(failures.replies(), cast)
-          .forEach(cast.ask().get().replyTo()::tell);
-      open.replies(cast.id()).ifPresent(collector -> collector.stopWaitingFor(cast));
-    } else if (fanout != null) {
-      fanout.reportToCaster(failures);
-    } else {
-      failures.returned().forEach(part -> returnToSender(cast.origin(), part, () -> {}));
-    }
-    if (fanout != null) {
-      fanout.relay(cast.branches());
-      fanout.branchDone();
-    } else {
-      cast.branches()
-          .forEach(
-              branch -> post(branch.node(), cast.sender(), cast.to(branch, cast.ask()), () -> {}));
-    }
+  /** Replies with a failure for each member of an ask that did not reach its node. */
+  void failAsk(CastEnvelope cast, CastFailures failures) {
+    new SingleReplies(new ReplyCodec(codec, Integer.MAX_VALUE))
+        .of(failures.replies(), cast)
+        .forEach(cast.ask().get().replyTo()::tell);
+    open.replies(cast.id()).ifPresent(collector -> collector.stopWaitingFor(cast));
   }
 
   private static final class Id extends ExtensionId<Casts> {

@@ -8,10 +8,10 @@ import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.ValueOverlay;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ import java.util.function.IntFunction;
  * One cast to the members on this node. Tracks which members have begun to handle it and which
  * cannot receive it. Thread-safe.
  */
-final class LocalFanout {
+final class LocalFanout implements CastHop.Source {
   private static final UndeliverableReason TOO_MANY =
       new Overflow(
           "the casts queued for the actor fill half of mesh.link.advanced.queue or mesh.link.advanced.credit");
@@ -39,11 +39,11 @@ final class LocalFanout {
   private final int load;
   private final AtomicIntegerArray settled; // one bit per member
   private final AtomicInteger left;
-  private final AtomicInteger pendingReports =
-      new AtomicInteger(); // reports on their way to the caster
+  private final CastReports reports;
   private final long since = System.nanoTime();
   private final Queue<DeliveryRoute> routes = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isForwarded = new AtomicBoolean();
+  private volatile String upstream; // the node from which the cast came last
   private long overSince; // only used by the node's actor for casts; 0 while isOver is false
 
   /**
@@ -67,7 +67,9 @@ final class LocalFanout {
             .filter(ask -> members.ranks().length > 0 || ask.reducer().isPresent())
             .map(ask -> new ReplyCollector(casts, envelope, ask, members, messages));
     this.settled = new AtomicIntegerArray((members.ranks().length + 31) / 32);
-    this.left = new AtomicInteger(members.ranks().length + envelope.branches().size());
+    this.left = new AtomicInteger(members.ranks().length + 1); // and one until it is forwarded
+    this.reports = new CastReports(casts, envelope, this::advanceIfDone);
+    this.upstream = envelope.origin();
     replies.ifPresent(casts.open::add);
   }
 
@@ -89,6 +91,12 @@ final class LocalFanout {
     return now - overSince;
   }
 
+  /** Delivers a cast of this node to its members on this node. */
+  void handOutHere(CastHop.Source source) {
+    source.hopStarted();
+    handOut(new LocalRoute(source));
+  }
+
   /** Delivers the cast to all members that have not begun to handle it. */
   void handOut(DeliveryRoute from) {
     routes.add(from);
@@ -96,8 +104,9 @@ final class LocalFanout {
     casts.wake();
     if (isForwarded.compareAndSet(false, true)) {
       envelope.branches().forEach(branch -> casts.relay(envelope, branch, this));
+      settled(1);
     }
-    report(
+    fail(
         i -> {
           LocalReceiver receiver = members.receivers()[i];
           return receiver == null ? Optional.of(members.missing(i)) : hand(receiver, i, from);
@@ -109,6 +118,7 @@ final class LocalFanout {
    * others.
    */
   private Optional<UndeliverableReason> hand(LocalReceiver to, int index, DeliveryRoute from) {
+    int load = loadOf(index);
     Optional<UndeliverableReason> why =
         to.castLoad().getAndAdd(load) >= casts.links.settings().maxCastLoad()
             ? Optional.of(TOO_MANY)
@@ -117,30 +127,40 @@ final class LocalFanout {
     return why;
   }
 
+  /** Returns the load of a member's own message. */
+  private int loadOf(int index) {
+    return messages.size() == 1
+        ? load
+        : casts.links.settings().castLoad(envelope.messages().get(index).size());
+  }
+
   /** Returns the cast for the members that have not begun to handle it. */
   void giveUp() {
-    report(i -> Optional.of(TOO_MANY));
+    fail(i -> Optional.of(TOO_MANY));
   }
 
-  /**
-   * Sends the cast directly to these branches, because the node that should have forwarded it is
-   * gone.
-   */
-  void relay(List<Branch> branches) {
-    left.addAndGet(branches.size());
-    branches.forEach(branch -> casts.relay(envelope, branch, this));
+  @Override
+  public void hopStarted() {
+    left.incrementAndGet();
   }
 
-  /**
-   * Records that the cast has begun on a node to which it was forwarded, or takes another route.
-   */
-  void branchDone() {
+  @Override
+  public void hopDone() {
     settled(1);
   }
 
-  /** Reports the members whose actor has terminated with the cast in its mailbox. */
+  /**
+   * Reports the members whose actor has terminated with the cast in its mailbox, and repeats
+   * reports that were returned.
+   */
   void sweep() {
-    report(i -> members.isGone(i) ? Optional.of(members.missing(i)) : Optional.empty());
+    fail(i -> members.isGone(i) ? Optional.of(members.missing(i)) : Optional.empty());
+    reports.resendTo(upstream);
+  }
+
+  /** Gives up on the cast's sender, which has stopped waiting for it. */
+  void abandonReports() {
+    reports.abandon();
   }
 
   /** Returns true if each member has begun to handle the cast or was reported as failed. */
@@ -154,7 +174,7 @@ final class LocalFanout {
   }
 
   /** Reports the members that have not begun to handle the cast and never will. */
-  private void report(IntFunction<Optional<UndeliverableReason>> reasonOf) {
+  private void fail(IntFunction<Optional<UndeliverableReason>> reasonOf) {
     CastFailures failures = new CastFailures(envelope);
     for (int i = 0; i < members.ranks().length; i++) {
       if (settled.get(i >> 5) == -1) {
@@ -170,7 +190,7 @@ final class LocalFanout {
       }
     }
     if (failures.count() > 0 && replies.isEmpty()) {
-      reportToCaster(failures);
+      report(failures.reasons());
     }
     settled(failures.count());
   }
@@ -180,31 +200,24 @@ final class LocalFanout {
    * members count as settled: if this node exited between the report that the cast has begun and
    * the notification, the caster would never be notified.
    */
-  void reportToCaster(CastFailures failures) {
-    List<CastReturned> parts = failures.returned();
-    pendingReports.addAndGet(parts.size());
-    parts.forEach(part -> casts.returnToSender(envelope.origin(), part, this::reported));
-  }
-
-  /** Records that the caster's node has received a report, or cannot receive it. */
-  void reported() {
-    if (pendingReports.decrementAndGet() == 0 && isDone()) {
-      routes.forEach(DeliveryRoute::advance);
-    }
+  @Override
+  public void report(ValueOverlay<UndeliverableReason> reasons) {
+    reports.send(new CastReturned(envelope.id(), reasons));
   }
 
   /** Returns true if no report is on its way to the caster. */
   private boolean isReported() {
-    return pendingReports.get() == 0;
+    return reports.haveAllArrived();
   }
 
   private void settled(int count) {
     if (left.addAndGet(-count) == 0) {
-      if (routes.contains(DeliveryRoute.HERE)) {
-        casts.open.remove(this);
-      }
       routes.forEach(DeliveryRoute::advance);
     }
+  }
+
+  private void advanceIfDone() {
+    settled(0);
   }
 
   private Object message(int index) {
@@ -236,7 +249,7 @@ final class LocalFanout {
 
     @Override
     public boolean begin() {
-      member.castLoad().getAndAdd(-load);
+      member.castLoad().getAndAdd(-loadOf(index));
       if (!from.isOpen() || !settle(index)) {
         return false;
       }
@@ -262,9 +275,6 @@ final class LocalFanout {
    * is notified when all members have begun.
    */
   interface DeliveryRoute {
-    /** The route of casts from this node itself, which always allows handling. */
-    DeliveryRoute HERE = new DeliveryRoute() {};
-
     /** Returns whether the handling of casts from this route may begin now. */
     default boolean isOpen() {
       return true;
@@ -276,7 +286,25 @@ final class LocalFanout {
     }
 
     /** Notifies the route that all members have begun to handle one of its casts. */
-    default void advance() {}
+    void advance();
+  }
+
+  /** The route of a cast from this node itself, which always allows handling. */
+  private final class LocalRoute implements DeliveryRoute {
+    private final CastHop.Source source;
+    private final AtomicBoolean isDone = new AtomicBoolean();
+
+    LocalRoute(CastHop.Source source) {
+      this.source = source;
+    }
+
+    @Override
+    public void advance() {
+      if (isDone.compareAndSet(false, true)) {
+        casts.open.remove(LocalFanout.this);
+        source.hopDone();
+      }
+    }
   }
 
   /**
@@ -318,7 +346,7 @@ final class LocalFanout {
         CastEnvelope envelope, List<?> messages, Inbox from) {
       LocalFanout fanout;
       try {
-        if (envelope.relayed() && casts.open.wasDone(envelope.id())) {
+        if (envelope.relay().isPresent() && casts.open.wasDone(envelope.id())) {
           add(Optional.empty(), from);
           advance();
           return Optional.empty();
@@ -330,6 +358,7 @@ final class LocalFanout {
       } catch (IllegalArgumentException e) {
         return Optional.of(new CannotDeserialize(e.getMessage()));
       }
+      fanout.upstream = envelope.relay().orElse(envelope.origin());
       add(Optional.of(fanout), from);
       fanout.handOut(this);
       giveUpOldest();

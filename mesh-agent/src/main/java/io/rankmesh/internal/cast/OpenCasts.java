@@ -1,6 +1,7 @@
 package io.rankmesh.internal.cast;
 
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -78,6 +79,7 @@ final class OpenCasts {
                       })
                   .onMessage(Tick.class, tick -> onTick(timers))
                   .onMessage(BranchMessage.class, this::onBranchMessage)
+                  .onSignal(PostStop.class, stopped -> onStopped())
                   .build();
             });
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
@@ -102,6 +104,12 @@ final class OpenCasts {
     return Behaviors.same();
   }
 
+  /** Reports the members that have terminated since the last check. */
+  private Behavior<Object> onStopped() {
+    fanouts.values().stream().filter(fanout -> !fanout.isOver()).forEach(LocalFanout::sweep);
+    return Behaviors.same();
+  }
+
   void add(LocalFanout fanout) {
     fanouts.put(fanout.envelope.id(), fanout);
   }
@@ -120,7 +128,7 @@ final class OpenCasts {
    * an expired cast.
    */
   void remove(LocalFanout fanout) {
-    if (fanout.envelope.relayed() && fanout.isDone()) {
+    if (fanout.envelope.relay().isPresent() && fanout.isDone()) {
       synchronized (done) {
         if (done.add(fanout.envelope.id()) && done.size() > DONE_KEPT) {
           Iterator<CastId> oldest = done.iterator();
@@ -164,6 +172,7 @@ final class OpenCasts {
     for (LocalFanout fanout : fanouts.values()) {
       if (fanout.overFor(now) > forgetAfter) {
         remove(fanout);
+        fanout.abandonReports();
       } else if (!fanout.isOver() && fanout.age(now) > SWEEP_AFTER) {
         fanout.sweep();
       }

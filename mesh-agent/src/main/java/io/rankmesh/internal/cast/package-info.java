@@ -11,6 +11,7 @@
  * <p>A cast has begun on a node when all its members there have begun to handle it. Until then, the
  * link keeps the cast. If the link retransmits the cast in a new epoch, only members that have not
  * begun receive it. Each member therefore handles the cast once, or the cast is returned for that
- * member.
+ * member. The sender's node keeps the message in a {@link io.rankmesh.internal.cast.SentCast} until
+ * every member has such an outcome, so only the reasons travel back.
  */
 package io.rankmesh.internal.cast;

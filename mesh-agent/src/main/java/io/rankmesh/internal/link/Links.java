@@ -6,10 +6,13 @@ import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
@@ -63,6 +66,8 @@ public final class Links implements Extension {
   private final AtomicLong lost = new AtomicLong();
   private final AtomicLong made = new AtomicLong();
   private final AtomicLong lastForgottenEpoch = new AtomicLong();
+  private final UndeliveredLog undelivered = new UndeliveredLog();
+  private final PendingOutcomes outcomes;
   private final ReplyPort replies;
   private final ActorRef<LinkEndpoint.Command> endpoint;
 
@@ -76,6 +81,22 @@ public final class Links implements Extension {
     this.endpoint = system.systemActorOf(LinkEndpoint.create(this), LinkEndpoint.NAME, DISPATCHER);
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::drain);
+    this.outcomes = new PendingOutcomes(system.executionContext());
+    system.systemActorOf(untilTermination(), "mesh-outcomes", DISPATCHER);
+    Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
+  }
+
+  /** This actor stops even if the ActorSystem never terminates, because another actor blocks. */
+  private Behavior<Void> untilTermination() {
+    return Behaviors.receive(Void.class)
+        .onSignal(
+            PostStop.class,
+            stopped -> {
+              outcomes.terminate();
+              undelivered.endInterval();
+              return Behaviors.same();
+            })
+        .build();
   }
 
   static LinkSettings settings(Config root) {
@@ -238,16 +259,9 @@ public final class Links implements Extension {
     LinkedProc proc = procs.get(undeliverable.sender().owner());
     if (proc != null) {
       proc.returned(undeliverable);
-      return;
+    } else {
+      lost(undeliverable);
     }
-    lost.incrementAndGet();
-    system
-        .log()
-        .warn(
-            "{}: a message to {} was not delivered, and the sender's proc has terminated: {}",
-            undeliverable.sender(),
-            undeliverable.destination(),
-            undeliverable.reason());
   }
 
   /** Returns the address of this node. */
@@ -255,9 +269,23 @@ public final class Links implements Extension {
     return self;
   }
 
-  /** Counts a returned message whose sender is gone. */
-  public void countLost() {
+  /**
+   * Counts and logs an undelivered message that cannot be returned to its sender.
+   *
+   * @param undeliverable as in {@link UndeliveredLog#add}
+   */
+  public void lost(Object undeliverable) {
     lost.incrementAndGet();
+    undelivered.add(undeliverable);
+  }
+
+  /** Returns the log for returned messages that their senders do not handle. */
+  public UndeliveredLog undelivered() {
+    return undelivered;
+  }
+
+  public PendingOutcomes outcomes() {
+    return outcomes;
   }
 
   public LinkSettings settings() {

@@ -4,22 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
-import io.rankmesh.protocol.cast.CastReturned;
-import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
@@ -60,8 +56,13 @@ class LocalFanoutTest {
   private final Links links = Links.get(KIT.system());
   private final Casts casts = Casts.get(KIT.system());
   private final TestArrivals arrivals = new TestArrivals(links);
-  private final Queue<CastReturned> returned = new ArrayDeque<>();
-  private final Caster caster = casts.caster(returned::add);
+  private final Queue<ValueOverlay<UndeliverableReason>> returned = new ArrayDeque<>();
+  private final Caster caster =
+      casts.caster(
+          back ->
+              returned.add(
+                  ValueOverlay.of(
+                      back.destination().owner().owner().rank().value(), back.reason())));
   private TestRank zero;
   private TestRank one;
   private static int made;
@@ -199,8 +200,8 @@ class LocalFanoutTest {
     zero.handleAll();
     one.handleAll();
 
-    CastReturned back = returned.remove();
-    assertThat(back.reasons()).isEqualTo(ValueOverlay.of(2, new NoSuchName(world.proc(2))));
+    ValueOverlay<UndeliverableReason> back = returned.remove();
+    assertThat(back).isEqualTo(ValueOverlay.of(2, new NoSuchName(world.proc(2))));
     assertThat(arrivals.begun()).isEqualTo(1);
     assertThat(returned).isEmpty();
   }
@@ -218,12 +219,12 @@ class LocalFanoutTest {
           return !returned.isEmpty();
         });
 
-    CastReturned back = returned.remove();
+    ValueOverlay<UndeliverableReason> back = returned.remove();
     arrivals.reopen();
     arrivals.take(cast);
     zero.handleAll();
 
-    assertThat(back.reasons().get(1)).hasValue(new NoSuchName(one.id().actor(ACTOR, 0)));
+    assertThat(back.get(1)).hasValue(new NoSuchName(one.id().actor(ACTOR, 0)));
     assertThat(zero.handled).containsExactly("hello");
     assertNothingIsOpen();
     assertThat(arrivals.begun()).isEqualTo(1);
@@ -240,19 +241,9 @@ class LocalFanoutTest {
     assertThat(zero.handled).containsExactly("hello", "later");
     assertThat(arrivals.begun()).isZero();
 
-    CastReturned lost =
-        new CastReturned(
-            new CastId(77, made - 1),
-            ActorId.parse(caster.toString()),
-            world,
-            ACTOR,
-            ValueOverlay.of(2, new NoSuchName(world.proc(2))),
-            casts.codec.encode("hello"));
-    casts.returned(
-        new ReturnedMessage(
-            MessageEnvelope.of(Casts.CASTS, Casts.RETURNS_TARGET.port(), casts.codec.encode(lost)),
-            new NodeRemoved(NOWHERE)));
-    assertThat(arrivals.begun()).as("after the caster's node is gone").isEqualTo(2);
+    for (int number : List.of(made - 1, made)) {
+      casts.open.remove(casts.open.find(new CastId(77, number))); // as when the epoch has ended
+    }
     assertNothingIsOpen();
   }
 
@@ -269,9 +260,9 @@ class LocalFanoutTest {
     assertThat(one.waiting()).isEqualTo(MOST_WAITING);
     assertThat(arrivals.begun()).as("casts that no longer fill the link").isEqualTo(all);
     for (int i = 0; i < all; i++) {
-      CastReturned back = returned.remove();
-      assertThat(back.reasons().get(1)).containsInstanceOf(Overflow.class);
-      assertThat(back.reasons().get(0)).isEmpty();
+      ValueOverlay<UndeliverableReason> back = returned.remove();
+      assertThat(back.get(1)).containsInstanceOf(Overflow.class);
+      assertThat(back.get(0)).isEmpty();
     }
     one.handleAll();
     assertThat(one.handled).isEmpty();
@@ -290,7 +281,7 @@ class LocalFanoutTest {
       zero.handleAll();
     }
 
-    assertThat(returned.remove().reasons().get(1)).containsInstanceOf(Overflow.class);
+    assertThat(returned.remove().get(1)).containsInstanceOf(Overflow.class);
     one.handleAll();
     assertThat(zero.handled).hasSize(MOST_WAITING + 1);
     assertThat(one.handled).hasSize(MOST_WAITING);
@@ -340,10 +331,11 @@ class LocalFanoutTest {
   }
 
   private Payload cast(String origin, String message, Optional<Slice> slice, int... ranks) {
+    CastId id = new CastId(77, ++made);
+    casts.sent.put(id, new ReportListener());
     return casts.codec.encode(
         new CastEnvelope(
-            new CastId(77, ++made),
-            ActorId.parse(caster.toString()),
+            id,
             origin,
             world,
             ACTOR,
@@ -351,7 +343,22 @@ class LocalFanoutTest {
             slice,
             List.of(casts.codec.encode(message)),
             List.of(),
+            Optional.empty(),
             false,
             Optional.empty()));
+  }
+
+  /** Receives the reports for the sender of a cast. */
+  private final class ReportListener implements CastHop.Source {
+    @Override
+    public void hopStarted() {}
+
+    @Override
+    public void report(ValueOverlay<UndeliverableReason> reasons) {
+      returned.add(reasons);
+    }
+
+    @Override
+    public void hopDone() {}
   }
 }

@@ -9,7 +9,6 @@ import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.MemberReply.Failure;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
@@ -26,7 +25,6 @@ final class TestReplies {
   static final CastEnvelope CAST =
       new CastEnvelope(
           new CastId(1, 1),
-          ActorId.parse("system[0].caster[0]"),
           "akka://mesh@here:1",
           new WorldId("train"),
           "worker",
@@ -34,6 +32,7 @@ final class TestReplies {
           Optional.empty(),
           List.of(new Payload(1, "", new byte[0])),
           List.of(),
+          Optional.empty(),
           false,
           Optional.empty());
 

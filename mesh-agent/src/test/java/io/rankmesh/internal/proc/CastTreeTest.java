@@ -2,11 +2,15 @@ package io.rankmesh.internal.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Reducers;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.admin.LinkStats;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
@@ -14,10 +18,10 @@ import io.rankmesh.internal.cast.CastsAtRest;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
@@ -31,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,7 +61,7 @@ class CastTreeTest {
   private final List<TestNode> nodes = new ArrayList<>();
   private final List<TestProbe<Object>> heard = new ArrayList<>();
   private final Map<Integer, CountDownLatch> held = new ConcurrentHashMap<>();
-  private TestProbe<CastReturned> returned;
+  private TestProbe<Undeliverable> returned;
   private Caster caster;
 
   record Ask(ActorRef<String> replyTo) implements MeshSerializable {}
@@ -74,7 +79,7 @@ class CastTreeTest {
 
   @BeforeEach
   void startWorld() {
-    returned = here.probe(CastReturned.class);
+    returned = here.probe(Undeliverable.class);
     caster = Casts.get(here.kit.system()).caster(returned.getRef()::tell);
   }
 
@@ -118,6 +123,7 @@ class CastTreeTest {
   @DisplayName("AM-3: each member receives each forwarded cast once and in order")
   void eachMemberReceivesEachCastInOrder() {
     startRanks(Map.of());
+    long direct = postedToLeaves();
     List<List<Integer>> expected = new ArrayList<>();
     IntStream.range(0, NODES).forEach(rank -> expected.add(new ArrayList<>()));
     List<Slice> slices =
@@ -138,8 +144,7 @@ class CastTreeTest {
         heard.get(rank).expectMessage(number);
       }
     }
-    assertThat(here.statsOf(nodes.get(4))).isEmpty();
-    assertThat(here.statsOf(nodes.get(2))).isEmpty();
+    assertThat(postedToLeaves()).isEqualTo(direct);
     returned.expectNoMessage(Duration.ZERO);
     Waiting.until("rest", () -> CastsAtRest.isAtRest(nodes.get(0).kit.system()));
   }
@@ -167,9 +172,7 @@ class CastTreeTest {
       }
     }
     for (int i = 100; i < 300; i++) {
-      assertThat(returned.receiveMessage().reasons().runs())
-          .singleElement()
-          .satisfies(run -> assertThat(run.start()).isZero());
+      assertThat(returned.receiveMessage().destination()).isEqualTo(inbox(0));
     }
     caster.cast(all(), 300);
     heard.subList(1, NODES).forEach(probe -> probe.expectMessage(300));
@@ -185,12 +188,94 @@ class CastTreeTest {
     nodes.get(0).links.ended(lost);
     caster.cast(all(), 1);
 
-    assertThat(returned.receiveMessage().reasons().runs())
-        .singleElement()
-        .satisfies(run -> assertThat(run.start()).isEqualTo(2));
+    assertThat(returned.receiveMessage().destination()).isEqualTo(inbox(2));
     for (int rank : List.of(0, 1, 3, 4)) {
       heard.get(rank).expectMessage(1);
     }
+  }
+
+  @Test
+  @DisplayName("AM-3, AM-10: large and small forwarded casts keep their order, and are awaited")
+  void largeCastsKeepTheirOrder() {
+    startRanks(Map.of());
+    String large = "x".repeat(2_000_000);
+
+    caster.cast(all(), 1);
+    caster.cast(all(), large);
+    Waiting.get(caster.deliver(all(), 2).outcome());
+
+    heard.forEach(
+        probe -> assertThat(probe.receiveSeveralMessages(3)).containsExactly(1, large, 2));
+  }
+
+  @Test
+  @DisplayName(
+      "AM-10: a delivery fails for a lost forwarding node only, after the others have begun")
+  void aDeliveryFailsForALostNodeOnly() {
+    startRanks(Map.of(0, node()));
+    long lost = nodes.get(0).uid();
+    nodes.get(0).close();
+    here.links.ended(lost);
+    CountDownLatch busy = new CountDownLatch(1);
+    held.put(3, busy);
+    caster.cast(of(Slice.ofRank(SHAPE, 3)), new Ask(here.probe(String.class).getRef()));
+
+    CompletableFuture<Done> outcome = caster.deliver(all(), 1).outcome();
+
+    List.of(1, 2, 4).forEach(rank -> heard.get(rank).expectMessage(1));
+    assertThat(outcome).isNotDone();
+    busy.countDown();
+    assertThat(returnedFor(outcome)).containsExactly(inbox(0));
+  }
+
+  @Test
+  @DisplayName("AM-10: a node that can't reach the sender reports a failure along the tree")
+  void aFailureIsReportedAlongTheTree() {
+    startRanks(Map.of(2, node()));
+    Group two = of(Slice.ofRank(SHAPE, 2));
+    Group nobody = new Group(world, "nobody", two.slice(), two.nodes(), two.tree());
+    PortId missing = nobody.member(2).inbox();
+    assertThat(returnedFor(caster.deliver(nobody, 1).outcome())).containsExactly(missing);
+
+    nodes.get(2).links.ended(here.uid()); // its link to the sender now returns everything
+
+    assertThat(returnedFor(caster.deliver(nobody, 2).outcome())).containsExactly(missing);
+  }
+
+  @Test
+  @DisplayName("AM-3: a cast that overflows the link to a forwarding node overtakes no earlier one")
+  void anOverflowingCastIsReturnedForTheWholeBranch() {
+    startRanks(Map.of());
+    Caster limited =
+        Casts.get(node("mesh.link.advanced.queue = 1").kit.system()).caster(back -> {});
+    Slice two = Slice.ofRank(SHAPE, 2);
+    List<Branch> leaf = List.of(branch(two, 2));
+    Branch silent = new Branch("akka://mesh@127.0.0.1:1", ValueOverlay.empty(), leaf);
+    Group behindSilent = new Group(world, "worker", Optional.of(two), leaf, List.of(silent));
+
+    limited.cast(behindSilent, 1);
+
+    assertThat(returnedFor(limited.deliver(behindSilent, 2).outcome())).containsExactly(inbox(2));
+    heard.get(2).expectNoMessage(Duration.ZERO);
+  }
+
+  private static List<PortId> returnedFor(CompletableFuture<Done> outcome) {
+    Throwable failure = Waiting.get(outcome.handle((done, thrown) -> thrown));
+    assertThat(failure).isInstanceOf(UndeliverableException.class);
+    return ((UndeliverableException) failure)
+        .returned().stream().map(Undeliverable::destination).toList();
+  }
+
+  /** Returns the number of messages that were sent to the leaves directly, also by other tests. */
+  private long postedToLeaves() {
+    return nodes.subList(2, NODES).stream()
+        .flatMap(leaf -> here.statsOf(leaf).stream())
+        .mapToLong(LinkStats::posted)
+        .sum();
+  }
+
+  private PortId inbox(int rank) {
+    return world.proc(rank).actor("worker", 0).inbox();
   }
 
   @Test

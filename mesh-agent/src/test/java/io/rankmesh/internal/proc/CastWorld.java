@@ -7,13 +7,13 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.CastsAtRest;
 import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Shape;
@@ -37,7 +37,7 @@ final class CastWorld {
 
   final WorldId id = new WorldId("world-" + WORLDS.incrementAndGet());
   final List<NodeProc> procs = new ArrayList<>();
-  final TestProbe<CastReturned> returned;
+  final TestProbe<Undeliverable> returned;
   final Caster caster;
   private final TestNode here;
   private final TestNode there;
@@ -53,7 +53,7 @@ final class CastWorld {
     }
     procs.get(0).hears(procs.get(1), procs.get(2), procs.get(3));
     procs.forEach(NodeProc::settle);
-    returned = here.probe(CastReturned.class);
+    returned = here.probe(Undeliverable.class);
     caster = Casts.get(here.kit.system()).caster(returned.getRef()::tell);
   }
 
@@ -122,11 +122,9 @@ final class CastWorld {
   SortedMap<Integer, UndeliverableReason> awaitReturned(int count) {
     SortedMap<Integer, UndeliverableReason> reasons = new TreeMap<>();
     while (reasons.size() < count) {
-      for (Run<UndeliverableReason> run : returned.receiveMessage().reasons().runs()) {
-        for (int rank = run.start(); rank < run.end(); rank++) {
-          assertThat(reasons.put(rank, run.value())).as("rank %s, once", rank).isNull();
-        }
-      }
+      Undeliverable back = returned.receiveMessage();
+      int rank = back.destination().owner().owner().rank().value();
+      assertThat(reasons.put(rank, back.reason())).as("rank %s, once", rank).isNull();
     }
     return reasons;
   }

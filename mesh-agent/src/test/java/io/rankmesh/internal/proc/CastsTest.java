@@ -10,6 +10,7 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
+import io.rankmesh.admin.LinkStats;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.testing.Waiting;
@@ -221,6 +222,31 @@ class CastsTest {
       assertThat(heard.get(rank).receiveMessage().message())
           .isEqualTo(rank + "x".repeat(100_000 * (rank / 2)));
     }
+  }
+
+  @Test
+  @DisplayName("RT-5: each scattered message is returned with its member")
+  void eachScatteredMessageIsReturnedWithItsMember() {
+    world.listen(0, String.class);
+
+    world.caster.scatter(world.all(), rank -> "to " + world.id.proc(rank));
+
+    assertThat(world.returned.receiveSeveralMessages(3))
+        .allSatisfy(
+            back ->
+                assertThat(back.message()).isEqualTo("to " + back.destination().owner().owner()));
+  }
+
+  @Test
+  @DisplayName("RT-5: a returned cast does not cross the network a second time")
+  void aReturnedCastStaysWithItsSender() {
+    String large = "x".repeat(1_000_000);
+    long before = there.statsOf(here).map(LinkStats::bytes).orElse(0L);
+
+    world.caster.cast(world.of(Slice.ofRank(CastWorld.SHAPE, 1)), large);
+
+    assertThat(world.returned.receiveMessage().message()).isEqualTo(large);
+    assertThat(there.statsOf(here).orElseThrow().bytes() - before).isLessThan(1000);
   }
 
   @Test

@@ -7,9 +7,6 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
-import io.rankmesh.protocol.cast.CastReturned;
-import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Run;
 import java.util.ArrayList;
@@ -37,12 +34,11 @@ class CastsUnderLapsingLeasesTest {
   private final TestNode here = new TestNode(SHORT);
   private final TestNode there = new TestNode(SHORT);
   private final CastWorld world = new CastWorld(here, there);
-  private final PayloadCodec codec = new PayloadCodec(here.kit.system());
 
   /** The handled casts of each rank, in order. */
   private final Map<Integer, Queue<Integer>> handled = new ConcurrentHashMap<>();
 
-  private final Queue<CastReturned> returned = new ConcurrentLinkedQueue<>();
+  private final Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
 
   @AfterEach
   void stopNodes() {
@@ -92,12 +88,11 @@ class CastsUnderLapsingLeasesTest {
   }
 
   private int number(Undeliverable back) {
-    return codec.decode(((ReturnedMessage) back).envelope().payload(), Integer.class);
+    return (Integer) back.message();
   }
 
   private List<Undeliverable> returnedTo(int rank) {
     return returned.stream()
-        .flatMap(back -> back.undeliverables().stream())
         .filter(back -> back.destination().owner().owner().rank().value() == rank)
         .toList();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
@@ -15,9 +16,7 @@ import io.rankmesh.internal.proc.CastWorld.Heard;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Run;
-import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -57,7 +56,7 @@ class LostCastsTest {
 
     here.links.ended(there.uid());
 
-    assertThat(reasons(9)).hasSize(18).containsOnly(new Unknown());
+    assertThat(reasons(18)).containsOnly(new Unknown());
   }
 
   @Test
@@ -68,10 +67,10 @@ class LostCastsTest {
     castAndWait(10);
 
     here.links.removed(there.uid());
-    List<UndeliverableReason> back = reasons(9);
+    List<UndeliverableReason> back = reasons(18);
     released.countDown();
 
-    assertThat(back).hasSize(18).containsOnly(new Unknown());
+    assertThat(back).containsOnly(new Unknown());
     world.procs.get(1).client().send(actor(1), 10);
     assertThat(stuck.receiveMessage().message()).isEqualTo(0); // this cast had already begun
     assertThat(stuck.receiveMessage().message()).isEqualTo(10);
@@ -90,8 +89,7 @@ class LostCastsTest {
       world.caster.cast(world.all(), i);
     }
 
-    assertThat(reasons(100))
-        .hasSize(200)
+    assertThat(reasons(200))
         .hasOnlyElementsOfTypes(TimedOut.class, Unknown.class, NodeUnreachable.class);
     for (int i = 0; i < 100; i++) {
       assertThat(zero.receiveMessage().message()).isEqualTo(i);
@@ -118,7 +116,7 @@ class LostCastsTest {
 
     released.countDown();
 
-    assertThat(reasons(9)).hasSize(9).containsOnly(new NoSuchName(actor(1)));
+    assertThat(reasons(9)).containsOnly(new NoSuchName(actor(1)));
     Waiting.untilAsserted(
         () -> assertThat(here.statsOf(there).orElseThrow().begun()).isEqualTo(10));
     world.awaitRest();
@@ -132,13 +130,14 @@ class LostCastsTest {
     List<Run<Long>> members = List.of(new Run<>(1, 2, 1L), new Run<>(3, 4, 2L)); // 3 runs as 1
     world.caster.cast(world.of(members), 0);
     world.caster.cast(world.of(members), 1);
-    assertThat(reasons(2)).hasSize(2).hasOnlyElementsOfTypes(StaleIncarnation.class);
+    assertThat(reasons(2)).hasOnlyElementsOfTypes(StaleIncarnation.class);
     here.awaitInMailboxes(there, 1);
 
     here.links.ended(there.uid());
 
-    assertThat(world.returned.receiveMessage().reasons())
-        .isEqualTo(ValueOverlay.of(1, new Unknown()));
+    assertThat(world.awaitReturned(1)).containsExactly(Map.entry(1, new Unknown()));
+    here.awaitOutcomes();
+    world.returned.expectNoMessage(Duration.ZERO);
   }
 
   /** Starts an actor that handles its first message until it is released. */
@@ -173,12 +172,9 @@ class LostCastsTest {
     return world.id.proc(rank).actor(CastWorld.ACTOR, 0);
   }
 
-  private List<UndeliverableReason> reasons(int casts) {
-    List<UndeliverableReason> reasons = new ArrayList<>();
-    for (int i = 0; i < casts; i++) {
-      Map<Integer, UndeliverableReason> ofOne = world.awaitReturned(1);
-      reasons.addAll(ofOne.values());
-    }
-    return reasons;
+  private List<UndeliverableReason> reasons(int count) {
+    return world.returned.receiveSeveralMessages(count).stream()
+        .map(Undeliverable::reason)
+        .toList();
   }
 }

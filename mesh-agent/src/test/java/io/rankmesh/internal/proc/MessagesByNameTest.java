@@ -11,8 +11,6 @@ import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.admin.LinkStats;
-import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
@@ -375,8 +373,7 @@ class MessagesByNameTest {
   }
 
   private int number(Undeliverable back) {
-    return new PayloadCodec(here.kit.system())
-        .decode(((ReturnedMessage) back).envelope().payload(), Integer.class);
+    return (Integer) back.message();
   }
 
   private Behavior<Integer> passOn() {

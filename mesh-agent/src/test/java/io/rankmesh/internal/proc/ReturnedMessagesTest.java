@@ -14,9 +14,9 @@ import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -155,24 +155,24 @@ class ReturnedMessagesTest {
   @Test
   @DisplayName("RT-6: a message that can't be returned is logged once and counted")
   void aMessageThatCannotBeReturnedIsLoggedAndCounted() {
-    long before = node.report().lost();
     ProcId gone = ProcId.parse("gone[0]");
 
-    LoggingTestKit.warn(
-            "gone[0].any[0]: a message to "
-                + nobody.inbox()
-                + " was not delivered, and the sender's proc has terminated: "
-                + new HopsExhausted())
-        .withOccurrences(1)
-        .expect(
-            node.kit.system(),
-            () -> {
-              node.links.returnToSender(
-                  new ReturnedMessage(envelope(gone.actor("any", 0)), new HopsExhausted()));
-              return null;
-            });
+    try (TestNode quiet = new TestNode()) { // whose log is not at its limit
+      LoggingTestKit.warn(
+              nobody
+                  + ": a java.lang.String from gone[0].any[0] was returned: "
+                  + new HopsExhausted())
+          .withOccurrences(1)
+          .expect(
+              quiet.kit.system(),
+              () -> {
+                quiet.links.returnToSender(
+                    new ReturnedMessage(envelope(gone.actor("any", 0)), new HopsExhausted()));
+                return null;
+              });
 
-    assertThat(node.report().lost() - before).isEqualTo(1);
+      assertThat(quiet.report().lost()).isEqualTo(1);
+    }
     proc.settle();
     supervisor.expectNoMessage(Duration.ZERO);
   }
@@ -211,7 +211,6 @@ class ReturnedMessagesTest {
   }
 
   private MessageEnvelope envelope(ActorId sender) {
-    return MessageEnvelope.of(
-        sender, nobody.inbox(), new PayloadCodec(node.kit.system()).encode("hello"));
+    return MessageEnvelope.of(sender, nobody.inbox(), MessageBody.of("hello"));
   }
 }

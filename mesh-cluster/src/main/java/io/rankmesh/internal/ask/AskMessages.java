@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * A request to many recipients: one message for all, or a separate message for each.
@@ -21,21 +22,23 @@ import java.util.function.Function;
 public sealed interface AskMessages<M, R> {
   Class<R> replies();
 
-  /** Sends the request. */
-  void send(Sender<R> sender);
+  /** Sends the request. Returns the total size of its serialized messages, in bytes. */
+  long send(Sender<R> sender);
 
   /** Sends the same message to all recipients. */
   record OfAll<M, R>(Class<R> replies, Function<ActorRef<R>, M> message)
       implements AskMessages<M, R> {
     @Override
-    public void send(Sender<R> sender) {
+    public long send(Sender<R> sender) {
       M template = message.apply(sender.replyTo());
       OptionalInt slot = Template.slot(template, sender.replyTo());
       if (slot.isPresent()) {
-        sender.caster().ask(sender.group(), template, sender.castAsk(slot.getAsInt()));
-      } else {
-        new OfEach<M, R>(replies, (position, replyTo) -> message.apply(replyTo)).send(sender);
+        return sender
+            .caster()
+            .ask(sender.group(), template, sender.castAsk(slot.getAsInt()))
+            .sizeBytes();
       }
+      return new OfEach<M, R>(replies, (position, replyTo) -> message.apply(replyTo)).send(sender);
     }
   }
 
@@ -43,7 +46,7 @@ public sealed interface AskMessages<M, R> {
   record OfEach<M, R>(Class<R> replies, BiFunction<Integer, ActorRef<R>, M> message)
       implements AskMessages<M, R> {
     @Override
-    public void send(Sender<R> sender) {
+    public long send(Sender<R> sender) {
       Recipients recipients = sender.request().recipients();
       Object[] messages = new Object[recipients.size()];
       OptionalInt slot = OptionalInt.empty();
@@ -60,14 +63,32 @@ public sealed interface AskMessages<M, R> {
           messages[i] = message.apply(i, sender.replyTo(i));
         }
       }
-      if (messages.length > 0) {
-        sender
-            .caster()
-            .askEach(
-                sender.group(),
-                rank -> messages[recipients.positions().applyAsInt(rank)],
-                sender.castAsk(slot.getAsInt()));
+      if (messages.length == 0) {
+        return 0;
       }
+      return sender
+          .caster()
+          .askEach(
+              sender.group(),
+              rank -> messages[recipients.positions().applyAsInt(rank)],
+              sender.castAsk(slot.getAsInt()))
+          .sizeBytes();
+    }
+  }
+
+  /** Sends another request, and reports its size on the sending thread. */
+  record Measured<M, R>(AskMessages<M, R> request, LongConsumer onSent)
+      implements AskMessages<M, R> {
+    @Override
+    public Class<R> replies() {
+      return request.replies();
+    }
+
+    @Override
+    public long send(Sender<R> sender) {
+      long sizeBytes = request.send(sender);
+      onSent.accept(sizeBytes);
+      return sizeBytes;
     }
   }
 

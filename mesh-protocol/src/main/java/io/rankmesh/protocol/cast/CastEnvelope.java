@@ -14,20 +14,21 @@ import java.util.Optional;
  * members, or one for each. It is sent over the link to that node, in order with other envelopes,
  * and is delivered once.
  *
- * @param sender notified of members that the cast cannot be delivered to
- * @param origin address of the sender's node
+ * @param origin address of the sender's node, which is notified of members that the cast cannot be
+ *     delivered to
  * @param actor name of the actor on each rank
  * @param members ranks of the members on the node, each with the start number of its proc's
  *     incarnation
  * @param slice the slice that the sender has cast to; empty when it was not a slice
  * @param messages one message for all members, or one per member in rank order
  * @param branches nodes that this node forwards the cast to
- * @param relayed whether the cast may already have arrived by another route
+ * @param relay address of the node that has forwarded or rerouted the cast; empty if the cast
+ *     cannot have arrived by another route
+ * @param awaited whether the sender waits for the outcome
  * @param ask present when the sender expects replies
  */
 public record CastEnvelope(
     CastId id,
-    ActorId sender,
     String origin,
     WorldId world,
     String actor,
@@ -35,7 +36,8 @@ public record CastEnvelope(
     Optional<Slice> slice,
     List<Payload> messages,
     List<Branch> branches,
-    boolean relayed,
+    Optional<String> relay,
+    boolean awaited,
     Optional<CastAsk> ask)
     implements MeshSerializable {
   public CastEnvelope {
@@ -50,10 +52,9 @@ public record CastEnvelope(
   }
 
   /** Returns the envelope that forwards this cast to another node, with its own ask. */
-  public CastEnvelope to(Branch branch, Optional<CastAsk> forwarded) {
+  public CastEnvelope to(Branch branch, Optional<CastAsk> forwarded, String thisNode) {
     return new CastEnvelope(
         id,
-        sender,
         origin,
         world,
         actor,
@@ -61,14 +62,9 @@ public record CastEnvelope(
         slice,
         messages,
         branch.below(),
-        true,
+        Optional.of(thisNode),
+        awaited,
         forwarded);
-  }
-
-  /** Returns the message for the member on the given rank of the world. */
-  public Payload messageTo(int rank) {
-    long before = messages.size() == 1 ? 0 : members.ranks().filter(other -> other < rank).count();
-    return messages.get((int) before);
   }
 
   /** Returns the member on the given rank of the world. */

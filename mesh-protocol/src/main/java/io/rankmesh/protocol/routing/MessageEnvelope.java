@@ -1,12 +1,11 @@
 package io.rankmesh.protocol.routing;
 
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 
 /**
- * A message to a port, addressed by name.
+ * A message to a port, addressed by name, on the node of its sender.
  *
  * @param sender notified when the message cannot be delivered
  * @param destination the port that receives the message
@@ -15,8 +14,7 @@ import io.rankmesh.topology.PortId;
  *     at 0 it is returned
  */
 public record MessageEnvelope(
-    ActorId sender, PortId destination, Payload payload, Labels headers, int hopsLeft)
-    implements MeshSerializable {
+    ActorId sender, PortId destination, MessageBody body, Labels headers, int hopsLeft) {
   /** The number of times that a new envelope may be forwarded. */
   public static final int HOP_LIMIT = 64;
 
@@ -28,19 +26,20 @@ public record MessageEnvelope(
   }
 
   /** Creates an envelope with all hops left and the {@link CurrentHeaders}. */
-  public static MessageEnvelope of(ActorId sender, PortId destination, Payload payload) {
-    return new MessageEnvelope(sender, destination, payload, CurrentHeaders.get(), HOP_LIMIT);
+  public static MessageEnvelope of(ActorId sender, PortId destination, MessageBody body) {
+    return new MessageEnvelope(sender, destination, body, CurrentHeaders.get(), HOP_LIMIT);
   }
 
   /**
    * Returns a copy of the envelope with one hop fewer.
    *
+   * @param sameMessage the body in the form that the next hop needs
    * @throws IllegalStateException if no hop is left; return the envelope to its sender instead
    */
-  public MessageEnvelope nextHop() {
+  public MessageEnvelope nextHop(MessageBody sameMessage) {
     if (hopsLeft == 0) {
       throw new IllegalStateException("no hop left for the envelope to " + destination);
     }
-    return new MessageEnvelope(sender, destination, payload, headers, hopsLeft - 1);
+    return new MessageEnvelope(sender, destination, sameMessage, headers, hopsLeft - 1);
   }
 }

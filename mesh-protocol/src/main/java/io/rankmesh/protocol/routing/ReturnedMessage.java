@@ -1,16 +1,18 @@
 package io.rankmesh.protocol.routing;
 
-import io.rankmesh.actor.MeshSerializable;
+import akka.actor.DeadLetterSuppression;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
+import java.util.OptionalLong;
 
 /**
- * An envelope that is returned to its sender. If it cannot be returned, it is logged and dropped.
+ * An envelope that is returned to its sender. If nothing receives it, it is logged and dropped.
+ * That includes a listener that has terminated, so Akka need not log it as a dead letter.
  */
 public record ReturnedMessage(MessageEnvelope envelope, UndeliverableReason reason)
-    implements Undeliverable, MeshSerializable {
+    implements Undeliverable, DeadLetterSuppression {
   @Override
   public ActorId sender() {
     return envelope.sender();
@@ -19,5 +21,28 @@ public record ReturnedMessage(MessageEnvelope envelope, UndeliverableReason reas
   @Override
   public PortId destination() {
     return envelope.destination();
+  }
+
+  @Override
+  public Object message() {
+    return envelope.body().message();
+  }
+
+  @Override
+  public Class<?> messageType() {
+    return envelope.body().type();
+  }
+
+  @Override
+  public OptionalLong sizeBytes() {
+    return envelope.body().payload().stream().mapToLong(Payload::size).findAny();
+  }
+
+  @Override
+  public String toString() {
+    PortId port = destination();
+    return "%s: a %s from %s was returned: %s"
+        .formatted(
+            port.index() == PortId.INBOX ? port.owner() : port, envelope.body(), sender(), reason);
   }
 }

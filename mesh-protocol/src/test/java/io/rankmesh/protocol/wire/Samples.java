@@ -13,7 +13,6 @@ import io.rankmesh.protocol.cast.CastReply.Piece;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -208,10 +207,6 @@ final class Samples {
 
   /** Returns samples of the component's type, without values that its record refuses. */
   private List<Object> ofComponent(RecordComponent component) {
-    if (component.getDeclaringRecord() == MessageEnvelope.class
-        && component.getName().equals("hopsLeft")) {
-      return List.of(0, MessageEnvelope.HOP_LIMIT);
-    }
     if (component.getDeclaringRecord() == HostMessage.SpawnProc.class
         && component.getType() == Shape.class) {
       return List.of(SHAPE);

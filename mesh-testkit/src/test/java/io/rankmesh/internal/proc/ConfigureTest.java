@@ -21,8 +21,6 @@ import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Status;
-import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Resolve;
 import io.rankmesh.testing.TestKits;
@@ -151,7 +149,7 @@ class ConfigureTest {
     forwarder.expectMessage(new Resolve(TestProc.ID, THERE, proc.agent));
     proc.agent.tell(new NoSuchProc(TestProc.EPOCH, THERE, THERE));
     assertThat(IntStream.range(0, 2).mapToObj(i -> returned.receiveMessage()))
-        .extracting(back -> text(((ReturnedMessage) back).envelope().payload()))
+        .extracting(Undeliverable::message)
         .containsExactly("5", "6");
     forwarder.expectNoMessage(Duration.ZERO);
     proc.system.expectNoMessage(Duration.ZERO);
@@ -169,7 +167,7 @@ class ConfigureTest {
         .isEqualTo(
             new UndeliverableReason.Overflow(
                 "2 messages are waiting for addresses (mesh.proc.advanced.outgoing-queue)"));
-    assertThat(text(((ReturnedMessage) overflow).envelope().payload())).isEqualTo("3");
+    assertThat(overflow.message()).isEqualTo("3");
     returned.expectNoMessage(Duration.ZERO);
   }
 
@@ -256,10 +254,6 @@ class ConfigureTest {
         .filter(link -> NOWHERE.reference().startsWith(link.peer()))
         .mapToLong(LinkStats::posted)
         .sum();
-  }
-
-  private String text(Payload payload) {
-    return proc.codec.decode(payload, String.class);
   }
 
   private static ProcAddress address(ActorRef<?> ref) {

@@ -133,7 +133,7 @@ class ProcClientTest {
     assertThat(returned.receiveMessage().reason()).isEqualTo(new HopsExhausted());
 
     MessageEnvelope late =
-        MessageEnvelope.of(client.id(), port, ((ReturnedMessage) notMine).envelope().payload());
+        MessageEnvelope.of(client.id(), port, ((ReturnedMessage) notMine).envelope().body());
     client.sendAgain(new ReturnedMessage(late, new NoSuchName(port)));
     answers.expectMessage("hello");
   }
@@ -151,8 +151,10 @@ class ProcClientTest {
 
     Undeliverable back = returned.receiveMessage();
     assertThat(back.reason()).isEqualTo(new NoSuchName(far.world()));
-    assertThat(((ReturnedMessage) back).envelope())
-        .isEqualTo(MessageEnvelope.of(client.id(), STRANGER.port(1), proc.codec.encode("hello")));
+    assertThat(back.sender()).isEqualTo(client.id());
+    assertThat(back.destination()).isEqualTo(STRANGER.port(1));
+    assertThat(back.message()).isEqualTo("hello");
+    assertThat(back.sizeBytes()).hasValue(5);
     assertThat(proc.exitCodes).isEmpty();
     returned.expectNoMessage(Duration.ZERO);
   }
@@ -176,8 +178,7 @@ class ProcClientTest {
     Undeliverable wrong = returned.receiveMessage();
     assertThat(wrong.reason())
         .isEqualTo(new CannotDeserialize("expected a java.lang.Integer, got a java.lang.String"));
-    assertThat(proc.codec.decode(((ReturnedMessage) wrong).envelope().payload(), String.class))
-        .isEqualTo("no number");
+    assertThat(wrong.message()).isEqualTo("no number");
     assertThat(returned.receiveMessage().reason()).isEqualTo(new NoSuchName(client.id().port(99)));
     numbers.expectNoMessage(Duration.ZERO);
   }

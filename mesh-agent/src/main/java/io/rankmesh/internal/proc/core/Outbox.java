@@ -1,11 +1,11 @@
 package io.rankmesh.internal.proc.core;
 
 import io.rankmesh.actor.UndeliverableReason.Overflow;
-import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,16 +13,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 
 /**
  * The addresses of procs that one proc knows, and the envelopes that wait for an address, in order.
  * All envelopes wait until the proc is configured.
+ *
+ * @param <E> type of the envelopes
  */
-public final class Outbox {
+public final class Outbox<E> {
   private final int limit;
+  private final long bytesPerProc;
   private final Map<ProcId, Address> addresses = new HashMap<>();
-  private final Map<ProcId, List<Waiting>> waiting = new LinkedHashMap<>();
+  private final Map<ProcId, Backlog<E>> waiting = new LinkedHashMap<>();
   private final Set<ProcId> asked = new HashSet<>(); // whose address was requested
   private int size;
   private boolean configured;
@@ -35,27 +39,42 @@ public final class Outbox {
   public record Address(Optional<Incarnation> incarnation, ProcAddress reference) {}
 
   /** A waiting envelope, and the time when it was added. */
-  public record Waiting(MessageEnvelope envelope, long since) {}
+  private record Waiting<E>(E envelope, long sizeBytes, long since) {}
+
+  /** The envelopes that wait for one proc, and their total size. */
+  private static final class Backlog<E> {
+    private final Queue<Waiting<E>> envelopes = new ArrayDeque<>();
+    private long bytes;
+  }
 
   /**
    * Creates an empty outbox, which is not configured yet.
    *
    * @param limit maximum number of waiting envelopes
+   * @param bytesPerProc size of the envelopes for one proc at which further ones are refused
    */
-  public Outbox(int limit) {
+  public Outbox(int limit, long bytesPerProc) {
     this.limit = limit;
+    this.bytesPerProc = bytesPerProc;
   }
 
   /** Adds a waiting envelope. Returns an error if the outbox is full. */
-  public Optional<Overflow> hold(MessageEnvelope envelope, long now) {
+  public Optional<Overflow> hold(ProcId to, E envelope, long sizeBytes, long now) {
     if (size == limit) {
       return Optional.of(
           new Overflow(
               limit + " messages are waiting for addresses (mesh.proc.advanced.outgoing-queue)"));
     }
+    Backlog<E> backlog = waiting.computeIfAbsent(to, proc -> new Backlog<>());
+    if (backlog.bytes >= bytesPerProc) {
+      return Optional.of(
+          new Overflow(
+              "%d bytes are waiting for the address of %s (mesh.link.advanced.queue-bytes)"
+                  .formatted(backlog.bytes, to)));
+    }
     size++;
-    ProcId to = envelope.destination().owner().owner();
-    waiting.computeIfAbsent(to, proc -> new ArrayList<>()).add(new Waiting(envelope, now));
+    backlog.bytes += sizeBytes;
+    backlog.envelopes.add(new Waiting<>(envelope, sizeBytes, now));
     return Optional.empty();
   }
 
@@ -92,23 +111,28 @@ public final class Outbox {
   }
 
   /** Removes and returns the envelopes that wait for a proc, in order. */
-  public List<Waiting> take(ProcId proc) {
+  public List<E> take(ProcId proc) {
     asked.remove(proc);
-    List<Waiting> envelopes = Optional.ofNullable(waiting.remove(proc)).orElse(List.of());
-    size -= envelopes.size();
-    return envelopes;
+    Backlog<E> backlog = waiting.remove(proc);
+    if (backlog == null) {
+      return List.of();
+    }
+    size -= backlog.envelopes.size();
+    return backlog.envelopes.stream().map(Waiting::envelope).toList();
   }
 
   /** Removes and returns the envelopes that have been waiting since the given time or longer. */
-  public List<Waiting> takeSince(long then) {
-    List<Waiting> old = new ArrayList<>();
-    for (List<Waiting> envelopes : waiting.values()) {
-      while (!envelopes.isEmpty() && envelopes.get(0).since() - then <= 0) {
-        old.add(envelopes.remove(0));
+  public List<E> takeSince(long then) {
+    List<E> old = new ArrayList<>();
+    for (Backlog<E> backlog : waiting.values()) {
+      while (!backlog.envelopes.isEmpty() && backlog.envelopes.element().since() - then <= 0) {
+        Waiting<E> oldest = backlog.envelopes.remove();
+        backlog.bytes -= oldest.sizeBytes();
+        old.add(oldest.envelope());
       }
     }
     size -= old.size();
-    waiting.values().removeIf(List::isEmpty);
+    waiting.values().removeIf(backlog -> backlog.envelopes.isEmpty());
     return old;
   }
 

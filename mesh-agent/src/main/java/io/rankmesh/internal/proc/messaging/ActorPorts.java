@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc.messaging;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Ports;
@@ -9,6 +10,7 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -43,6 +45,11 @@ public class ActorPorts implements Ports {
   @Override
   public void send(PortId destination, Object message, Labels headers) {
     CurrentHeaders.run(headers, () -> send(destination, message));
+  }
+
+  @Override
+  public CompletableFuture<Done> deliver(PortId destination, Object message) {
+    return proc.router().deliver(id, destination, message);
   }
 
   @Override

@@ -7,43 +7,42 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.protocol.routing.MessageEnvelope;
-import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.routing.ReturnedMessage;
-import io.rankmesh.protocol.wire.PayloadCodec;
-import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.PortId;
 
 /**
  * A message in the mailbox of an actor that was sent by name on this node. If the actor terminates
  * before it handles the message, Akka publishes the delivery as a dead letter, and the message is
- * returned to its sender.
+ * returned to its sender. Dead letters are best effort, so the port also keeps the deliveries whose
+ * senders wait, and returns them when it closes.
  */
 public final class LocalDelivery extends Delivery implements DeadLetterSuppression {
-  private final ActorId sender;
-  private final PortId destination;
+  private final SentMessage sent;
   private final Object message;
-  private final int hopsLeft;
+  private final LocalPort<?> port;
 
-  LocalDelivery(ActorId sender, PortId destination, Object message, int hopsLeft) {
-    this.sender = sender;
-    this.destination = destination;
+  LocalDelivery(SentMessage sent, Object message, LocalPort<?> port) {
+    this.sent = sent;
     this.message = message;
-    this.hopsLeft = hopsLeft;
+    this.port = port;
   }
 
-  /** Starts returning unhandled messages to their senders. Called once for each ActorSystem. */
+  /**
+   * Starts returning unhandled messages to their senders, and logging the returned messages whose
+   * listener has terminated. Called once for each ActorSystem.
+   */
   public static void returnUnhandled(ActorSystem<?> system) {
-    PayloadCodec codec = new PayloadCodec(system);
     Behavior<SuppressedDeadLetter> behavior =
         Behaviors.receive(
             (context, letter) -> {
               if (letter.message() instanceof LocalDelivery delivery) {
-                Links.get(context.getSystem()).returnToSender(delivery.returned(codec));
+                delivery.abandon();
+              } else if (letter.message() instanceof Undeliverable returned) {
+                Links.get(context.getSystem()).lost(returned);
               }
               return Behaviors.same();
             });
@@ -54,21 +53,37 @@ public final class LocalDelivery extends Delivery implements DeadLetterSuppressi
         .subscribe(Adapter.toClassic(returner), SuppressedDeadLetter.class);
   }
 
-  private ReturnedMessage returned(PayloadCodec codec) {
-    Payload payload;
-    try {
-      payload = codec.encode(message);
-    } catch (IllegalArgumentException e) { // has no serializer, and therefore can't be resent
-      payload = new Payload(0, message.getClass().getName(), new byte[0]);
+  /** Enqueues the message, or returns it to its sender. */
+  void enqueue() {
+    if (sent.isAwaited()) {
+      port.awaited.add(this);
     }
-    return new ReturnedMessage(
-        new MessageEnvelope(sender, destination, payload, headers(), hopsLeft),
-        new NoSuchName(destination.owner()));
+    port.hand(message, this).ifPresent(this::returnToSender);
+  }
+
+  /** Returns the message, because its receiver has terminated. */
+  void abandon() {
+    returnToSender(new NoSuchName(port.id().owner()));
+  }
+
+  private void returnToSender(UndeliverableReason why) {
+    if (settle()) {
+      sent.returnToSender(why);
+    }
   }
 
   @Override
   public boolean begin() {
-    return true;
+    boolean begins = settle();
+    if (begins) {
+      sent.onBegun();
+    }
+    return begins;
+  }
+
+  /** Returns false if the message already has an outcome. */
+  private boolean settle() {
+    return !sent.isAwaited() || port.awaited.remove(this);
   }
 
   @Override

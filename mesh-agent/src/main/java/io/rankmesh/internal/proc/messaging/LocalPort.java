@@ -8,8 +8,9 @@ import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 
 /** A port of an actor or client of this proc. Thread-safe. */
 final class LocalPort<M> implements LocalReceiver {
@@ -19,6 +20,10 @@ final class LocalPort<M> implements LocalReceiver {
   private final boolean guarded;
   private final ProcMessaging ports;
   private final AtomicInteger castLoad = new AtomicInteger();
+
+  /** The messages from this node that have no outcome yet, and whose senders wait. */
+  final Set<LocalDelivery> awaited = ConcurrentHashMap.newKeySet();
+
   private volatile Optional<String> failure = Optional.empty();
   private volatile boolean closed;
 
@@ -51,17 +56,6 @@ final class LocalPort<M> implements LocalReceiver {
     return inbox -> hand(message, Delivery.of(message, inbox));
   }
 
-  /** Deserializes and delivers a message. */
-  Optional<UndeliverableReason> take(Payload payload, Function<Object, Delivery> deliveryOf) {
-    M message;
-    try {
-      message = ports.codec().decode(payload, messages);
-    } catch (IllegalArgumentException e) {
-      return Optional.of(closed ? ports.missing(id) : new CannotDeserialize(e.getMessage()));
-    }
-    return hand(message, deliveryOf.apply(message));
-  }
-
   @Override
   public Optional<UndeliverableReason> hand(Object message, Delivery delivery) {
     if (closed) {
@@ -83,6 +77,7 @@ final class LocalPort<M> implements LocalReceiver {
   void close(Optional<String> error) {
     failure = error;
     closed = true;
+    awaited.forEach(LocalDelivery::abandon);
   }
 
   @Override

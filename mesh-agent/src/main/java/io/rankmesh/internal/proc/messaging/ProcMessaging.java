@@ -31,8 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Messaging by name within a proc: the ports of its actors and clients, their listeners for
@@ -46,8 +44,6 @@ public final class ProcMessaging implements LinkedProc {
    */
   private static final int MAX_EVENTS = 1000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(ProcMessaging.class);
-
   private final ProcSetup setup;
   private final PayloadCodec codec;
   private final Links links;
@@ -56,7 +52,6 @@ public final class ProcMessaging implements LinkedProc {
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
   private final AtomicInteger events = new AtomicInteger();
-  private final AtomicInteger dropped = new AtomicInteger();
   private final Router router;
 
   public ProcMessaging(
@@ -179,11 +174,11 @@ public final class ProcMessaging implements LinkedProc {
     if (listener != null) {
       listener.tell(message);
     } else if (events.incrementAndGet() <= MAX_EVENTS) {
+      links.undelivered().add(message);
       commands.tell(new Command.MessageReturned(message));
     } else {
       events.decrementAndGet();
-      dropped.incrementAndGet();
-      links.countLost();
+      links.lost(message);
     }
   }
 
@@ -192,13 +187,7 @@ public final class ProcMessaging implements LinkedProc {
    * messages.
    */
   public ActorSupervisionEvent event(ReturnedMessage message) {
-    int lost = events.decrementAndGet() == 0 ? dropped.getAndSet(0) : 0;
-    if (lost > 0) {
-      LOG.warn(
-          "{}: dropped {} more returned messages, because their senders have no listener",
-          setup.proc(),
-          lost);
-    }
+    events.decrementAndGet();
     Cause cause =
         new Cause.MessageReturned(message.destination().toString(), message.reason().toString());
     return new ActorSupervisionEvent(message.sender(), cause, setup.now());

@@ -1,12 +1,14 @@
 package io.rankmesh.internal.proc.messaging;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
+import io.rankmesh.actor.UndeliverableReason.HopsExhausted;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
-import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.Link;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
@@ -17,6 +19,7 @@ import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.Outbox;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.CurrentHeaders;
+import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
@@ -33,11 +36,11 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import scala.concurrent.ExecutionContext;
 
 /**
@@ -56,17 +59,18 @@ public final class Router {
   private final ProcMessaging ports;
   private final Links links;
   private final PayloadCodec codec;
+  private final Function<Payload, Object> reader;
   private final ActorRef<ProcMessage> agent;
   private final Runnable scheduleTick;
   private final Map<ProcId, Route> routes = new ConcurrentHashMap<>();
   private volatile LocalPort<?> controlPlane;
-  private final Outbox outbox; // this and the following fields are guarded by "this"
+  private final Outbox<SentMessage> outbox; // this and the following fields are guarded by "this"
   private ActorRef<SystemMessage> system;
   private boolean isTickScheduled;
   private boolean closed;
 
   /** The route to a proc: the link to its node, and the incarnation of the proc. */
-  private final class Route {
+  private static final class Route {
     private final Link link;
     private final long incarnation;
     private final AtomicBoolean isReported = new AtomicBoolean();
@@ -77,17 +81,9 @@ public final class Router {
       this.incarnation = incarnation;
     }
 
-    void post(ActorId sender, PortId destination, Payload payload, int hopsLeft) {
-      Target target = target(destination);
-      link.post(
-          new Outgoing(
-              target,
-              payload,
-              (message, why) ->
-                  returnToSender(
-                      new MessageEnvelope(
-                          sender, destination, payload, message.headers(), hopsLeft),
-                      why)));
+    /** Posts a serialized message with the current headers. */
+    void post(SentMessage message) {
+      link.post(new Outgoing(target(message.envelope().destination()), message.payload(), message));
     }
 
     /** Reuses the last target if the destination is the same. */
@@ -106,6 +102,7 @@ public final class Router {
     this.ports = ports;
     this.links = Links.get(akka);
     this.codec = new PayloadCodec(akka);
+    this.reader = payload -> codec.decode(payload, Object.class);
     this.agent = agent;
     Duration interval = setup.settings().retryInterval();
     Executor executor = akka.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER);
@@ -113,7 +110,7 @@ public final class Router {
         () ->
             akka.scheduler()
                 .scheduleOnce(interval, this::tick, ExecutionContext.fromExecutor(executor));
-    this.outbox = new Outbox(setup.settings().outgoingQueue());
+    this.outbox = new Outbox<>(setup.settings().outgoingQueue(), links.settings().queueBytes());
     this.system = setup.controlPlane();
     this.controlPlane = controlPlane(system);
   }
@@ -121,29 +118,21 @@ public final class Router {
   /**
    * Sends a message from an actor or client.
    *
-   * @throws IllegalArgumentException if the message must be serialized and no serializer is bound
+   * @throws IllegalArgumentException if the message must be serialized, and that fails
    */
   void send(ActorId sender, PortId destination, Object message) {
-    ProcId to = destination.owner().owner();
-    LinkedProc here = links.local(to);
-    if (here != null) {
-      deliver(
-          here,
-          destination,
-          port ->
-              port.hand(
-                  message,
-                  new LocalDelivery(sender, destination, message, MessageEnvelope.HOP_LIMIT)),
-          () -> MessageEnvelope.of(sender, destination, codec.encode(message)));
-      return;
-    }
-    Payload payload = codec.encode(message);
-    Route route = routes.get(to);
-    if (route != null) {
-      route.post(sender, destination, payload, MessageEnvelope.HOP_LIMIT);
-    } else {
-      hold(MessageEnvelope.of(sender, destination, payload));
-    }
+    LinkedProc here = links.local(destination.owner().owner());
+    MessageEnvelope envelope = MessageEnvelope.of(sender, destination, body(message, here));
+    route(new SentMessage(links, envelope, Optional.empty()), here);
+  }
+
+  /** Sends a message like {@link #send}, and returns its outcome. */
+  CompletableFuture<Done> deliver(ActorId sender, PortId destination, Object message) {
+    LinkedProc here = links.local(destination.owner().owner());
+    MessageEnvelope envelope = MessageEnvelope.of(sender, destination, body(message, here));
+    CompletableFuture<Done> outcome = links.outcomes().add();
+    route(new SentMessage(links, envelope, Optional.of(outcome)), here);
+    return outcome;
   }
 
   /**
@@ -158,32 +147,54 @@ public final class Router {
           sender + " can't resend a message of " + envelope.sender());
     }
     if (envelope.hopsLeft() == 0) {
-      returnToSender(envelope, new UndeliverableReason.HopsExhausted());
+      links.returnToSender(new ReturnedMessage(envelope, new HopsExhausted()));
       return;
     }
-    MessageEnvelope next = envelope.nextHop();
-    LinkedProc here = links.local(procOf(next));
-    if (here == null) {
-      hold(next);
+    LinkedProc here = links.local(envelope.destination().owner().owner());
+    MessageBody before = envelope.body();
+    MessageBody body;
+    try {
+      body = here == null && before.payload().isPresent() ? before : body(before.message(), here);
+    } catch (IllegalArgumentException e) {
+      links.returnToSender(new ReturnedMessage(envelope, new CannotDeserialize(e.getMessage())));
       return;
     }
-    PortId to = next.destination();
-    Function<Object, Delivery> deliveryOf =
-        message -> new LocalDelivery(sender, to, message, next.hopsLeft());
-    CurrentHeaders.run(
-        next.headers(),
-        () -> deliver(here, to, port -> port.take(next.payload(), deliveryOf), () -> next));
+    SentMessage next = new SentMessage(links, envelope.nextHop(body), Optional.empty());
+    CurrentHeaders.run(envelope.headers(), () -> route(next, here));
   }
 
-  private void deliver(
-      LinkedProc here,
-      PortId destination,
-      Function<LocalPort<?>, Optional<UndeliverableReason>> take,
-      Supplier<MessageEnvelope> envelope) {
+  /**
+   * Serializes a message, unless its destination is on this node.
+   *
+   * @param here the proc of the destination; null if it is not on this node
+   */
+  private MessageBody body(Object message, LinkedProc here) {
+    return here == null
+        ? MessageBody.serialized(message.getClass(), codec.encode(message), reader)
+        : MessageBody.of(message);
+  }
+
+  private void route(SentMessage message, LinkedProc here) {
+    if (here != null) {
+      enqueue(message, here);
+      return;
+    }
+    Route route = routes.get(message.proc());
+    if (route != null) {
+      route.post(message);
+    } else {
+      hold(message);
+    }
+  }
+
+  private void enqueue(SentMessage message, LinkedProc here) {
+    PortId destination = message.envelope().destination();
     LocalPort<?> port = local(here, destination);
-    Optional<UndeliverableReason> why =
-        port == null ? Optional.of(here.missing(destination)) : take.apply(port);
-    why.ifPresent(reason -> returnToSender(envelope.get(), reason));
+    if (port == null) {
+      message.returnToSender(here.missing(destination));
+    } else {
+      new LocalDelivery(message, message.envelope().body().message(), port).enqueue();
+    }
   }
 
   /**
@@ -201,17 +212,17 @@ public final class Router {
     return new LocalPort<>(CONTROL_PLANE, SystemMessage.class, receiver, false, ports);
   }
 
-  private synchronized void hold(MessageEnvelope envelope) {
-    Route route = routes.get(procOf(envelope));
+  private synchronized void hold(SentMessage message) {
+    Route route = routes.get(message.proc());
     if (route != null) { // the route has just opened, and all buffered messages were sent
-      post(route, new Outbox.Waiting(envelope, System.nanoTime()));
+      route.post(message);
     } else if (closed) {
-      returnToSender(envelope, new NoSuchName(proc));
+      message.returnToSender(new NoSuchName(proc));
     } else {
       tickLater();
       outbox
-          .hold(envelope, System.nanoTime())
-          .ifPresentOrElse(full -> returnToSender(envelope, full), this::ask);
+          .hold(message.proc(), message, message.payload().size(), System.nanoTime())
+          .ifPresentOrElse(message::returnToSender, this::ask);
     }
   }
 
@@ -248,20 +259,22 @@ public final class Router {
     String node = address.get().reference().node();
     if (node.equals(links.self())) { // a running proc on this node would be local
       outbox.forget(to);
-      outbox.take(to).forEach(waiting -> returnToSender(waiting.envelope(), new NoSuchName(to)));
+      outbox.take(to).forEach(waiting -> waiting.returnToSender(new NoSuchName(to)));
       return;
     }
     long incarnation =
         address.get().incarnation().map(Incarnation::start).orElse(Target.ANY_INCARNATION);
     Route route = new Route(links.to(node), incarnation);
-    outbox.take(to).forEach(waiting -> post(route, waiting));
+    for (SentMessage waiting : outbox.take(to)) {
+      CurrentHeaders.run(waiting.envelope().headers(), () -> route.post(waiting));
+    }
     routes.put(to, route);
   }
 
   /** Returns the messages that are buffered for a proc that does not exist. */
   synchronized void noSuchProc(ProcId to, MeshName missing) {
     forget(to);
-    outbox.take(to).forEach(waiting -> returnToSender(waiting.envelope(), new NoSuchName(missing)));
+    outbox.take(to).forEach(waiting -> waiting.returnToSender(new NoSuchName(missing)));
   }
 
   /** Removes the routes to all procs under the given name. */
@@ -275,7 +288,7 @@ public final class Router {
     Duration timeout = Duration.ofNanos(links.settings().delivery());
     outbox
         .takeSince(System.nanoTime() - timeout.toNanos())
-        .forEach(waiting -> returnToSender(waiting.envelope(), new TimedOut(timeout)));
+        .forEach(waiting -> waiting.returnToSender(new TimedOut(timeout)));
     outbox.askAgain();
     ask();
     if (!outbox.isEmpty()) {
@@ -295,7 +308,7 @@ public final class Router {
     closed = true;
     outbox
         .takeSince(System.nanoTime())
-        .forEach(waiting -> returnToSender(waiting.envelope(), new NoSuchName(proc)));
+        .forEach(waiting -> waiting.returnToSender(new NoSuchName(proc)));
   }
 
   /**
@@ -331,25 +344,5 @@ public final class Router {
 
   private void ask() {
     outbox.toAsk().forEach(to -> system.tell(new Resolve(proc, to, agent)));
-  }
-
-  private void post(Route route, Outbox.Waiting waiting) {
-    MessageEnvelope envelope = waiting.envelope();
-    CurrentHeaders.run(
-        envelope.headers(),
-        () ->
-            route.post(
-                envelope.sender(),
-                envelope.destination(),
-                envelope.payload(),
-                envelope.hopsLeft()));
-  }
-
-  private void returnToSender(MessageEnvelope envelope, UndeliverableReason why) {
-    links.returnToSender(new ReturnedMessage(envelope, why));
-  }
-
-  private static ProcId procOf(MessageEnvelope envelope) {
-    return envelope.destination().owner().owner();
   }
 }

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.internal.proc.core.Outbox.Address;
-import io.rankmesh.internal.proc.core.Outbox.Waiting;
-import io.rankmesh.protocol.routing.MessageEnvelope;
-import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
@@ -16,7 +13,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class OutboxTest {
-  private static final ProcId HERE = ProcId.parse("train[3]");
   private static final ProcId KNOWN = ProcId.parse("train[4]");
   private static final ProcId UNKNOWN = ProcId.parse("train[5]");
   private static final ProcId ELSEWHERE = ProcId.parse("serve[4]");
@@ -25,13 +21,13 @@ class OutboxTest {
   private static final Incarnation FIRST = new Incarnation(1, 1);
   private static final Incarnation SECOND = new Incarnation(2, 1);
 
-  private final Outbox outbox = new Outbox(3);
+  private final Outbox<Integer> outbox = new Outbox<>(3, 100);
 
   @Test
   @DisplayName("RT-4: an unconfigured proc uses no addresses and requests none")
   void anUnconfiguredProcUsesNoAddresses() {
     outbox.update(KNOWN, FIRST, ADDRESS);
-    outbox.hold(to(UNKNOWN, 1), 0);
+    outbox.hold(UNKNOWN, 1, 1, 0);
 
     assertThat(outbox.address(KNOWN)).isEmpty();
     assertThat(outbox.known()).isEmpty();
@@ -46,15 +42,14 @@ class OutboxTest {
   @Test
   @DisplayName("RT-4: envelopes wait in order for each destination")
   void envelopesWaitInOrder() {
-    outbox.hold(to(UNKNOWN, 1), 5);
-    outbox.hold(to(KNOWN, 2), 6);
-    outbox.hold(to(UNKNOWN, 3), 7);
+    outbox.hold(UNKNOWN, 1, 1, 5);
+    outbox.hold(KNOWN, 2, 1, 6);
+    outbox.hold(UNKNOWN, 3, 1, 7);
 
-    assertThat(outbox.take(UNKNOWN))
-        .containsExactly(new Waiting(to(UNKNOWN, 1), 5), new Waiting(to(UNKNOWN, 3), 7));
+    assertThat(outbox.take(UNKNOWN)).containsExactly(1, 3);
     assertThat(outbox.take(UNKNOWN)).isEmpty();
     assertThat(outbox.isEmpty()).isFalse();
-    assertThat(outbox.takeSince(99)).containsExactly(new Waiting(to(KNOWN, 2), 6));
+    assertThat(outbox.takeSince(99)).containsExactly(2);
     assertThat(outbox.isEmpty()).isTrue();
   }
 
@@ -62,38 +57,37 @@ class OutboxTest {
   @DisplayName("RT-4: an envelope over the limit is refused until others have left the queue")
   void anEnvelopeOverTheLimitIsRefused() {
     for (int i = 0; i < 3; i++) {
-      assertThat(outbox.hold(to(UNKNOWN, i), 0)).isEmpty();
+      assertThat(outbox.hold(UNKNOWN, i, 1, 0)).isEmpty();
     }
 
-    assertThat(outbox.hold(to(KNOWN, 3), 0))
+    assertThat(outbox.hold(KNOWN, 3, 1, 0))
         .contains(
             new Overflow(
                 "3 messages are waiting for addresses (mesh.proc.advanced.outgoing-queue)"));
 
     assertThat(outbox.take(UNKNOWN)).hasSize(3);
-    assertThat(outbox.hold(to(KNOWN, 4), 0)).isEmpty();
+    assertThat(outbox.hold(KNOWN, 4, 1, 0)).isEmpty();
   }
 
   @Test
   @DisplayName("RT-5: envelopes are removed after their maximum waiting time; newer ones stay")
   void expiredEnvelopesAreRemoved() {
-    outbox.hold(to(UNKNOWN, 1), 5);
-    outbox.hold(to(KNOWN, 2), 6);
-    outbox.hold(to(UNKNOWN, 3), 7);
+    outbox.hold(UNKNOWN, 1, 1, 5);
+    outbox.hold(KNOWN, 2, 1, 6);
+    outbox.hold(UNKNOWN, 3, 1, 7);
 
     assertThat(outbox.takeSince(4)).isEmpty();
-    assertThat(outbox.takeSince(6))
-        .containsExactly(new Waiting(to(UNKNOWN, 1), 5), new Waiting(to(KNOWN, 2), 6));
-    assertThat(outbox.takeSince(99)).containsExactly(new Waiting(to(UNKNOWN, 3), 7));
+    assertThat(outbox.takeSince(6)).containsExactly(1, 2);
+    assertThat(outbox.takeSince(99)).containsExactly(3);
   }
 
   @Test
   @DisplayName("RT-1: an address is requested once, and again after a pause without an answer")
   void anAddressIsRequestedAgain() {
     outbox.configure(Map.of(KNOWN, ADDRESS));
-    outbox.hold(to(UNKNOWN, 1), 0);
-    outbox.hold(to(UNKNOWN, 2), 0);
-    outbox.hold(to(KNOWN, 3), 0);
+    outbox.hold(UNKNOWN, 1, 1, 0);
+    outbox.hold(UNKNOWN, 2, 1, 0);
+    outbox.hold(KNOWN, 3, 1, 0);
 
     assertThat(outbox.toAsk()).containsExactly(UNKNOWN);
     assertThat(outbox.toAsk()).isEmpty();
@@ -146,12 +140,19 @@ class OutboxTest {
 
     assertThat(outbox.address(KNOWN)).isEmpty();
     assertThat(outbox.address(ELSEWHERE)).isPresent();
-    outbox.hold(to(KNOWN, 1), 0);
+    outbox.hold(KNOWN, 1, 1, 0);
     assertThat(outbox.toAsk()).containsExactly(KNOWN);
   }
 
-  private static MessageEnvelope to(ProcId proc, int number) {
-    Payload payload = new Payload(0, "", new byte[] {(byte) number});
-    return MessageEnvelope.of(HERE.actor("sender", 0), proc.actor("receiver", 0).port(1), payload);
+  @Test
+  @DisplayName("RT-4: an envelope of any size waits, unless those for its proc exceed the limit")
+  void theBytesForEachProcAreLimited() {
+    assertThat(outbox.hold(UNKNOWN, 1, 1000, 0)).isEmpty();
+
+    assertThat(outbox.hold(UNKNOWN, 2, 1, 1).orElseThrow().what())
+        .contains("1000 bytes", "queue-bytes");
+    assertThat(outbox.hold(KNOWN, 3, 1, 1)).isEmpty();
+    assertThat(outbox.takeSince(0)).containsExactly(1);
+    assertThat(outbox.hold(UNKNOWN, 4, 1, 2)).isEmpty();
   }
 }

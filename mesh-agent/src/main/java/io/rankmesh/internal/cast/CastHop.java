@@ -1,0 +1,102 @@
+package io.rankmesh.internal.cast;
+
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.UndeliverableReason.Unknown;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.protocol.cast.CastEnvelope;
+import io.rankmesh.protocol.routing.CurrentHeaders;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ValueOverlay;
+
+/** A cast on the link from this node to the next one. */
+final class CastHop implements Outgoing.Listener {
+  private final Casts casts;
+  private final CastEnvelope envelope;
+  private final Source source;
+  private final boolean mayHaveArrived;
+  private final Labels headers = CurrentHeaders.get();
+
+  /** The part of this node that sends or forwards a cast. Called on any thread. */
+  interface Source {
+    /** Records that the cast is about to be sent to a node. */
+    void hopStarted();
+
+    /** Records members that the cast cannot be delivered to. Called before their hop is done. */
+    void report(ValueOverlay<UndeliverableReason> reasons);
+
+    /** Records that all members of a hop have an outcome, or are reached by other hops. */
+    void hopDone();
+  }
+
+  /**
+   * Creates a hop.
+   *
+   * @param mayHaveArrived whether a lost node may already have forwarded the cast
+   */
+  private CastHop(Casts casts, CastEnvelope envelope, Source source, boolean mayHaveArrived) {
+    this.casts = casts;
+    this.envelope = envelope;
+    this.source = source;
+    this.mayHaveArrived = mayHaveArrived;
+    source.hopStarted();
+  }
+
+  /** Sends a cast to another node. */
+  static void send(Casts casts, String node, CastEnvelope envelope, Source source) {
+    new CastHop(casts, envelope, source, false).post(node);
+  }
+
+  private void post(String node) {
+    casts.post(node, Casts.target(envelope.world(), envelope.actor()), envelope, this);
+  }
+
+  @Override
+  public boolean isAwaited() {
+    return envelope.awaited();
+  }
+
+  @Override
+  public void onBegun() {
+    source.hopDone();
+  }
+
+  @Override
+  public void onReturned(Outgoing message, UndeliverableReason why) {
+    returned(why);
+  }
+
+  private void returned(UndeliverableReason why) {
+    UndeliverableReason reason = mayHaveArrived ? new Unknown() : why;
+    if (!envelope.members().isEmpty()) {
+      fail(CastFailures.ofAll(envelope, reason));
+    }
+    CurrentHeaders.run(
+        headers, () -> envelope.branches().forEach(branch -> bypass(branch, why, reason)));
+    source.hopDone();
+  }
+
+  private void fail(CastFailures failures) {
+    if (envelope.ask().isPresent()) {
+      casts.failAsk(envelope, failures);
+    } else {
+      source.report(failures.reasons());
+    }
+  }
+
+  /**
+   * Sends the cast directly to a node to which it would have been forwarded. A member that already
+   * has the cast does not handle it twice. After an overflow the cast is returned for that node
+   * too, because it would overtake the casts that fill the queue.
+   */
+  private void bypass(Branch branch, UndeliverableReason why, UndeliverableReason reported) {
+    CastEnvelope direct = envelope.to(branch, envelope.ask(), casts.self());
+    CastHop hop = new CastHop(casts, direct, source, !reported.isCertain());
+    if (why instanceof Overflow) {
+      hop.returned(why);
+    } else {
+      hop.post(branch.node());
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.rankmesh.internal.cast;
+
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.protocol.cast.CastEnvelope;
+import io.rankmesh.protocol.cast.CastReturned;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Notifies the sender of one cast of the members that cannot receive it. The sender takes every
+ * other member for delivered once the cast is acknowledged, so that must wait until all reports
+ * have arrived. A report that does not reach the sender's node follows the route of the cast
+ * backwards. Thread-safe.
+ */
+final class CastReports {
+  private final Casts casts;
+  private final CastEnvelope cast;
+  private final Runnable onAllArrived;
+  private final AtomicInteger pending = new AtomicInteger();
+  private final Queue<Report> returned = new ConcurrentLinkedQueue<>();
+
+  CastReports(Casts casts, CastEnvelope cast, Runnable onAllArrived) {
+    this.casts = casts;
+    this.cast = cast;
+    this.onAllArrived = onAllArrived;
+  }
+
+  void send(CastReturned failures) {
+    if (cast.origin().equals(casts.self())) {
+      casts.onReturned(failures);
+    } else {
+      pending.incrementAndGet();
+      new Report(failures).post(cast.origin());
+    }
+  }
+
+  /** Sends the reports that were returned to the node from which the cast came. */
+  void resendTo(String upstream) {
+    for (int left = returned.size(); left > 0; left--) {
+      returned.remove().post(upstream);
+    }
+  }
+
+  /** Logs the reports that were returned, because the cast will not be acknowledged any more. */
+  void abandon() {
+    for (Report report : returned) {
+      casts.links.lost(
+          "%s.%s: a cast was not delivered to ranks %s, and its sender on %s is unreachable"
+              .formatted(cast.world(), cast.actor(), report.failures.reasons(), cast.origin()));
+    }
+  }
+
+  boolean haveAllArrived() {
+    return pending.get() == 0;
+  }
+
+  private final class Report implements Outgoing.Listener {
+    private final CastReturned failures;
+
+    Report(CastReturned failures) {
+      this.failures = failures;
+    }
+
+    void post(String node) {
+      casts.post(node, Casts.RETURNS_TARGET, failures, this);
+    }
+
+    @Override
+    public boolean isAwaited() {
+      return cast.awaited();
+    }
+
+    @Override
+    public void onBegun() {
+      if (pending.decrementAndGet() == 0) {
+        onAllArrived.run();
+      }
+    }
+
+    @Override
+    public void onReturned(Outgoing message, UndeliverableReason why) {
+      returned.add(this);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.rankmesh.internal.link;
+
+import akka.Done;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * The futures of the messages whose senders wait for the outcome. They are completed on an
+ * executor, so that the senders' continuations never run on a link's thread or under a lock.
+ * Thread-safe.
+ */
+public final class PendingOutcomes {
+  private final Executor executor;
+  private final Set<CompletableFuture<Done>> pending = ConcurrentHashMap.newKeySet();
+  private volatile boolean isTerminated;
+
+  PendingOutcomes(Executor executor) {
+    this.executor = executor;
+  }
+
+  /** Returns the future for a new message. It fails when the ActorSystem terminates. */
+  public CompletableFuture<Done> add() {
+    CompletableFuture<Done> outcome = new CompletableFuture<>();
+    pending.add(outcome);
+    if (isTerminated) {
+      abandon(outcome);
+    }
+    return outcome;
+  }
+
+  /**
+   * Completes a future of {@link #add}.
+   *
+   * @param returned one entry for each recipient that the message was returned for
+   */
+  public void complete(CompletableFuture<Done> outcome, List<Undeliverable> returned) {
+    if (isTerminated) {
+      return;
+    }
+    executor.execute(
+        () -> {
+          pending.remove(outcome);
+          if (returned.isEmpty()) {
+            outcome.complete(Done.getInstance());
+          } else {
+            outcome.completeExceptionally(new UndeliverableException(returned));
+          }
+        });
+  }
+
+  /** Fails all futures, on a thread that outlives the ActorSystem. */
+  void terminate() {
+    isTerminated = true;
+    if (!pending.isEmpty()) {
+      CompletableFuture.runAsync(() -> pending.forEach(this::abandon));
+    }
+  }
+
+  private void abandon(CompletableFuture<Done> outcome) {
+    pending.remove(outcome);
+    outcome.completeExceptionally(
+        new IllegalStateException(
+            "the ActorSystem was terminated before the outcome of the message was known"));
+  }
+}
