@@ -3,6 +3,7 @@ package io.rankmesh;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -154,9 +155,15 @@ class ControlMessagesTest {
   @DisplayName("SA-17: a large report arrives although the control plane exits right after it")
   void theLastReportArrives() {
     try (Nodes nodes = new Nodes()) {
-      ActorSystem<Void> control = nodes.node(MeshRoles.SYSTEM, MeshRoles.HOST);
-      Nodes.join(control);
-      Mesh.get(control).whenTerminated().thenRunAsync(() -> Nodes.leave(control));
+      ActorSystem<Void> control = nodes.control();
+      ActorSystem<Void> host = nodes.node(MeshRoles.HOST);
+      Nodes.join(control, host);
+      for (ActorSystem<Void> node : List.of(control, host)) {
+        Mesh.get(node)
+            .whenTerminated()
+            .thenRun(
+                () -> CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
+      }
       get(Mesh.get(control).createWorld(WorldSpec.named("last").shape("slot=10000")));
       Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(Nodes.address(control))));
 

@@ -55,6 +55,12 @@ public final class LinkTransport implements ControlTransport, Extension {
       this(new CompletableFuture<>(), new CompletableFuture<>());
     }
 
+    /** A command often exits right after an event, which would lose a delayed ack. */
+    @Override
+    public boolean isAwaited() {
+      return true;
+    }
+
     @Override
     public void onBegun() {
       outcome.complete(Done.getInstance());
@@ -72,7 +78,7 @@ public final class LinkTransport implements ControlTransport, Extension {
     this.serializers = system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER));
     CoordinatedShutdown.get(system)
         .addTask(
-            CoordinatedShutdown.PhaseBeforeServiceUnbind(), "mesh-control-flush", this::whenPosted);
+            CoordinatedShutdown.PhaseClusterShutdown(), "mesh-control-flush", this::whenPosted);
   }
 
   public static LinkTransport get(ActorSystem<?> system) {
@@ -138,7 +144,10 @@ public final class LinkTransport implements ControlTransport, Extension {
     transfer.posted().complete(Done.getInstance());
   }
 
-  /** Completes when the messages so far are serialized, so that a node may exit after a reply. */
+  /**
+   * Completes when the messages so far are serialized, so that a node may exit after a reply. Runs
+   * after the control plane has stopped, and before the links are drained.
+   */
   private CompletionStage<Done> whenPosted() {
     return CompletableFuture.allOf(
             latest.values().stream().map(Transfer::posted).toArray(CompletableFuture<?>[]::new))
