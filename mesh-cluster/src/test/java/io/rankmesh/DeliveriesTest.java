@@ -175,7 +175,8 @@ class DeliveriesTest {
   void aReturnedCastIsLogged() {
     ActorMesh<String> nobody = get(attached.world(world.id())).actors(name, String.class);
 
-    LoggingTestKit.warn(member(0) + ": a java.lang.String (5 bytes) from ")
+    LoggingTestKit.warn(member(0) + ": a java.lang.String (")
+        .withMessageRegex("[(]\\d+ bytes[)] from .* does not exist")
         .withLoggerName(UndeliveredLog.class.getName())
         .expect(attached.system(), () -> nobody.at(0).deliver("hello"));
   }

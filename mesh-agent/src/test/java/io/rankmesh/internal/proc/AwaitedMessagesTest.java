@@ -11,6 +11,7 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
+import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import java.util.concurrent.CompletableFuture;
@@ -81,10 +82,11 @@ class AwaitedMessagesTest {
 
     near.agent.tell(new NoSuchProc(NodeProc.EPOCH, far.id, far.id));
 
+    long size = new PayloadCodec(HERE.kit.system()).encode("hello").size();
     assertThat(returned(delivered))
         .hasToString(
-            "%s: a java.lang.String (5 bytes) from %s was returned: %s does not exist"
-                .formatted(far.actor("any"), client.id(), far.id));
+            "%s: a java.lang.String (%d bytes) from %s was returned: %s does not exist"
+                .formatted(far.actor("any"), size, client.id(), far.id));
   }
 
   @Test

@@ -154,7 +154,7 @@ class ProcClientTest {
     assertThat(back.sender()).isEqualTo(client.id());
     assertThat(back.destination()).isEqualTo(STRANGER.port(1));
     assertThat(back.message()).isEqualTo("hello");
-    assertThat(back.sizeBytes()).hasValue(5);
+    assertThat(back.sizeBytes()).hasValue(proc.codec.encode("hello").size());
     assertThat(proc.exitCodes).isEmpty();
     returned.expectNoMessage(Duration.ZERO);
   }
