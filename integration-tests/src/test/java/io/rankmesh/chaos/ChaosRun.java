@@ -75,7 +75,8 @@ final class ChaosRun {
       operator.start();
       if (operator.awaitRest(plan.settle())) {
         timeline.say("the worlds are LIVE; the faults begin");
-        new Disturbance(lab, operator, log, timeline, plan.plant()).play(plan.schedule());
+        new Disturbance(lab, plan.directory(), operator, log, timeline, plan.plant())
+            .play(plan.schedule());
       } else {
         timeline.say("the mesh has not come up: no faults; " + operator.state());
       }

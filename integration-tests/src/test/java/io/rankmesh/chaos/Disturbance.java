@@ -7,7 +7,9 @@ import io.rankmesh.chaos.lab.Lab;
 import io.rankmesh.chaos.lab.Timeline;
 import io.rankmesh.chaos.schedule.Schedule;
 import io.rankmesh.chaos.schedule.Step;
+import io.rankmesh.chaos.workload.Phase;
 import io.rankmesh.chaos.workload.PlantedFault;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +17,11 @@ import java.util.List;
 
 /** Carries out the faults of a schedule. */
 final class Disturbance {
+  /** The time between the start of large messages and the fault that interrupts them. */
+  private static final Duration SURGE = Duration.ofMillis(700);
+
   private final Lab lab;
+  private final Path directory;
   private final Operator operator;
   private final FactLog log;
   private final Timeline timeline;
@@ -24,8 +30,15 @@ final class Disturbance {
   /** The start or the end of a fault. */
   private record Event(Duration at, Step step, boolean begins) {}
 
-  Disturbance(Lab lab, Operator operator, FactLog log, Timeline timeline, PlantedFault plant) {
+  Disturbance(
+      Lab lab,
+      Path directory,
+      Operator operator,
+      FactLog log,
+      Timeline timeline,
+      PlantedFault plant) {
     this.lab = lab;
+    this.directory = directory;
     this.operator = operator;
     this.log = log;
     this.timeline = timeline;
@@ -36,8 +49,12 @@ final class Disturbance {
   void play(Schedule schedule) throws InterruptedException {
     Duration start = timeline.elapsed();
     for (Event event : events(schedule)) {
-      Duration wait = start.plus(event.at()).minus(timeline.elapsed());
-      operator.pass(wait.isNegative() ? Duration.ZERO : wait);
+      Duration at = start.plus(event.at());
+      if (event.begins()) {
+        passUntil(at.minus(SURGE));
+        Phase.SURGE.begin(directory);
+      }
+      passUntil(at);
       if (!isPlanted) {
         isPlanted = lab.startTwice();
       }
@@ -45,10 +62,15 @@ final class Disturbance {
         log.add(new Fact.Reached(Milestone.NO_MAJORITY, "as scheduled"));
       }
       play(event);
+      Phase.RUN.begin(directory);
     }
-    Duration rest = start.plus(schedule.length()).minus(timeline.elapsed());
-    operator.pass(rest.isNegative() ? Duration.ZERO : rest);
+    passUntil(start.plus(schedule.length()));
     lab.faults().endAll();
+  }
+
+  private void passUntil(Duration time) throws InterruptedException {
+    Duration rest = time.minus(timeline.elapsed());
+    operator.pass(rest.isNegative() ? Duration.ZERO : rest);
   }
 
   private static List<Event> events(Schedule schedule) {

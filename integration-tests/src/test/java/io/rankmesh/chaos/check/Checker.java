@@ -5,6 +5,7 @@ import io.rankmesh.chaos.fact.Fact;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Checks the facts of a run. */
 public final class Checker {
@@ -26,6 +27,7 @@ public final class Checker {
             new ControlPlaneRule(bounds),
             new EpochRule(),
             new OutcomeRule(),
+            new LargeMessageRule(),
             account,
             new RecoveryRule(bounds))) {
       rule.judge(history, violations::add);
@@ -56,11 +58,20 @@ public final class Checker {
         sums[2],
         sums[3],
         sums[4],
+        count(history, MessageFacts::isLarge),
+        count(history, story -> story.isLarge() && !story.received().isEmpty()),
+        count(history, MessageFacts::hasReply),
+        count(history, MessageFacts::hasLargeReply),
+        history.all(Fact.Unanswered.class).size(),
         account.senderEnded(),
         account.takenAlong(),
         history.instances().size(),
         history.all(Fact.Obeyed.class).size(),
         history.all(Fact.Decided.class).size(),
         lives.longestOverlap());
+  }
+
+  private static int count(History history, Predicate<MessageFacts> which) {
+    return (int) history.stories().stream().filter(which).count();
   }
 }

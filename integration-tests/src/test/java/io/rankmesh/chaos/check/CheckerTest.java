@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.Fact.Milestone;
-import io.rankmesh.chaos.fact.MessageId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -41,9 +40,53 @@ class CheckerTest {
 
   @Test
   void detectsALostCast() {
-    facts.life(CLIENT, 0, 0, 100).at(30, new Fact.Sent(new MessageId(CLIENT + "/2", "ring[1]", 1)));
+    facts.life(CLIENT, 0, 0, 100).sent(CLIENT + "/2", B, 1, 30);
 
     assertThat(broken()).containsExactly(Guarantee.NONE_LOST);
+  }
+
+  @Test
+  void detectsADamagedMessage() {
+    facts.at(21, new Fact.Damaged(Facts.message(A, B, 10)));
+
+    assertThat(broken()).containsExactly(Guarantee.INTACT);
+  }
+
+  @Test
+  void detectsThatNoLargeMessageArrives() {
+    facts.at(30, new Fact.Sent(Facts.message(A, B, 11), Fact.Route.BY_NAME, Facts.LARGE));
+    facts.returned(A, B, 11, true, 31);
+    assertThat(broken()).containsExactly(Guarantee.LARGE_ARRIVE);
+
+    facts.at(32, new Fact.Sent(Facts.message(A, B, 12), Fact.Route.BY_NAME, Facts.LARGE));
+    facts.received(A, B, 12, 33);
+    assertThat(broken()).isEmpty();
+  }
+
+  @Test
+  void detectsThatNoLargeReplyArrives() {
+    facts.asked(A, B, 11, 30).received(A, B, 11, 31).replied(A, B, 11, 0, 32);
+
+    assertThat(broken()).containsExactly(Guarantee.LARGE_ARRIVE);
+  }
+
+  @Test
+  void requiresOneReplyOrFailureForARequest() {
+    facts.answered(A, B, 11, 29).asked(A, B, 12, 30).received(A, B, 12, 31);
+    assertThat(broken()).containsExactly(Guarantee.NONE_LOST);
+
+    facts.at(50, new Fact.Unanswered(Facts.message(A, B, 12), "timeout"));
+    assertThat(broken()).isEmpty();
+
+    facts.replied(A, B, 12, 0, 51);
+    assertThat(broken()).containsExactly(Guarantee.ONE_OUTCOME);
+  }
+
+  @Test
+  void detectsAReplyWithoutADelivery() {
+    facts.asked(A, B, 11, 30).replied(A, B, 11, Facts.LARGE, 31);
+
+    assertThat(broken()).containsExactly(Guarantee.REPLY_FOLLOWS_DELIVERY);
   }
 
   @Test
@@ -234,7 +277,7 @@ class CheckerTest {
   void detectsARankWithoutMessagesAfterTheFaults() {
     facts.life(CLIENT, 0, 0, 100).life("loop[0]~400.p", 1, 0, 100).reached(Milestone.SETTLED, 60);
     for (String rank : List.of(A, B)) {
-      facts.delivered(CLIENT, rank, 1, 61);
+      facts.delivered(CLIENT, rank, 1, 61).answered(CLIENT, rank, 2, 62);
     }
     facts.delivered(A, B, 11, 61);
 

@@ -1,6 +1,7 @@
 package io.rankmesh.chaos.check;
 
 import io.rankmesh.chaos.fact.Entry;
+import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.InstanceId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,7 +15,8 @@ import java.util.function.Consumer;
  * Each message of a running sender has an outcome in time (RT-5).
  *
  * <p>A receiver that is killed between the start of a message and the record of its fact loses that
- * fact. This concerns only one message, because a receiver handles one at a time.
+ * fact. This concerns only one message, because a receiver handles one at a time. A request has an
+ * outcome even then.
  */
 final class CompletenessRule implements Rule {
   private final Bounds bounds;
@@ -39,7 +41,8 @@ final class CompletenessRule implements Rule {
     Set<Instance> hadOne = new HashSet<>();
     for (MessageFacts story : history.stories()) {
       if (story.isOpen() && isDue(history, story)) {
-        Optional<Instance> killed = killedBy(story, lives, hadOne);
+        Optional<Instance> killed =
+            story.wasSentAs(Fact.Route.ASK) ? Optional.empty() : killedBy(story, lives, hadOne);
         killed.ifPresent(hadOne::add);
         if (killed.isPresent()) {
           takenAlong++;

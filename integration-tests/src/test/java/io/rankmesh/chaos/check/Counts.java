@@ -6,6 +6,8 @@ import java.time.Duration;
  * The number of checked items.
  *
  * @param unknownDelivered the number of unknown messages that had been delivered
+ * @param large the number of messages that exceed a frame
+ * @param unanswered the number of requests that failed
  * @param senderEnded the number of messages without an outcome whose sender ended before one was
  *     due
  * @param takenAlong the number of messages whose receiver was killed while it handled them
@@ -17,6 +19,11 @@ public record Counts(
     int notDelivered,
     int unknown,
     int unknownDelivered,
+    int large,
+    int largeDelivered,
+    int replies,
+    int largeReplies,
+    int unanswered,
     int senderEnded,
     int takenAlong,
     int lives,
@@ -38,7 +45,17 @@ public record Counts(
         + senderEnded
         + " of senders that ended, "
         + takenAlong
-        + " taken along by receivers that were killed\nlives: "
+        + " taken along by receivers that were killed\nlarge messages: "
+        + large
+        + " sent, "
+        + largeDelivered
+        + " delivered\nrequests: "
+        + replies
+        + " replies ("
+        + largeReplies
+        + " of them large), "
+        + unanswered
+        + " failed\nlives: "
         + lives
         + " of procs and clients, longest overlap "
         + longestOverlap.toMillis()

@@ -11,6 +11,7 @@ import java.util.List;
 final class Facts {
   static final String A = "ring[0]~100.a";
   static final String B = "ring[1]~101.b";
+  static final long LARGE = 1_000_000;
   private static final double BEAT = 0.2;
 
   private final List<Entry> entries = new ArrayList<>();
@@ -55,7 +56,23 @@ final class Facts {
   }
 
   Facts sent(String sender, String receiver, long number, double at) {
-    return at(at, new Fact.Sent(message(sender, receiver, number)));
+    Fact.Route route = sender.contains("[") ? Fact.Route.BY_NAME : Fact.Route.CAST;
+    return at(at, new Fact.Sent(message(sender, receiver, number), route, 0));
+  }
+
+  Facts asked(String sender, String receiver, long number, double at) {
+    return at(at, new Fact.Sent(message(sender, receiver, number), Fact.Route.ASK, 0));
+  }
+
+  Facts replied(String sender, String receiver, long number, long bytes, double at) {
+    return at(at, new Fact.Replied(message(sender, receiver, number), bytes));
+  }
+
+  /** Adds a request that is delivered and gets a large reply. */
+  Facts answered(String sender, String receiver, long number, double at) {
+    return asked(sender, receiver, number, at)
+        .received(sender, receiver, number, at + 0.01)
+        .replied(sender, receiver, number, LARGE, at + 0.02);
   }
 
   Facts received(String sender, String receiver, long number, double at) {

@@ -40,6 +40,10 @@ final class History {
       act(received.instance(), entry);
     } else if (fact instanceof Fact.Returned returned) {
       story(returned.message()).returned(entry);
+    } else if (fact instanceof Fact.Replied replied) {
+      story(replied.message()).answered(entry);
+    } else if (fact instanceof Fact.Unanswered unanswered) {
+      story(unanswered.message()).answered(entry);
     }
   }
 

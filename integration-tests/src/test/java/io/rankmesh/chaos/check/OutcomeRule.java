@@ -25,7 +25,10 @@ final class OutcomeRule implements Rule {
     if (story.received().size() > 1) {
       breach.accept(story.breaks(Guarantee.DELIVERED_ONCE));
     }
-    if (story.returned().size() > 1) {
+    if (story.hasReply() && !isDelivered) {
+      breach.accept(story.breaks(Guarantee.REPLY_FOLLOWS_DELIVERY));
+    }
+    if (story.reports() > 1) {
       breach.accept(story.breaks(Guarantee.ONE_OUTCOME));
     }
     if (isDelivered && story.isCertainlyNotDelivered()) {

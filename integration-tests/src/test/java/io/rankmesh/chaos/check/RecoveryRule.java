@@ -3,7 +3,6 @@ package io.rankmesh.chaos.check;
 import io.rankmesh.chaos.fact.Entry;
 import io.rankmesh.chaos.fact.Fact;
 import io.rankmesh.chaos.fact.Fact.Milestone;
-import io.rankmesh.chaos.fact.InstanceId;
 import io.rankmesh.chaos.workload.Worlds;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
@@ -91,38 +90,37 @@ final class RecoveryRule implements Rule {
         && life.uid() == instance.life().uid();
   }
 
-  /** Checks that each rank with an actor receives messages by name and casts. */
+  /** Checks that each rank with an actor receives messages by name and casts, and answers asks. */
   private static void judgeFlow(History history, Entry settled, Consumer<Violation> breach) {
     for (List<Instance> lives : history.lives().values()) {
       Instance last = lives.get(lives.size() - 1);
       String proc = last.life().proc();
       if (!proc.isEmpty() && Worlds.hasActors(ProcId.parse(proc).world())) {
-        judgeFlow(history, settled, last, true, breach);
-        judgeFlow(history, settled, last, false, breach);
+        for (Fact.Route route : Fact.Route.values()) {
+          judgeFlow(history, settled, last, route, breach);
+        }
       }
     }
   }
 
   private static void judgeFlow(
-      History history, Entry settled, Instance to, boolean casts, Consumer<Violation> breach) {
+      History history, Entry settled, Instance to, Fact.Route route, Consumer<Violation> breach) {
     boolean flows =
-        history.all(Fact.Received.class).stream()
+        history.stories().stream()
+            .filter(story -> story.wasSentAs(route))
+            .filter(story -> route != Fact.Route.ASK || story.hasReply())
+            .flatMap(story -> story.received().stream())
             .filter(entry -> entry.nanos() > settled.nanos())
             .map(entry -> (Fact.Received) entry.fact())
-            .filter(received -> received.instance().equals(to.life().instance()))
-            .anyMatch(received -> isCast(received) == casts);
+            .anyMatch(received -> received.instance().equals(to.life().instance()));
     if (!flows) {
       breach.accept(
           new Violation(
               Guarantee.FLOWS_AGAIN,
               to.life().proc(),
-              casts ? "casts" : "messages by name",
+              "messages of the route " + route,
               List.of(settled, to.start(), to.lastAct())));
     }
-  }
-
-  private static boolean isCast(Fact.Received received) {
-    return !InstanceId.nameOf(received.message().sender()).contains("[");
   }
 
   private static Violation violation(Guarantee promise, String where, Entry entry) {

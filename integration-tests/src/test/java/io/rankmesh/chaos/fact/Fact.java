@@ -11,14 +11,23 @@ public sealed interface Fact {
   /** The instance is running. */
   record Beat(String instance) implements Fact {}
 
-  /** The instance is about to send this message. */
-  record Sent(MessageId message) implements Fact {}
+  /** The instance is about to send this message, with content of this size. */
+  record Sent(MessageId message, Route route, long bytes) implements Fact {}
 
   /** The instance begins to handle this message. */
   record Received(String instance, MessageId message) implements Fact {}
 
   /** The message was returned to its sender, as certainly not delivered or as unknown. */
   record Returned(MessageId message, boolean certain, String reason) implements Fact {}
+
+  /** The sender of this request has received the reply, with content of this size. */
+  record Replied(MessageId message, long bytes) implements Fact {}
+
+  /** This request has failed. It may have been delivered, or may still be. */
+  record Unanswered(MessageId message, String reason) implements Fact {}
+
+  /** This message, or the reply to it, has arrived with other content than was sent. */
+  record Damaged(MessageId message) implements Fact {}
 
   /** The instance has ended normally. */
   record Ended(String instance, String reason) implements Fact {}
@@ -46,6 +55,13 @@ public sealed interface Fact {
 
   /** A process of the run that is still running at the end. */
   record Left(long pid, String command) implements Fact {}
+
+  /** The ways to send a message. */
+  enum Route {
+    BY_NAME,
+    CAST,
+    ASK
+  }
 
   /** The milestones of a run, in order. */
   enum Milestone {

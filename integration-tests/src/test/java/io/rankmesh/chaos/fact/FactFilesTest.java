@@ -21,7 +21,7 @@ class FactFilesTest {
         List.of(
             new Fact.ProcessStarted("ring[1]", 5),
             new Fact.Started("ring[1]~7.z", "ring[1]", 5, -9),
-            new Fact.Sent(MESSAGE),
+            new Fact.Sent(MESSAGE, Fact.Route.CAST, 300_000),
             new Fact.Returned(MESSAGE, true, ""),
             new Fact.Reached(Fact.Milestone.FAULT, "all is well"));
     FactLog log = FactLog.open(run);

@@ -73,7 +73,10 @@ final class FactFormat {
     if (type == boolean.class) {
       return Boolean.valueOf(word);
     }
-    return type.isEnum() ? Fact.Milestone.valueOf(word) : word;
+    if (type == Fact.Route.class) {
+      return Fact.Route.valueOf(word);
+    }
+    return type == Fact.Milestone.class ? Fact.Milestone.valueOf(word) : word;
   }
 
   private static Object readRecord(Class<?> type, Deque<String> words) {

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A lab of {@code integration-tests/netlab}: machines in network namespaces, and faults of the
@@ -62,6 +63,12 @@ public final class Netlab implements AutoCloseable {
     List<String> words = new ArrayList<>(program);
     words.addAll(List.of("exec", machine));
     return words;
+  }
+
+  /** Runs a command on this machine, and returns its output. */
+  public String exec(String machine, String... command) {
+    return run(
+        "exec", Stream.concat(Stream.of(machine), Stream.of(command)).toArray(String[]::new));
   }
 
   /**

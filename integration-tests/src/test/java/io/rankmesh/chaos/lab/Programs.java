@@ -21,7 +21,7 @@ final class Programs {
   private static final String MAIN = "io.rankmesh.cli.Main";
   private static final List<String> OPTIONS =
       List.of(
-          "-Xmx96m",
+          "-Xmx384m",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-Xss512k",

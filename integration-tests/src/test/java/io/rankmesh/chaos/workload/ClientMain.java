@@ -86,8 +86,9 @@ public final class ClientMain {
   private void beat() {
     try {
       log.add(new Fact.Beat(self));
-      if (Phase.now() == Phase.RUN) {
-        casting.castAll();
+      Phase phase = Phase.now();
+      if (phase.isSending()) {
+        casting.castAll(phase);
       }
     } catch (RuntimeException e) { // otherwise the executor would stop silently
       e.printStackTrace();

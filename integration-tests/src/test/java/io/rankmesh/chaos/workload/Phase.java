@@ -11,6 +11,8 @@ import java.nio.file.StandardCopyOption;
 public enum Phase {
   /** All instances send messages. */
   RUN,
+  /** A fault is about to start, and instances send large messages for it to interrupt. */
+  SURGE,
   /** No instance sends messages; everything else continues. */
   QUIET,
   /** The client records the data of the control plane. */
@@ -27,6 +29,10 @@ public enum Phase {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  boolean isSending() {
+    return this == RUN || this == SURGE;
   }
 
   /** Starts this phase of the run. */

@@ -1,5 +1,6 @@
 package io.rankmesh.chaos.workload;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -39,6 +40,8 @@ final class Recorder {
   private final String self;
   private final Map<ProcId, Long> sent = new HashMap<>();
   private final Random random = new Random();
+  private final Sizes nextSizes = new Sizes();
+  private final Sizes randomSizes = new Sizes();
   private long beats;
   private long received;
 
@@ -48,7 +51,13 @@ final class Recorder {
   sealed interface Message {}
 
   /** A counted message. */
-  record Note(String sender, long number) implements Message, MeshSerializable {}
+  record Note(String sender, long number, Blob blob) implements Message, MeshSerializable {}
+
+  /** A counted request. The reply of {@code rank} has {@code replyBytes}; the others are empty. */
+  record Question(Note note, int rank, int replyBytes, ActorRef<Answer> replyTo)
+      implements Message, MeshSerializable {}
+
+  record Answer(MessageId request, Blob blob) implements MeshSerializable {}
 
   private record Beat() implements Message {}
 
@@ -93,6 +102,7 @@ final class Recorder {
   private Behavior<Message> running() {
     return Behaviors.receive(Message.class)
         .onMessage(Note.class, this::onNote)
+        .onMessage(Question.class, this::onQuestion)
         .onMessage(Beat.class, beat -> onBeat())
         .onMessage(CameBack.class, this::onCameBack)
         .onSignal(PostStop.class, stop -> onStop())
@@ -100,28 +110,50 @@ final class Recorder {
   }
 
   private Behavior<Message> onNote(Note note) {
+    recordReceived(note);
+    return Behaviors.same();
+  }
+
+  private Behavior<Message> onQuestion(Question question) {
+    MessageId id = recordReceived(question.note());
+    Blob blob = Blob.random(question.rank() == where.rank() ? question.replyBytes() : 0);
+    question.replyTo().tell(new Answer(id, blob));
+    return Behaviors.same();
+  }
+
+  private MessageId recordReceived(Note note) {
     MessageId id = new MessageId(note.sender(), where.proc().toString(), note.number());
     received++;
     for (int i = 0; i < plant.facts(where.rank(), received); i++) {
       log.add(new Fact.Received(self, id));
     }
-    return Behaviors.same();
+    if (!note.blob().matchesChecksum()) {
+      log.add(new Fact.Damaged(id));
+    }
+    return id;
   }
 
   private Behavior<Message> onBeat() {
     log.add(new Fact.Beat(self));
-    if (++beats % BEATS_A_MESSAGE == 0 && Phase.now() == Phase.RUN) {
-      send(where.proc().world().proc((where.rank() + 1) % where.worldSize()));
+    Phase phase = Phase.now();
+    if (++beats % BEATS_A_MESSAGE == 0 && phase.isSending()) {
+      // The next rank of a local proc is in the same JVM, where a surge would only use memory.
+      boolean surges = where.proc().world().equals(Worlds.RING);
+      ProcId next = where.proc().world().proc((where.rank() + 1) % where.worldSize());
+      send(next, nextSizes.next(surges ? phase : Phase.RUN));
       List<ProcId> all = Worlds.procs();
-      send(all.get(random.nextInt(all.size())));
+      send(all.get(random.nextInt(all.size())), randomSizes.next(Phase.RUN));
     }
     return Behaviors.same();
   }
 
-  private void send(ProcId destination) {
+  private void send(ProcId destination, int bytes) {
     long number = sent.merge(destination, 1L, Long::sum);
-    log.add(new Fact.Sent(new MessageId(self, destination.toString(), number)));
-    where.ports().send(Worlds.recorder(destination), new Note(self, number));
+    Note note = new Note(self, number, Blob.random(bytes));
+    log.add(
+        new Fact.Sent(
+            new MessageId(self, destination.toString(), number), Fact.Route.BY_NAME, bytes));
+    where.ports().send(Worlds.recorder(destination), note);
   }
 
   private Behavior<Message> onCameBack(CameBack back) {

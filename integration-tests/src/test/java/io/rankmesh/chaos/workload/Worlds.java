@@ -44,7 +44,7 @@ public final class Worlds {
         RING,
         WorldSpec.named(RING.name())
             .shape("host=2,slot=2")
-            .jvm("-Xmx96m", "-XX:TieredStopAtLevel=1")
+            .jvm("-Xmx384m", "-XX:TieredStopAtLevel=1")
             .respawn(RESTARTS, WINDOW),
         GRID,
         WorldSpec.named(GRID.name())
