@@ -46,12 +46,13 @@ record Account(
   }
 
   /**
-   * Returns whether a message was lost, has several outcomes, or was delivered although it was
-   * returned as not delivered.
+   * Returns whether a message was lost, damaged or reordered, has several outcomes, or was
+   * delivered although it was returned as not delivered.
    */
   private static boolean isWrong(Entry in, Entry back) {
     return in.times() + back.times() == 0
         || in.times() > 1
+        || in.times() > 0 && in.last() != Outcome.BEGUN
         || back.times() > 1
         || in.times() > 0 && back.times() > 0 && back.last() != Outcome.UNKNOWN
         || in.times() > 0 && back.times() > 0 && in.at() > back.at();

@@ -7,6 +7,10 @@ import io.rankmesh.actor.UndeliverableReason.Overflow;
 enum Outcome {
   /** The receiver has begun to handle the message. */
   BEGUN,
+  /** The message has arrived with other content than was sent. */
+  DAMAGED,
+  /** The message has arrived after a later one. */
+  REORDERED,
   /** The message was returned because too many messages were waiting. */
   OVERFLOW,
   /** The message was returned as certainly not delivered. */

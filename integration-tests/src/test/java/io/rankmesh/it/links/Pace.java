@@ -1,5 +1,6 @@
 package io.rankmesh.it.links;
 
+import io.rankmesh.chaos.workload.Blob;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -14,20 +15,20 @@ import java.util.function.Consumer;
 record Pace(int perSecond, int fillerBytes) {
   /** Returns message 0, which shows that the receiver is reachable. */
   Number first() {
-    return new Number(0, new byte[fillerBytes]);
+    return new Number(0, Blob.random(fillerBytes));
   }
 
   /**
-   * Sends the other messages until {@code enough} is true.
+   * Sends messages, starting with this number, until {@code enough} is true.
    *
-   * @return the number of all messages, including the first
+   * @return the next number
    */
-  int rest(Consumer<Number> send, BooleanSupplier enough) {
-    byte[] filler = new byte[fillerBytes];
+  int from(int first, Consumer<Number> send, BooleanSupplier enough) {
+    Blob filler = Blob.random(fillerBytes);
     long start = System.nanoTime();
-    int number = 1;
+    int number = first;
     while (!enough.getAsBoolean() && number < OutcomeFile.CAPACITY) {
-      long due = start + number * TimeUnit.SECONDS.toNanos(1) / perSecond;
+      long due = start + (number - first) * TimeUnit.SECONDS.toNanos(1) / perSecond;
       if (System.nanoTime() - due < 0) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
       } else {

@@ -8,12 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * A sender that never pauses and a receiver, in separate processes, and the outcomes of their
- * messages. A test causes a fault when messages arrive, ends it when messages are returned, and
- * reads the outcomes when messages arrive again. The test does not depend on the speed of the
- * machine.
+ * A sender that does not wait for outcomes and a receiver, in separate processes, and the outcomes
+ * of their messages. A test causes a fault when messages arrive, ends it when messages are
+ * returned, and reads the outcomes when messages arrive again. The test does not depend on the
+ * speed of the machine.
  */
 final class Trial implements AutoCloseable {
   /** The number of arrived messages after which the connection counts as working. */
@@ -30,6 +31,7 @@ final class Trial implements AutoCloseable {
   private final List<Program> programs = new ArrayList<>();
   private final Program sender;
   private Program receiver;
+  private int pauses;
 
   /**
    * The location of a process.
@@ -94,8 +96,39 @@ final class Trial implements AutoCloseable {
 
   /** Waits until enough further messages have arrived. */
   void awaitFlow() {
-    long enough = begun.count(Outcome.BEGUN) + FLOW;
+    awaitArrivals(FLOW);
+  }
+
+  /** Waits until this many further messages have arrived. */
+  void awaitArrivals(int count) {
+    long enough = begun.count(Outcome.BEGUN) + count;
     Waiting.until("a flow of messages", () -> begun.count(Outcome.BEGUN) >= enough);
+  }
+
+  /**
+   * Sends one large message, which the small ones follow.
+   *
+   * @param before runs when all earlier messages have an outcome, and nothing else is sent
+   * @return the number of the message
+   */
+  int sendLarge(int bytes, Runnable before) {
+    String pause = "pause " + ++pauses;
+    sender.type(pause + "\n");
+    String number = sender.stdout().awaitLine(pause + ": ").replaceAll(".*: ", "");
+    before.run();
+    sender.type(bytes + "\n");
+    return Integer.parseInt(number);
+  }
+
+  /** Waits until this message has arrived or was returned, and returns the outcome. */
+  Outcome awaitOutcome(int number) {
+    return Waiting.present(
+        "the outcome of message " + number,
+        () ->
+            Stream.of(begun.read(number), returned.read(number))
+                .filter(entry -> entry.times() > 0)
+                .map(OutcomeFile.Entry::last)
+                .findFirst());
   }
 
   /** Waits until messages are returned because the receiver does not answer. */

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.LinkStats;
+import io.rankmesh.chaos.workload.Blob;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcMode;
@@ -29,21 +30,22 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.WorldId;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * One side of a trial: a node without a cluster, with one proc. Arguments: {@code receiver} or
  * {@code sender}, its address, and the directory of the books. A sender also needs the receiver's
  * address, the messages per second, and the filler bytes. The sender sends until its standard input
- * ends.
+ * ends. At a line of input, it pauses until all messages have an outcome. The next line is the size
+ * of the message with which it continues.
  */
 final class TrialNode {
   static final WorldId WORLD = new WorldId("trial");
@@ -102,34 +104,50 @@ final class TrialNode {
   }
 
   private static void receive(TrialNode node, OutcomeFile begun) {
-    Behavior<Number> taker =
-        Behaviors.receiveMessage(
-            number -> {
-              begun.write(number.value(), Outcome.BEGUN);
-              return Behaviors.same();
-            });
-    node.proc.spawn(TAKER, Number.class, taker).toCompletableFuture().join();
+    node.proc.spawn(TAKER, Number.class, taker(begun, -1)).toCompletableFuture().join();
     System.out.println("receiver is up at " + node.system.address());
+  }
+
+  private static Behavior<Number> taker(OutcomeFile begun, int previous) {
+    return Behaviors.receiveMessage(
+        number -> {
+          begun.write(number.value(), outcomeOf(number, previous));
+          return taker(begun, number.value());
+        });
+  }
+
+  private static Outcome outcomeOf(Number number, int previous) {
+    if (number.value() < previous) {
+      return Outcome.REORDERED;
+    }
+    return number.filler().matchesChecksum() ? Outcome.BEGUN : Outcome.DAMAGED;
   }
 
   private static void send(TrialNode node, String receiver, OutcomeFile returned, Pace pace) {
     node.reach(receiver);
     var client = node.proc.newClient(node.returnsTo(returned)).toCompletableFuture().join();
-    client.send(RECEIVER.actor(TAKER, 0), pace.first());
+    Consumer<Number> send = number -> client.send(RECEIVER.actor(TAKER, 0), number);
+    send.accept(pace.first());
     Waiting.until("the first outcome", () -> node.isSettled(1, returned));
     System.out.println("sender is up at " + node.system.address());
-    CompletableFuture<Void> enough = CompletableFuture.runAsync(TrialNode::readInput);
-    int count = pace.rest(n -> client.send(RECEIVER.actor(TAKER, 0), n), enough::isDone);
-    Waiting.until("an outcome of all " + count, () -> node.isSettled(count, returned));
+    Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
+    int count = node.sendUntilInput(1, pace, send, input, returned);
+    while (input.hasNextLine()) {
+      System.out.println(input.nextLine() + ": " + count);
+      send.accept(new Number(count, Blob.random(Integer.parseInt(input.nextLine()))));
+      count = node.sendUntilInput(count + 1, pace, send, input, returned);
+    }
     System.out.println("all have an outcome: " + count);
   }
 
-  private static void readInput() {
-    try {
-      System.in.transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Sends until the input has a line or ends, and awaits all outcomes. Returns the next number. */
+  private int sendUntilInput(
+      int first, Pace pace, Consumer<Number> send, Scanner input, OutcomeFile returned) {
+    CompletableFuture<Void> enough = CompletableFuture.runAsync(input::hasNextLine);
+    int count = pace.from(first, send, enough::isDone);
+    Waiting.until("an outcome of all " + count, () -> isSettled(count, returned));
+    enough.join();
+    return count;
   }
 
   private boolean isSettled(int count, OutcomeFile returned) {
