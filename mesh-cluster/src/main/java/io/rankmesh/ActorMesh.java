@@ -12,7 +12,7 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.AskMessages;
-import io.rankmesh.internal.ask.GatherActor;
+import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.OutstandingRequests;
 import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
@@ -332,8 +332,8 @@ public final class ActorMesh<M> {
     return new Ask<>(this, messages, timeout, timeout);
   }
 
-  <R, T> CompletableFuture<T> ask(GatherActor.Request<R, T> request) {
-    return shared.sender().outstanding.during(slice, () -> GatherActor.ask(world, request));
+  <R, T> CompletableFuture<T> ask(Gather.Request<R, T> request) {
+    return shared.sender().outstanding.during(slice, () -> Gather.ask(world, request));
   }
 
   Recipients recipients() {

@@ -4,7 +4,7 @@ import akka.Done;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.ask.AskMessages;
-import io.rankmesh.internal.ask.GatherActor;
+import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.Timeouts;
@@ -25,6 +25,9 @@ import java.util.function.Function;
  * members do not fail a {@link Gathered} or {@link Reduced} result: it contains the reason for each
  * of them, starting with the root cause.
  *
+ * <p>Timeouts measure a lack of progress. A member's timeout starts again while its request or
+ * reply is being transferred, or is queued behind a large message to the same actor mesh.
+ *
  * @param <R> type of the replies
  */
 public final class Ask<R> {
@@ -43,7 +46,7 @@ public final class Ask<R> {
   }
 
   /**
-   * Returns a copy with this timeout for all replies. The default is {@code
+   * Returns a copy with this timeout for the reply of each member. The default is {@code
    * mesh.client.ask-timeout}.
    *
    * @param total positive, at most 10 days
@@ -95,11 +98,11 @@ public final class Ask<R> {
   }
 
   /**
-   * Combines the replies in rank order. Each node combines the replies of its own members first, so
-   * that only one value per node is sent.
+   * Combines the replies in rank order, with the grouping that {@link Reducer} describes. Each node
+   * combines the replies of adjacent members first, so that it sends few values.
    *
    * @return the combined value; fails with IllegalArgumentException if the reducer cannot be
-   *     serialized
+   *     serialized, and with the reducer's exception if it cannot combine two replies
    */
   public CompletableFuture<Reduced<R>> reduce(Reducer<R> reducer) {
     Payload payload;
@@ -112,8 +115,8 @@ public final class Ask<R> {
   }
 
   /**
-   * Combines the replies in rank order on this node. Every reply crosses the network; use {@link
-   * #reduce(Reducer)} to combine replies on the members' nodes.
+   * Combines the replies in rank order on this node, with the same grouping as {@link
+   * #reduce(Reducer)}. Every reply crosses the network.
    *
    * @param identity result if no member replies
    * @param op associative; called on an actor's thread, must not block
@@ -189,7 +192,7 @@ public final class Ask<R> {
 
   private <T> CompletableFuture<T> ask(ReplySink<R, T> sink, Optional<Payload> reducer) {
     return mesh.ask(
-        new GatherActor.Request<>(
+        new Gather.Request<>(
             mesh.recipients(),
             messages,
             timeout,

@@ -31,6 +31,9 @@ class AkkaInternalsTest {
           "io.rankmesh.protocol.wire.AkkaSerializers",
           // PriorityMessage, which puts heartbeats on Artery's control stream.
           "io.rankmesh.internal.host.HostAgent$Heartbeat",
+          // FunctionRef and a temporary path of a chosen name, for reply references.
+          "io.rankmesh.internal.cast.ReplyRefs",
+          "io.rankmesh.internal.cast.ReplyRefs$Directory",
           // The reachability table and the up number of a member.
           "io.rankmesh.internal.downing.ClusterInternals",
           // The address of the node that a PhiAccrualFailureDetector monitors.

@@ -12,6 +12,8 @@ public enum FailureKind {
   PROC_LOST,
   /** The world was stopped or evicted. */
   WORLD_TERMINATED,
-  /** The reply cannot be serialized or has the wrong type. */
-  INVALID_REPLY
+  /** The reply cannot be serialized or deserialized, is too large, or has the wrong type. */
+  INVALID_REPLY,
+  /** The member has replied, but its reply could not be delivered to the caller. */
+  REPLY_LOST
 }

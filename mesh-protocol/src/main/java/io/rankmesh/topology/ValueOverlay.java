@@ -41,6 +41,12 @@ public record ValueOverlay<T>(@JsonValue List<Run<T>> runs) {
     return new ValueOverlay<>(runs);
   }
 
+  /** Returns an overlay with the same value for all of these distinct ranks. */
+  public static <T> ValueOverlay<T> filled(IntStream ranks, T value) {
+    return new ValueOverlay<>(
+        ranks.sorted().mapToObj(rank -> new Run<>(rank, rank + 1, value)).toList());
+  }
+
   /** Returns the number of ranks that have a value. */
   public int size() {
     return runs.stream().mapToInt(run -> run.end() - run.start()).sum();

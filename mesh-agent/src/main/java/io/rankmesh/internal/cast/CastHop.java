@@ -3,12 +3,16 @@ package io.rankmesh.internal.cast;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
+import io.rankmesh.internal.cast.Transfers.Transfer;
 import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ValueOverlay;
+import java.util.Optional;
 
 /** A cast on the link from this node to the next one. */
 final class CastHop implements Outgoing.Listener {
@@ -16,6 +20,7 @@ final class CastHop implements Outgoing.Listener {
   private final CastEnvelope envelope;
   private final Source source;
   private final boolean mayHaveArrived;
+  private final Optional<Transfer> transfer; // of an ask
   private final Labels headers = CurrentHeaders.get();
 
   /** The part of this node that sends or forwards a cast. Called on any thread. */
@@ -40,6 +45,7 @@ final class CastHop implements Outgoing.Listener {
     this.envelope = envelope;
     this.source = source;
     this.mayHaveArrived = mayHaveArrived;
+    this.transfer = casts.asks.startTransfer(envelope);
     source.hopStarted();
   }
 
@@ -49,7 +55,14 @@ final class CastHop implements Outgoing.Listener {
   }
 
   private void post(String node) {
-    casts.post(node, Casts.target(envelope.world(), envelope.actor()), envelope, this);
+    String lane =
+        envelope
+            .ask()
+            .map(CastAsk::lane)
+            .orElseGet(() -> Target.lane(envelope.world(), envelope.actor()));
+    Outgoing message =
+        casts.post(node, Casts.target(envelope.world(), envelope.actor(), lane), envelope, this);
+    transfer.ifPresent(started -> started.follow(message));
   }
 
   @Override
@@ -59,6 +72,7 @@ final class CastHop implements Outgoing.Listener {
 
   @Override
   public void onBegun() {
+    transfer.ifPresent(Transfer::end);
     source.hopDone();
   }
 
@@ -68,20 +82,21 @@ final class CastHop implements Outgoing.Listener {
   }
 
   private void returned(UndeliverableReason why) {
+    transfer.ifPresent(Transfer::end);
     UndeliverableReason reason = mayHaveArrived ? new Unknown() : why;
     if (!envelope.members().isEmpty()) {
-      fail(CastFailures.ofAll(envelope, reason));
+      fail(reason);
     }
     CurrentHeaders.run(
         headers, () -> envelope.branches().forEach(branch -> bypass(branch, why, reason)));
     source.hopDone();
   }
 
-  private void fail(CastFailures failures) {
+  private void fail(UndeliverableReason why) {
     if (envelope.ask().isPresent()) {
-      casts.failAsk(envelope, failures);
+      casts.asks.onReturned(envelope, envelope.ask().get(), why);
     } else {
-      source.report(failures.reasons());
+      source.report(ValueOverlay.filled(envelope.members().ranks(), why));
     }
   }
 

@@ -77,7 +77,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
 
   private SentCast cast(Group group, Object message, Optional<CastAsk> ask, boolean isAwaited) {
     Payload payload = casts.codec.encode(message);
-    check(message, ask);
+    ask.ifPresent(asked -> Template.check(message, asked));
     List<Part> parts = new ArrayList<>();
     for (Branch branch : group.firstHops(casts.self())) {
       parts.add(new Part(branch, List.of(message), List.of(payload)));
@@ -112,7 +112,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
         .forEach(
             (incarnation, rank) -> {
               Object message = messageOf.apply(rank);
-              check(message, ask);
+              ask.ifPresent(asked -> Template.check(message, asked));
               Run<Long> member = new Run<>(rank, rank + 1, incarnation);
               all.add(new Addressed(member, message, casts.codec.encode(message)));
             });
@@ -150,12 +150,6 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
   private MessageBody body(Object message, Payload payload) {
     return MessageBody.serialized(
         message.getClass(), payload, kept -> casts.codec.decode(kept, Object.class));
-  }
-
-  private static void check(Object message, Optional<CastAsk> ask) {
-    if (ask.isPresent() && ask.get().slot() != CastAsk.OWN_REPLY_REFS) {
-      Template.check(message, ask.get().slot());
-    }
   }
 
   /** Calls the user's handler, whose failure must not stop the link on whose thread it runs. */

@@ -9,19 +9,12 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.admin.AskProgress;
-import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
-import io.rankmesh.internal.cast.ReplyParts.SingleReplies;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.protocol.cast.BranchMessage;
-import io.rankmesh.protocol.cast.CastAsk;
-import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
-import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
@@ -62,7 +55,7 @@ public final class Casts implements Extension, LinkedProc {
 
   final Links links;
   final PayloadCodec codec;
-  final ActorSystem<?> system;
+  final OpenAsks asks;
   final OpenCasts open;
   final Members.Cache members;
 
@@ -75,10 +68,10 @@ public final class Casts implements Extension, LinkedProc {
   private final ActorRef<Object> actor;
 
   private Casts(ActorSystem<?> system) {
-    this.system = system;
     this.links = Links.get(system);
     this.codec = new PayloadCodec(system);
-    this.open = new OpenCasts(2 * links.settings().delivery() + LATE);
+    this.asks = new OpenAsks(system, this::wake);
+    this.open = new OpenCasts(asks, 2 * links.settings().delivery() + LATE);
     this.members = new Members.Cache(links);
     this.actor =
         system.systemActorOf(
@@ -112,16 +105,16 @@ public final class Casts implements Extension, LinkedProc {
 
   /** Returns which members on this node have replied to the open and the most recent asks. */
   public List<AskProgress> asks(WorldId world) {
-    return open.asks(world);
+    return asks.progress(world);
   }
 
   /**
    * Returns the port at which nodes receive the casts to a mesh. Casts to different meshes do not
    * wait for each other, unless their port numbers are equal.
    */
-  static Target target(WorldId world, String actor) {
+  static Target target(WorldId world, String actor, String lane) {
     long number = 1 + (31L * world.hashCode() + actor.hashCode() & Integer.MAX_VALUE);
-    return new Target(CASTS.port(number), Target.OF_NODE, Target.lane(world, actor));
+    return new Target(CASTS.port(number), Target.OF_NODE, lane);
   }
 
   CastId nextId() {
@@ -140,25 +133,11 @@ public final class Casts implements Extension, LinkedProc {
     }
   }
 
-  /** Sends the replies once all members have replied. */
-  void collected(ReplyCollector replies) {
-    actor.tell(new OpenCasts.Flush(replies));
-  }
-
   /** Sends a cast, or a notification about one, to another node. */
-  void post(String node, Target target, Object message, Outgoing.Listener listener) {
-    links.to(node).post(new Outgoing(target, codec.encode(message), listener));
-  }
-
-  /** Forwards a cast to another node. */
-  void relay(CastEnvelope envelope, Branch branch, LocalFanout fanout) {
-    Optional<CastAsk> ask = envelope.ask().map(asked -> asked.forwardedBy(actor.narrow()));
-    CastHop.send(this, branch.node(), envelope.to(branch, ask, self()), fanout);
-  }
-
-  /** Sends combined replies to the node that forwarded the ask to this one. */
-  void reply(ActorRef<BranchMessage> parent, CastId id, long number, CastReply.Combined replies) {
-    parent.tell(new BranchMessage.Replied(id, number, replies, actor.narrow()));
+  Outgoing post(String node, Target target, Object message, Outgoing.Listener listener) {
+    Outgoing outgoing = new Outgoing(target, codec.encode(message), listener);
+    links.to(node).post(outgoing);
+    return outgoing;
   }
 
   /**
@@ -213,14 +192,6 @@ public final class Casts implements Extension, LinkedProc {
   @Override
   public void returned(ReturnedMessage undeliverable) {
     links.lost(undeliverable);
-  }
-
-  /** Replies with a failure for each member of an ask that did not reach its node. */
-  void failAsk(CastEnvelope cast, CastFailures failures) {
-    new SingleReplies(new ReplyCodec(codec, Integer.MAX_VALUE))
-        .of(failures.replies(), cast)
-        .forEach(cast.ask().get().replyTo()::tell);
-    open.replies(cast.id()).ifPresent(collector -> collector.stopWaitingFor(cast));
   }
 
   private static final class Id extends ExtensionId<Casts> {

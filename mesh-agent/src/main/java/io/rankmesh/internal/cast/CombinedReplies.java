@@ -1,182 +1,90 @@
 package io.rankmesh.internal.cast;
 
+import static java.util.Objects.requireNonNull;
+
 import io.rankmesh.actor.Reducer;
-import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
-import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.CastReply.Combined;
+import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Piece;
-import io.rankmesh.protocol.cast.MemberReply.Failure;
+import io.rankmesh.protocol.cast.CastReply.Replies;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.wire.MessageSplitter;
+import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
- * Combines the replies of adjacent ranks in rank order, as long as the result fits into a message.
- * Each input is the reply of a member, or a {@link Part} from another node.
+ * Combines replies of this node's members and of other nodes, as far as the {@link ReductionTree}
+ * allows. Runs the reducer and serializers, so it needs a thread that may block. Not thread-safe.
  */
-final class CombinedReplies implements ReplyParts {
-  private final ReplyCodec codec;
+final class CombinedReplies {
+  private final PayloadCodec codec;
   private final Reducer<Object> reducer;
+  private final ReductionTree<Object> tree = new ReductionTree<>(this::combine);
+  private final SortedMap<Integer, Failure> failures = new TreeMap<>();
 
-  /**
-   * Replies of adjacent ranks that another node has combined.
-   *
-   * @param end last rank plus 1
-   * @param value empty when all of these ranks have failed
-   */
-  record Part(int end, Optional<Payload> value, SortedMap<Integer, Failure> failures) {}
+  /** A value from another node. It is deserialized only if it has a sibling here. */
+  private record Serialized(Payload payload) {}
 
   @SuppressWarnings("unchecked") // only replies of the wrong type fail
-  CombinedReplies(ReplyCodec codec, Reducer<?> reducer) {
+  CombinedReplies(PayloadCodec codec, Reducer<?> reducer) {
     this.codec = codec;
     this.reducer = (Reducer<Object>) reducer;
   }
 
-  /** Returns the replies in a message from another node, by their first rank. */
-  static SortedMap<Integer, Part> partsOf(Combined combined) {
-    TreeMap<Integer, Part> parts = new TreeMap<>();
-    for (Piece piece : combined.pieces()) {
-      parts.put(piece.start(), new Part(piece.end(), piece.value(), new TreeMap<>()));
+  /** Adds the reply of a member. A reply that the reducer does not accept fails alone. */
+  void add(int rank, Object reply) {
+    try {
+      combine(reducer.identity(), reply);
+    } catch (RuntimeException | Error e) { // user code, whose errors must not stop the node
+      failures.put(rank, Failure.invalidReply(e));
+      return;
     }
-    combined
-        .failures()
-        .forEach(
-            (failure, rank) -> parts.floorEntry(rank).getValue().failures().put(rank, failure));
-    return parts;
+    addBlock(rank, rank + 1, reply);
   }
 
-  @Override
-  public List<CastReply> of(SortedMap<Integer, Object> replies, CastEnvelope cast) {
-    List<Streak> streaks = new ArrayList<>();
-    Streak streak = new Streak(cast);
-    for (Map.Entry<Integer, Object> next : replies.entrySet()) {
-      if (!streak.isContinuedBy(next)) {
-        split(streak, streaks);
-        streak = new Streak(cast);
-      }
-      streak.add(next);
+  /** Adds replies and failures that are ready to be sent. */
+  void add(Replies replies) {
+    replies.failures().forEach((failure, rank) -> failures.put(rank, failure));
+    for (Piece piece : replies.pieces()) {
+      addBlock(piece.start(), piece.end(), new Serialized(piece.value()));
     }
-    split(streak, streaks);
-    return MessageSplitter.split(streaks, PART_BYTES, Streak::size).stream()
-        .map(CombinedReplies::message)
-        .toList();
   }
 
-  private static CastReply message(List<Streak> part) {
+  private void addBlock(int start, int end, Object value) {
+    try {
+      tree.add(start, end, value);
+    } catch (RuntimeException | Error reportedByTheCaller) {
+      // Both values are passed on. The caller then fails as if they had come from different nodes.
+    }
+  }
+
+  private Object combine(Object left, Object right) {
+    return requireNonNull(
+        reducer.combine(valueOf(left), valueOf(right)), () -> reducer + " returned null");
+  }
+
+  private Object valueOf(Object value) {
+    return value instanceof Serialized other ? codec.decode(other.payload(), Object.class) : value;
+  }
+
+  /** Serializes the combined replies. */
+  Replies result() {
     List<Piece> pieces = new ArrayList<>();
-    SortedMap<Integer, Failure> failures = new TreeMap<>();
-    for (Streak streak : part) {
-      pieces.add(new Piece(streak.start(), streak.end, streak.payload));
-      failures.putAll(streak.failures);
-    }
-    return new Combined(pieces, ValueOverlay.of(failures));
-  }
-
-  /** Adds a streak as one piece, or as two halves if it is larger than a message. */
-  private void split(Streak streak, List<Streak> streaks) {
-    List<Map.Entry<Integer, Object>> replies = streak.replies;
-    if (replies.isEmpty()) {
-      return;
-    }
-    if (streak.encode()) {
-      streaks.add(streak);
-      return;
-    }
-    int middle = replies.size() / 2;
-    for (List<Map.Entry<Integer, Object>> half :
-        List.of(replies.subList(0, middle), replies.subList(middle, replies.size()))) {
-      Streak some = new Streak(streak.cast);
-      half.forEach(some::add);
-      split(some, streaks);
-    }
-  }
-
-  /**
-   * Replies of consecutive ranks. The message with their combined reply also reports the ranks that
-   * have failed.
-   */
-  private final class Streak {
-    /** Maximum number of failures that fit into one message. */
-    private static final int FAILURES = 200;
-
-    private final CastEnvelope cast;
-    private final List<Map.Entry<Integer, Object>> replies = new ArrayList<>();
-    private final SortedMap<Integer, Failure> failures = new TreeMap<>();
-    private int end;
-    private Object value;
-    private Optional<Payload> payload = Optional.empty();
-
-    Streak(CastEnvelope cast) {
-      this.cast = cast;
-    }
-
-    int start() {
-      return replies.get(0).getKey();
-    }
-
-    boolean isContinuedBy(Map.Entry<Integer, Object> next) {
-      int more = next.getValue() instanceof Part part ? part.failures().size() : 1;
-      return replies.isEmpty() || next.getKey() == end && failures.size() + more <= FAILURES;
-    }
-
-    void add(Map.Entry<Integer, Object> next) {
-      replies.add(next);
-      int rank = next.getKey();
-      end = next.getValue() instanceof Part part ? part.end() : rank + 1;
+    for (ReductionTree.Block<Object> block : tree.blocks()) {
       try {
-        if (next.getValue() instanceof Failure failure) {
-          failures.put(rank, failure);
-        } else if (next.getValue() instanceof Part part) {
-          failures.putAll(part.failures());
-          part.value().ifPresent(some -> append(codec.codec().decode(some, Object.class)));
-        } else {
-          append(reducer.combine(reducer.identity(), next.getValue())); // fails for the wrong type
-        }
-      } catch (RuntimeException | Error e) { // user code, whose errors must not stop the node
-        fail(rank, "cannot be combined: " + e);
+        Payload value =
+            block.value() instanceof Serialized other
+                ? other.payload()
+                : codec.encode(block.value());
+        pieces.add(new Piece(block.start(), block.end(), value));
+      } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
+        Failure failure = Failure.invalidReply(e);
+        IntStream.range(block.start(), block.end()).forEach(rank -> failures.put(rank, failure));
       }
     }
-
-    private void append(Object reply) {
-      Object both = value == null ? reply : reducer.combine(value, reply);
-      if (both == null) {
-        throw new IllegalStateException(reducer + " returned null");
-      }
-      value = both;
-    }
-
-    private void fail(int from, String why) {
-      for (int rank = from; rank < end; rank++) {
-        failures.putIfAbsent(rank, ReplyCodec.bad(cast, why));
-      }
-    }
-
-    /** Serializes the combined reply. Returns false if the streak must be sent in halves. */
-    boolean encode() {
-      try {
-        payload = Optional.ofNullable(value).map(codec::encode);
-      } catch (IllegalArgumentException e) {
-        if (replies.size() > 1) {
-          return false;
-        }
-        fail(start(), e.getMessage());
-      }
-      return true;
-    }
-
-    int size() {
-      int size = RUN_BYTES + payload.map(encoded -> (int) encoded.size()).orElse(0);
-      for (Failure failure : failures.values()) {
-        size += RUN_BYTES + failure.cause().length();
-      }
-      return size;
-    }
+    return new Replies(pieces, ValueOverlay.of(failures));
   }
 }

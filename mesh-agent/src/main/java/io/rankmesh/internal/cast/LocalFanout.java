@@ -4,10 +4,13 @@ import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.internal.cast.Transfers.Transfer;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
+import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
@@ -16,6 +19,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,16 +66,11 @@ final class LocalFanout implements CastHop.Source {
             .links
             .settings()
             .castLoad(envelope.messages().stream().mapToLong(Payload::size).sum());
-    this.replies =
-        envelope
-            .ask()
-            .filter(ask -> members.ranks().length > 0 || ask.reducer().isPresent())
-            .map(ask -> new ReplyCollector(casts, envelope, ask, members, messages));
+    this.replies = casts.asks.collect(envelope, members, messages);
     this.settled = new AtomicIntegerArray((members.ranks().length + 31) / 32);
     this.left = new AtomicInteger(members.ranks().length + 1); // and one until it is forwarded
     this.reports = new CastReports(casts, envelope, this::advanceIfDone);
     this.upstream = envelope.origin();
-    replies.ifPresent(casts.open::add);
   }
 
   /** Returns the time since the cast arrived, in nanoseconds. */
@@ -103,7 +103,7 @@ final class LocalFanout implements CastHop.Source {
     casts.open.add(this);
     casts.wake();
     if (isForwarded.compareAndSet(false, true)) {
-      envelope.branches().forEach(branch -> casts.relay(envelope, branch, this));
+      envelope.branches().forEach(this::relay);
       settled(1);
     }
     fail(
@@ -111,6 +111,11 @@ final class LocalFanout implements CastHop.Source {
           LocalReceiver receiver = members.receivers()[i];
           return receiver == null ? Optional.of(members.missing(i)) : hand(receiver, i, from);
         });
+  }
+
+  private void relay(Branch branch) {
+    Optional<CastAsk> ask = replies.map(ReplyCollector::forwarded).or(envelope::ask);
+    CastHop.send(casts, branch.node(), envelope.to(branch, ask, casts.self()), this);
   }
 
   /**
@@ -175,24 +180,24 @@ final class LocalFanout implements CastHop.Source {
 
   /** Reports the members that have not begun to handle the cast and never will. */
   private void fail(IntFunction<Optional<UndeliverableReason>> reasonOf) {
-    CastFailures failures = new CastFailures(envelope);
+    SortedMap<Integer, UndeliverableReason> failures = new TreeMap<>();
     for (int i = 0; i < members.ranks().length; i++) {
       if (settled.get(i >> 5) == -1) {
         i |= 31; // skips all 32 members of this word
       } else if (!isSettled(i)) {
         Optional<UndeliverableReason> why = reasonOf.apply(i);
         if (why.isPresent() && settle(i)) {
-          failures.add(members.ranks()[i], why.get());
+          failures.put(members.ranks()[i], why.get());
           if (replies.isPresent()) {
             replies.get().missed(i, why.get());
           }
         }
       }
     }
-    if (failures.count() > 0 && replies.isEmpty()) {
-      report(failures.reasons());
+    if (!failures.isEmpty() && replies.isEmpty()) {
+      report(ValueOverlay.of(failures));
     }
-    settled(failures.count());
+    settled(failures.size());
   }
 
   /**
@@ -259,7 +264,8 @@ final class LocalFanout implements CastHop.Source {
 
     @Override
     public Object message() {
-      return replies.isPresent() ? replies.get().request(index) : LocalFanout.this.message(index);
+      Object message = LocalFanout.this.message(index);
+      return replies.isPresent() ? replies.get().request(index, message) : message;
     }
 
     @Override
@@ -337,9 +343,14 @@ final class LocalFanout implements CastHop.Source {
     @Override
     public Arrival read(Payload payload) {
       CastEnvelope envelope = casts.codec.decode(payload, CastEnvelope.class);
-      List<Object> messages =
-          envelope.messages().stream().map(one -> casts.codec.decode(one, Object.class)).toList();
-      return from -> deliver(envelope, messages, from);
+      Optional<Transfer> transfer = casts.asks.startTransfer(envelope);
+      try {
+        List<Object> messages =
+            envelope.messages().stream().map(one -> casts.codec.decode(one, Object.class)).toList();
+        return from -> deliver(envelope, messages, from);
+      } finally {
+        transfer.ifPresent(Transfer::end);
+      }
     }
 
     private Optional<UndeliverableReason> deliver(

@@ -1,38 +1,32 @@
 package io.rankmesh.internal.cast;
 
+import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.FailureKind;
+import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.internal.cast.ReplyParts.ReplyCodec;
-import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.protocol.cast.BranchMessage.Confirmed;
-import io.rankmesh.protocol.cast.BranchMessage.Replied;
+import io.rankmesh.internal.cast.Transfers.Transfer;
+import io.rankmesh.protocol.cast.BranchMessage;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.MemberReply;
+import io.rankmesh.protocol.cast.CastId;
+import io.rankmesh.protocol.cast.CastReply.Failure;
+import io.rankmesh.protocol.cast.CastReply.Replies;
+import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Collects and sends the replies of this node's members to one ask. If replies are combined, those
- * of downstream nodes are collected too, and the result is sent to the node that forwarded the ask.
- * Thread-safe.
+ * Collects the replies of this node's members to one ask, and those of downstream nodes if replies
+ * are combined. Sends them in batches: when all have arrived, when a batch is full, and
+ * periodically, so that a slow member delays no others. Thread-safe. Keeps no part of the request.
  *
- * <p>The failure of an intermediate node loses no replies: each node keeps its replies until they
- * have reached the caller. If the upstream node does not confirm this in time, they are sent to the
- * caller directly.
+ * <p>A reply is serialized on the thread that replies. Replies are combined on the blocking
+ * dispatcher.
  */
 final class ReplyCollector {
   /**
@@ -44,20 +38,18 @@ final class ReplyCollector {
   private static final long FIRST_FLUSH = Duration.ofMillis(50).toNanos();
   private static final long LONGEST_WAIT = Duration.ofMillis(400).toNanos();
 
-  private final Casts casts;
-  final CastEnvelope envelope;
+  private final OpenAsks asks;
+  private final CastId id;
   private final CastAsk ask;
   private final Members members;
-  private final List<?> messages;
-  private final ReplyParts parts;
-  private final long until;
-  private final long confirmWithin;
-  private final Map<Long, Batch> unconfirmed =
-      new HashMap<>(); // only used by the node's actor for casts
-  private long batches;
-  private final BitSet gone = new BitSet(); // only used by the node's actor for casts
+  private final Class<?> requestType;
+  private final Optional<Reducer<?>> reducer;
+  private final String name;
+  private final ReplySender sender;
   private final int[] positions; // of the members on this node, by the caller's rank
+  private final BitSet gone = new BitSet(); // only used by tick
   private final long arrived = System.nanoTime();
+  private volatile long movedAt = arrived; // last progress of a downstream node
 
   /**
    * The positions that have not replied: of members on this node and, if replies are combined, on
@@ -65,101 +57,143 @@ final class ReplyCollector {
    */
   private final BitSet awaited = new BitSet();
 
-  private SortedMap<Integer, Object> fresh = new TreeMap<>();
+  private ReplyBatch batch = new ReplyBatch();
+  private int serializing; // replies that are neither awaited nor in a batch
+  private int sending; // batches that the sender does not have yet
   private int replied; // number of members on this node that have replied
   private long medianTime;
-  private List<Replied> received = new ArrayList<>(); // whose replies are in fresh
   private long wait = FIRST_FLUSH;
-  private long flushAt = System.nanoTime() + FIRST_FLUSH;
+  private long flushAt = arrived + FIRST_FLUSH;
 
-  /** Replies that were sent upstream and have not reached the caller yet. */
-  private record Batch(
-      List<CastReply> replies, List<Replied> received, long sentAt, AtomicInteger open) {}
-
-  /**
-   * Creates a collector without replies.
-   *
-   * @throws IllegalArgumentException if the request cannot be deserialized or has no component for
-   *     the reply reference
-   */
+  /** Creates a collector that receives nothing until it is {@linkplain #open opened}. */
   ReplyCollector(
-      Casts casts, CastEnvelope envelope, CastAsk ask, Members members, List<?> messages) {
-    this.casts = casts;
-    this.envelope = envelope;
-    this.ask = ask;
+      OpenAsks asks,
+      CastEnvelope envelope,
+      Members members,
+      Class<?> requestType,
+      Optional<Reducer<?>> reducer) {
+    this.asks = asks;
+    this.id = envelope.id();
+    this.ask = envelope.ask().orElseThrow();
     this.members = members;
-    this.messages = messages;
-    if (isCollectedHere()) {
-      messages.forEach(message -> Template.check(message, ask.slot()));
-    }
-    this.parts = ReplyParts.of(ask, new ReplyCodec(casts.codec, Integer.MAX_VALUE));
-    this.until = System.nanoTime() + ask.timeout().toNanos() + LATE;
-    this.confirmWithin = Math.min(casts.links.settings().lease(), ask.timeout().toNanos() / 4);
-    this.positions = positions(envelope.members());
-    Arrays.stream(positions).forEach(awaited::set);
-    if (areCombined()) {
-      waitFor(envelope.branches());
-    }
+    this.requestType = requestType;
+    this.reducer = reducer;
+    this.name = asks.refs.newName();
+    this.sender = new ReplySender(asks, ask, self(), arrived);
+    this.positions = envelope.positions().toArray();
+    (reducer.isPresent() ? envelope.subtreePositions() : IntStream.of(positions))
+        .forEach(awaited::set);
   }
 
-  private boolean areCombined() {
-    return ask.reducer().isPresent();
-  }
-
-  private void waitFor(List<Branch> branches) {
-    for (Branch branch : branches) {
-      Arrays.stream(positions(branch.members())).forEach(awaited::set);
-      waitFor(branch.below());
+  /** Starts to receive replies. */
+  void open() {
+    asks.refs.open(name, this::onBranchMessage);
+    for (int i = 0; i < positions.length; i++) {
+      int index = i;
+      asks.refs.open(replyName(index), reply -> onReply(index, reply));
     }
   }
 
-  private int[] positions(ValueOverlay<Long> some) {
-    return some.ranks().map(envelope::position).toArray();
+  private void close() {
+    asks.refs.close(name);
+    for (int i = 0; i < positions.length; i++) {
+      asks.refs.close(replyName(i));
+    }
+    asks.remove(id, this);
   }
 
-  /**
-   * Returns the request for a member. If replies are collected here, it has its own reply
-   * reference.
-   */
-  Object request(int index) {
-    Object message = messages.get(messages.size() == 1 ? 0 : index);
-    return isCollectedHere()
-        ? Template.with(
-            message,
-            ask.slot(),
-            Template.replyTo(casts.system, ask.timeout(), reply -> give(index, reply)))
-        : message;
+  private ActorRef<BranchMessage> self() {
+    return asks.refs.ref(name);
+  }
+
+  private String replyName(int index) {
+    return ReplyRefs.nameOf(ask.id(), members.ranks()[index]);
+  }
+
+  /** Returns the ask for downstream nodes. */
+  CastAsk forwarded() {
+    return reducer.isPresent() ? ask.forwardedBy(self()) : ask;
+  }
+
+  /** Returns the request for a member, with the member's own reply reference. */
+  Object request(int index, Object message) {
+    return ask.slot() == CastAsk.OWN_REPLY_REFS
+        ? message
+        : Template.with(message, ask.slot(), asks.refs.ref(replyName(index)));
   }
 
   /** Records that a member cannot receive the request. */
   void missed(int index, UndeliverableReason why) {
-    give(index, CastFailures.failure(envelope, members.ranks()[index], why));
+    fail(index, OpenAsks.undeliverable(why));
   }
 
-  private void give(int index, Object reply) {
-    change(
-        () -> {
-          if (awaited.get(positions[index])) {
-            awaited.clear(positions[index]);
-            fresh.put(positions[index], reply);
-            replied(index);
-          }
-        });
+  private synchronized void fail(int index, Failure failure) {
+    if (settle(index)) {
+      batch.addFailure(positions[index], failure);
+      flushIfComplete();
+    }
   }
 
-  private void replied(int index) {
+  private void onReply(int index, Object reply) {
+    if (reducer.isPresent()) {
+      keepToCombine(index, reply);
+    } else if (beginSerializing(index)) {
+      endSerializing(serialize(positions[index], reply)).ifPresent(this::send);
+    }
+  }
+
+  private synchronized void keepToCombine(int index, Object reply) {
+    if (settle(index)) {
+      batch.addUncombined(positions[index], reply);
+      flushIfComplete();
+    }
+  }
+
+  private synchronized boolean beginSerializing(int index) {
+    boolean isFirst = settle(index);
+    serializing += isFirst ? 1 : 0;
+    return isFirst;
+  }
+
+  /** Returns the action that adds the serialized reply, or its failure, to a batch. */
+  private Consumer<ReplyBatch> serialize(int position, Object reply) {
+    Transfer transfer = sender.startTransfer(() -> IntStream.of(position), List.of());
+    try {
+      Payload payload = asks.codec.encode(reply);
+      return to -> to.addSerialized(position, payload);
+    } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
+      return to -> to.addFailure(position, Failure.invalidReply(e));
+    } finally {
+      transfer.end();
+    }
+  }
+
+  /** Returns the batch if it must be sent now. */
+  private synchronized Optional<ReplyBatch> endSerializing(Consumer<ReplyBatch> add) {
+    serializing--;
+    add.accept(batch);
+    return isComplete() || batch.isFull() ? Optional.of(takeBatch()) : Optional.empty();
+  }
+
+  /** Marks a member as having replied or failed. Returns false if it had before. */
+  private boolean settle(int index) {
+    if (!awaited.get(positions[index])) {
+      return false;
+    }
+    awaited.clear(positions[index]);
     replied++;
     if (replied == (positions.length + 1) / 2) {
       medianTime = System.nanoTime() - arrived;
     }
     if (replied == positions.length) {
-      casts.open.keep(times(members.ranks()[index], System.nanoTime() - arrived));
+      asks.keep(times(members.ranks()[index], System.nanoTime() - arrived));
     }
+    return true;
   }
 
-  /** Returns which members have not replied yet, or empty if all members on this node have. */
+  /** Returns which members have not replied yet, or empty if none on this node is awaited. */
   synchronized Optional<ReplyTimes> progress() {
-    return replied == positions.length ? Optional.empty() : Optional.of(times(-1, 0));
+    return Optional.of(times(-1, 0)).filter(times -> !times.missing().isEmpty());
   }
 
   private ReplyTimes times(int slowest, long slowestTime) {
@@ -168,10 +202,10 @@ final class ReplyCollector {
             .filter(i -> awaited.get(positions[i]))
             .map(i -> members.ranks()[i]);
     return new ReplyTimes(
-        ask.replyTo().path(),
-        envelope.world(),
-        envelope.actor(),
-        messages.get(0).getClass(),
+        ask.id(),
+        members.world(),
+        members.actor(),
+        requestType,
         positions.length,
         replied == positions.length ? RankSet.none() : RankSet.of(missing),
         arrived,
@@ -181,84 +215,64 @@ final class ReplyCollector {
         ask.caller());
   }
 
-  /** Updates the replies, and triggers a flush if they are complete. */
-  private void change(Runnable change) {
-    synchronized (this) {
-      change.run();
-      if (!awaited.isEmpty()) {
-        return;
-      }
-    }
-    casts.collected(this);
-  }
-
-  /** Adds the replies of a downstream node. */
-  void onReplied(Replied replied) {
-    change(
-        () -> {
-          received.add(replied);
-          CombinedReplies.partsOf(replied.replies())
-              .forEach(
-                  (start, part) -> {
-                    fresh.put(start, part);
-                    awaited.clear(start, part.end());
-                  });
-        });
-  }
-
-  /**
-   * Stops waiting for the members on a downstream node, because the request could not be delivered
-   * there. The caller has been notified.
-   */
-  void stopWaitingFor(CastEnvelope returned) {
-    change(() -> Arrays.stream(positions(returned.members())).forEach(awaited::clear));
-  }
-
-  /** Records that replies have reached the caller. */
-  void onConfirmed(long number) {
-    Batch batch = unconfirmed.get(number);
-    if (batch != null && batch.open.decrementAndGet() == 0) {
-      unconfirmed.remove(number);
-      confirm(batch.received);
-      removeIfDone();
+  private void onBranchMessage(Object message) {
+    if (message instanceof BranchMessage.Replied downstream) {
+      onReplied(downstream);
+    } else if (message instanceof BranchMessage.Replying) {
+      extend();
+    } else if (message instanceof BranchMessage.Forwarding forwarding) {
+      sender.onForwarding(forwarding.number());
+    } else if (message instanceof BranchMessage.Confirmed confirmed) {
+      sender.onConfirmed(confirmed.number());
+      closeIfDone();
     }
   }
 
-  /** Sends the replies that are due, or drops the ask after its timeout. */
-  void tick() {
-    long now = System.nanoTime();
-    if (now - until > 0) {
-      progress().ifPresent(casts.open::keep);
-      casts.open.remove(this);
-      return;
-    }
-    resend(now);
+  private synchronized void onReplied(BranchMessage.Replied downstream) {
+    downstream.replies().ranks().forEach(awaited::clear);
+    batch.addReceived(downstream);
+    flushIfComplete();
+  }
+
+  /** Starts the timeout again, because a transfer to or from a downstream node has advanced. */
+  void extend() {
+    movedAt = System.nanoTime();
+  }
+
+  /** Stops waiting for members on a downstream node. The caller has been notified. */
+  synchronized void stopWaitingFor(IntStream unreachable) {
+    unreachable.forEach(awaited::clear);
+    flushIfComplete();
+  }
+
+  /** Sends the replies that are due, and stops waiting for the others after the timeout. */
+  void tick(long now) {
+    sender.tick(now);
     findGone();
-    if (isDue(now)) {
-      flush();
+    synchronized (this) {
+      if (now - movedAt > ask.timeout().toNanos() + LATE) {
+        progress().ifPresent(asks::keep);
+        awaited.clear();
+      }
+      if (!batch.isEmpty() && (isComplete() || now - flushAt >= 0)) {
+        wait = reducer.isPresent() ? Math.min(LONGEST_WAIT, 2 * wait) : FIRST_FLUSH;
+        flushAt = now + wait;
+        flush();
+      }
+      closeIfDone();
     }
-  }
-
-  private synchronized boolean isDue(long now) {
-    if (fresh.isEmpty() || now - flushAt < 0) {
-      return false;
-    }
-    wait = areCombined() ? Math.min(LONGEST_WAIT, 2 * wait) : FIRST_FLUSH;
-    flushAt = now + wait;
-    return true;
   }
 
   /**
-   * Records a failure for each member whose actor has terminated. The actor may have replied just
-   * before, so a member fails only if it is found gone twice.
+   * Records a failure for each member whose actor has terminated. Its reply may be on its way
+   * through another actor, so a member fails only if it is found gone twice.
    */
   private void findGone() {
     BitSet silent = awaitedNow();
     for (int i = 0; i < positions.length; i++) {
       if (silent.get(positions[i]) && members.isGone(i)) {
         if (gone.get(i)) {
-          String cause = envelope.member(members.ranks()[i]) + ": " + members.causeOfLoss(i);
-          give(i, new MemberReply.Failure(FailureKind.ACTOR_TERMINATED, cause));
+          fail(i, new Failure(FailureKind.ACTOR_TERMINATED, members.causeOfLoss(i)));
         }
         gone.set(i);
       }
@@ -269,60 +283,51 @@ final class ReplyCollector {
     return (BitSet) awaited.clone();
   }
 
-  /** Sends the replies collected since the last flush. */
-  void flush() {
-    SortedMap<Integer, Object> replies;
-    List<Replied> contained;
-    synchronized (this) {
-      replies = fresh;
-      fresh = new TreeMap<>();
-      contained = received;
-      received = new ArrayList<>();
-    }
-    send(parts.of(replies, envelope), contained);
-    removeIfDone();
+  private boolean isComplete() {
+    return awaited.isEmpty() && serializing == 0;
   }
 
-  private void send(List<CastReply> replies, List<Replied> contained) {
-    if (ask.parent().isEmpty()) {
-      replies.forEach(ask.replyTo()::tell);
-      confirm(contained);
-    } else if (!replies.isEmpty()) {
-      long number = ++batches;
-      AtomicInteger open = new AtomicInteger(replies.size());
-      unconfirmed.put(number, new Batch(replies, contained, System.nanoTime(), open));
-      for (CastReply reply : replies) {
-        casts.reply(ask.parent().get(), envelope.id(), number, (CastReply.Combined) reply);
+  private void flushIfComplete() {
+    if (isComplete() && !batch.isEmpty()) {
+      flush();
+    }
+  }
+
+  private void flush() {
+    ReplyBatch taken = takeBatch();
+    asks.blocking.execute(() -> send(taken));
+  }
+
+  private ReplyBatch takeBatch() {
+    ReplyBatch taken = batch;
+    batch = new ReplyBatch();
+    sending++;
+    return taken;
+  }
+
+  private void send(ReplyBatch taken) {
+    try {
+      sender.send(reducer.isPresent() ? combine(taken) : taken.separate(), taken.received());
+    } finally {
+      synchronized (this) {
+        sending--;
+        closeIfDone();
       }
     }
   }
 
-  /** Sends replies to the caller if the upstream node has not confirmed them in time. */
-  private void resend(long now) {
-    List<Batch> late =
-        unconfirmed.values().stream().filter(batch -> now - batch.sentAt > confirmWithin).toList();
-    for (Batch batch : late) {
-      for (CastReply reply : batch.replies) {
-        ask.replyTo().tell(new CastReply.Resent((CastReply.Combined) reply));
-      }
-      confirm(batch.received);
-    }
-    if (unconfirmed.values().removeAll(late)) {
-      removeIfDone();
+  private List<Replies> combine(ReplyBatch taken) {
+    Transfer transfer = sender.startTransfer(taken::ranksToCombine, taken.received());
+    try {
+      return taken.combined(asks.codec, reducer.orElseThrow());
+    } finally {
+      transfer.end();
     }
   }
 
-  private static void confirm(List<Replied> replies) {
-    replies.forEach(one -> one.replyTo().tell(new Confirmed(one.cast(), one.number())));
-  }
-
-  private synchronized void removeIfDone() {
-    if (awaited.isEmpty() && fresh.isEmpty() && unconfirmed.isEmpty()) {
-      casts.open.remove(this);
+  private synchronized void closeIfDone() {
+    if (isComplete() && batch.isEmpty() && sending == 0 && sender.isIdle()) {
+      close();
     }
-  }
-
-  private boolean isCollectedHere() {
-    return ask.slot() != CastAsk.OWN_REPLY_REFS;
   }
 }

@@ -1,8 +1,6 @@
 package io.rankmesh.internal.cast;
 
-import akka.actor.ActorPath;
 import io.rankmesh.admin.AskProgress;
-import io.rankmesh.protocol.wire.ActorUids;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -13,12 +11,12 @@ import java.util.Optional;
  * How the members on this node have replied to an ask. Times are in nanoseconds; {@code arrived} is
  * a value of {@link System#nanoTime}.
  *
- * @param caller the recipient of the replies, which is unique to each ask
+ * @param id identifies the ask in the whole mesh
  * @param slowest the rank that replied last; -1 if some have not replied
  * @param asker the actor that sent the ask; empty if it is not an actor of a proc
  */
 record ReplyTimes(
-    ActorPath caller,
+    String id,
     WorldId world,
     String actor,
     Class<?> message,
@@ -32,7 +30,7 @@ record ReplyTimes(
 
   AskProgress progress(boolean isOpen, long now) {
     return new AskProgress(
-        caller.toStringWithoutAddress() + "#" + ActorUids.of(caller),
+        id,
         actor,
         message.getSimpleName(),
         asked,

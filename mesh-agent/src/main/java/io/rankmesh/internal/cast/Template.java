@@ -1,18 +1,14 @@
 package io.rankmesh.internal.cast;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.AskPattern;
+import io.rankmesh.protocol.cast.CastAsk;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -89,33 +85,14 @@ public final class Template {
   }
 
   /**
-   * Checks that a message can be copied with another reply reference.
+   * Checks that a message can be copied with another reply reference, if the ask requires that.
    *
-   * @throws IllegalArgumentException if the message is not a record with a reference at this index
+   * @throws IllegalArgumentException if the message is not a record with a reference in the slot
    */
-  static void check(Object message, int slot) {
-    FORMS.get(message.getClass()).check(slot);
-  }
-
-  /**
-   * Returns a new reply reference for one reply.
-   *
-   * @param onReply called on the thread that delivers the reply; must not block. Not called if no
-   *     reply arrives in time.
-   */
-  public static <R> ActorRef<R> replyTo(
-      ActorSystem<?> system, Duration timeout, Consumer<R> onReply) {
-    AtomicReference<ActorRef<R>> created = new AtomicReference<>();
-    AskPattern.<Object, R>ask(
-            system.ignoreRef(),
-            replyTo -> {
-              created.set(replyTo);
-              return "";
-            },
-            timeout,
-            system.scheduler())
-        .thenAcceptAsync(onReply, Runnable::run); // no thread per reply
-    return created.get();
+  static void check(Object message, CastAsk ask) {
+    if (ask.slot() != CastAsk.OWN_REPLY_REFS) {
+      FORMS.get(message.getClass()).check(ask.slot());
+    }
   }
 
   /** Returns a copy of a message with another reply reference. Throws like {@link #check}. */

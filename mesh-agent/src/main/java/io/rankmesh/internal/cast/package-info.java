@@ -6,7 +6,8 @@
  * <p>The path of a cast: {@link io.rankmesh.internal.cast.Caster} sends it, {@link
  * io.rankmesh.internal.cast.LocalFanout.CastPort} takes it from the link, and {@link
  * io.rankmesh.internal.cast.LocalFanout} delivers it to the members and forwards it to further
- * nodes. For an ask, {@link io.rankmesh.internal.cast.ReplyCollector} collects the replies.
+ * nodes. For an ask, {@link io.rankmesh.internal.cast.ReplyCollector} collects the replies, and
+ * {@link io.rankmesh.internal.cast.ReplySender} returns them over the link.
  *
  * <p>A cast has begun on a node when all its members there have begun to handle it. Until then, the
  * link keeps the cast. If the link retransmits the cast in a new epoch, only members that have not

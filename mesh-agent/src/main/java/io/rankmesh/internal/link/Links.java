@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -182,15 +183,17 @@ public final class Links implements Extension {
    *
    * @param message serialized during this call, unless the recipient is on this node
    * @param lane replies to one node keep their order within a lane
+   * @return the message, for its progress; empty if the recipient is on this node
    * @throws IllegalArgumentException if the message cannot be serialized
    */
-  public <T> void tell(ActorRef<T> recipient, T message, String lane, Outgoing.Listener listener) {
+  public <T> Optional<Outgoing> tell(
+      ActorRef<T> recipient, T message, String lane, Outgoing.Listener listener) {
     if (recipient.path().address().hasLocalScope()) {
       recipient.tell(message);
       listener.onBegun();
-    } else {
-      tellRemote(recipient, replies.codec().encode(message), lane, listener);
+      return Optional.empty();
     }
+    return Optional.of(tellRemote(recipient, replies.codec().encode(message), lane, listener));
   }
 
   /**

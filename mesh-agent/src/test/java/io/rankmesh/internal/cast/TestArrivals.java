@@ -82,7 +82,7 @@ final class TestArrivals {
   }
 
   private Parcel parcel(Payload cast) {
-    Target mesh = Casts.target(new WorldId("train"), "a");
+    Target mesh = Casts.target(new WorldId("train"), "a", "train.a");
     PayloadType type = new PayloadType(cast.serializerId(), cast.manifest());
     Optional<Target> target = first == 1 ? Optional.of(mesh) : Optional.empty();
     Head head = new Head(0, target, 0, Optional.of(type), Labels.none(), false);

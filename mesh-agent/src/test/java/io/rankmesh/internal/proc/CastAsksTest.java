@@ -10,18 +10,16 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Reducers;
+import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.cast.Template;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.CastReply.Combined;
+import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Replies;
-import io.rankmesh.protocol.cast.MemberReply;
-import io.rankmesh.protocol.cast.MemberReply.Failure;
-import io.rankmesh.protocol.cast.MemberReply.Value;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
@@ -29,6 +27,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -86,7 +85,7 @@ class CastAsksTest {
 
     world.caster.ask(world.of(REVERSED), question("who?"), single());
 
-    SortedMap<Integer, MemberReply> answers = awaitAnswers(4);
+    SortedMap<Integer, Object> answers = awaitAnswers(4);
     for (int rank = 0; rank < 4; rank++) {
       assertThat(text(answers.get(REVERSED.rankOf(rank)))).isEqualTo("<who? " + rank + ">");
     }
@@ -102,11 +101,10 @@ class CastAsksTest {
 
     SortedMap<Integer, String> pieces = new TreeMap<>();
     for (int covered = 0; covered < 4; ) {
-      Combined part = (Combined) replies.receiveMessage();
+      Replies part = (Replies) replies.receiveMessage();
       assertThat(part.failures().isEmpty()).isTrue();
       for (CastReply.Piece piece : part.pieces()) {
-        assertThat(pieces.put(piece.start(), text(new Value(piece.value().orElseThrow()))))
-            .isNull();
+        assertThat(pieces.put(piece.start(), text(piece.value()))).isNull();
         covered += piece.end() - piece.start();
       }
     }
@@ -127,18 +125,17 @@ class CastAsksTest {
 
     world.caster.ask(world.all(), question(""), single());
 
-    SortedMap<Integer, MemberReply> answers = awaitAnswers(4);
+    SortedMap<Integer, Object> answers = awaitAnswers(4);
     assertThat(text(answers.get(0))).isEqualTo("< 0>");
     assertThat(answers.get(1))
-        .isEqualTo(failure(1, FailureKind.ACTOR_TERMINATED, ": has terminated"));
+        .isEqualTo(new Failure(FailureKind.ACTOR_TERMINATED, "has terminated"));
     assertThat(answers.get(2))
         .isEqualTo(
-            failure(
-                2,
-                FailureKind.ACTOR_TERMINATED,
-                ": failed: java.lang.IllegalStateException: broken"));
+            new Failure(
+                FailureKind.ACTOR_TERMINATED, "failed: java.lang.IllegalStateException: broken"));
     assertThat(((Failure) answers.get(3)).kind()).isEqualTo(FailureKind.UNDELIVERABLE);
-    assertThat(((Failure) answers.get(3)).cause()).startsWith(world.id.proc(3) + ".worker[0]: ");
+    assertThat(((Failure) answers.get(3)).cause())
+        .startsWith("the request could not be delivered: ");
   }
 
   @Test
@@ -200,7 +197,15 @@ class CastAsksTest {
   private CastAsk question(Optional<Payload> reducer) {
     int slot = Template.slot(question(""), asked.getRef()).orElseThrow();
     return new CastAsk(
-        slot, Duration.ofHours(1), reducer, replies.getRef(), Optional.empty(), Optional.empty());
+        ReplyRefs.get(here.kit.system()).newName(),
+        Target.lane(world.id, CastWorld.ACTOR),
+        slot,
+        Duration.ofHours(1),
+        Duration.ofHours(1),
+        reducer,
+        replies.getRef(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private void answer(NodeProc proc) {
@@ -221,23 +226,21 @@ class CastAsksTest {
     world.spawn(rank, Question.class, ports -> Behaviors.receiveMessage(question -> how.get()));
   }
 
-  private Failure failure(int rank, FailureKind kind, String cause) {
-    return new Failure(kind, world.id.proc(rank).actor(CastWorld.ACTOR, 0) + cause);
-  }
-
-  private SortedMap<Integer, MemberReply> awaitAnswers(int count) {
-    SortedMap<Integer, MemberReply> answers = new TreeMap<>();
+  /** Returns the Payload or Failure of each rank. */
+  private SortedMap<Integer, Object> awaitAnswers(int count) {
+    SortedMap<Integer, Object> answers = new TreeMap<>();
+    ObjIntConsumer<Object> add =
+        (answer, rank) -> assertThat(answers.put(rank, answer)).as("rank %s, once", rank).isNull();
     while (answers.size() < count) {
-      for (Run<MemberReply> run : ((Replies) replies.receiveMessage()).replies().runs()) {
-        for (int rank = run.start(); rank < run.end(); rank++) {
-          assertThat(answers.put(rank, run.value())).as("rank %s, once", rank).isNull();
-        }
+      if (replies.receiveMessage() instanceof Replies some) {
+        some.pieces().forEach(piece -> piece.ranks().forEach(i -> add.accept(piece.value(), i)));
+        some.failures().forEach(add);
       }
     }
     return answers;
   }
 
-  private String text(MemberReply answer) {
-    return codec.decode(((Value) answer).value(), String.class);
+  private String text(Object answer) {
+    return codec.decode((Payload) answer, String.class);
   }
 }

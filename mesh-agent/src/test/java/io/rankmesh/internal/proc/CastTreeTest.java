@@ -15,6 +15,8 @@ import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.CastsAtRest;
+import io.rankmesh.internal.cast.ReplyRefs;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastReply;
@@ -22,6 +24,7 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
@@ -65,6 +68,8 @@ class CastTreeTest {
   private Caster caster;
 
   record Ask(ActorRef<String> replyTo) implements MeshSerializable {}
+
+  record Bulky(byte[] data, ActorRef<String> replyTo) implements MeshSerializable {}
 
   @BeforeAll
   static void startNodes() {
@@ -324,6 +329,41 @@ class CastTreeTest {
     assertThat(awaitPieces(replies, 1, 2, 3, 4)).contains(Map.entry(2, "<2>"), Map.entry(3, "<3>"));
   }
 
+  @Test
+  @DisplayName("AM-22: a relay reports the progress of a request for the members behind it")
+  void aRelayReportsProgress() {
+    startRanks(Map.of(1, node(TestNode.SLOW_LINKS)));
+    TestProbe<CastReply> replies = here.probe(CastReply.class);
+    Bulky request = new Bulky(new byte[TestNode.SLOW_BYTES], here.probe(String.class).getRef());
+
+    Waiting.until(
+        "a notice from the relay, which is the only one for rank 4 alone",
+        () -> {
+          caster.ask(all(), request, impatient(replies));
+          heard.get(4).expectMessageClass(Bulky.class);
+          return drain(replies).contains(new CastReply.Progress(RankSet.range(4, 5)));
+        });
+  }
+
+  private static List<CastReply> drain(TestProbe<CastReply> replies) {
+    CastReply end = new CastReply.Progress(RankSet.none());
+    replies.getRef().tell(end);
+    return Stream.generate(replies::receiveMessage).takeWhile(reply -> reply != end).toList();
+  }
+
+  private CastAsk impatient(TestProbe<CastReply> replies) {
+    return new CastAsk(
+        ReplyRefs.get(here.kit.system()).newName(),
+        Target.lane(world, "worker"),
+        1,
+        Duration.ofNanos(1),
+        Duration.ofNanos(1),
+        Optional.empty(),
+        replies.getRef(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
   private TestProbe<CastReply> ask() {
     TestProbe<CastReply> replies = here.probe(CastReply.class);
     TestProbe<String> unused = here.probe(String.class);
@@ -332,7 +372,10 @@ class CastTreeTest {
         all(),
         new Ask(unused.getRef()),
         new CastAsk(
+            ReplyRefs.get(here.kit.system()).newName(),
+            Target.lane(world, "worker"),
             0,
+            Waiting.LIMIT,
             Waiting.LIMIT,
             Optional.of(concat),
             replies.getRef(),
@@ -351,12 +394,11 @@ class CastTreeTest {
     BitSet missing = new BitSet();
     IntStream.of(ranks).forEach(missing::set);
     while (!missing.isEmpty()) {
-      CastReply reply = replies.receiveMessage();
-      CastReply.Combined answers =
-          reply instanceof CastReply.Resent resent ? resent.replies() : (CastReply.Combined) reply;
-      for (CastReply.Piece piece : answers.pieces()) {
-        missing.clear(piece.start(), piece.end());
-        pieces.put(piece.start(), codec.decode(piece.value().orElseThrow(), String.class));
+      if (replies.receiveMessage() instanceof CastReply.Replies answers) {
+        for (CastReply.Piece piece : answers.pieces()) {
+          missing.clear(piece.start(), piece.end());
+          pieces.put(piece.start(), codec.decode(piece.value(), String.class));
+        }
       }
     }
     return pieces;

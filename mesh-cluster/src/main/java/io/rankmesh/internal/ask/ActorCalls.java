@@ -67,7 +67,8 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
             replyTo ->
                 new MeshAgentMessage.Gspawn(
                     type, name, params, world.shape(), expiresAfter, owner, replyTo));
-    return ask(agents, spawn, world.settings().spawnTimeout()).thenCompose(this::allOrNone);
+    return ask(agents.inLaneOf(name), spawn, world.settings().spawnTimeout())
+        .thenCompose(this::allOrNone);
   }
 
   /** Stops the actor on these ranks. Returns one outcome per rank, in rank order. */
@@ -84,7 +85,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
                     timeout,
                     "requested by a client",
                     replyTo));
-    return ask(agents, stop, timeout.plus(world.settings().stopMargin()))
+    return ask(agents.inLaneOf(name), stop, timeout.plus(world.settings().stopMargin()))
         .thenApply(stopped -> new Gathered<>(stopped.replies().map(ActorCalls::outcome)));
   }
 
@@ -162,9 +163,9 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
 
   private <R> CompletableFuture<Gathered<R>> ask(
       Recipients agents, AskMessages<ProcMessage, R> messages, Duration idleTimeout) {
-    return GatherActor.askOnly(
+    return Gather.askOnly(
         world,
-        new GatherActor.Request<>(
+        new Gather.Request<>(
             agents,
             messages,
             Timeouts.limited(idleTimeout.multipliedBy(ClientSettings.TOTAL_TO_IDLE_TIMEOUT)),

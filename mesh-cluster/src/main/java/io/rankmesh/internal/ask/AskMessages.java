@@ -5,7 +5,9 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.cast.Template;
+import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -38,7 +40,7 @@ public sealed interface AskMessages<M, R> {
             .ask(sender.group(), template, sender.castAsk(slot.getAsInt()))
             .sizeBytes();
       }
-      return new OfEach<M, R>(replies, (position, replyTo) -> message.apply(replyTo)).send(sender);
+      return sender.askWithOwnRefs((position, replyTo) -> message.apply(replyTo));
     }
   }
 
@@ -47,32 +49,17 @@ public sealed interface AskMessages<M, R> {
       implements AskMessages<M, R> {
     @Override
     public long send(Sender<R> sender) {
-      Recipients recipients = sender.request().recipients();
-      Object[] messages = new Object[recipients.size()];
+      Object[] messages = new Object[sender.request().recipients().size()];
       OptionalInt slot = OptionalInt.empty();
-      boolean alike = true;
-      for (int i = 0; i < messages.length && alike; i++) {
+      for (int i = 0; i < messages.length; i++) {
         messages[i] = message.apply(i, sender.replyTo());
         OptionalInt own = Template.slot(messages[i], sender.replyTo());
-        alike = own.isPresent() && (slot.isEmpty() || slot.equals(own));
+        if (own.isEmpty() || slot.isPresent() && !slot.equals(own)) {
+          return sender.askWithOwnRefs(message);
+        }
         slot = own;
       }
-      if (!alike) {
-        slot = OptionalInt.of(CastAsk.OWN_REPLY_REFS);
-        for (int i = 0; i < messages.length; i++) {
-          messages[i] = message.apply(i, sender.replyTo(i));
-        }
-      }
-      if (messages.length == 0) {
-        return 0;
-      }
-      return sender
-          .caster()
-          .askEach(
-              sender.group(),
-              rank -> messages[recipients.positions().applyAsInt(rank)],
-              sender.castAsk(slot.getAsInt()))
-          .sizeBytes();
+      return slot.isPresent() ? sender.askEach(messages, slot.getAsInt()) : 0;
     }
   }
 
@@ -95,10 +82,9 @@ public sealed interface AskMessages<M, R> {
   /**
    * The sender of a request: how to send the request, and where to send the replies.
    *
-   * @param gatherer receives both the replies that nodes relay and direct replies
+   * @param id identifies the request; the name under which this node receives the replies
    */
-  record Sender<R>(
-      ActorSystem<?> system, GatherActor.Request<R, ?> request, ActorRef<Object> gatherer) {
+  record Sender<R>(ActorSystem<?> system, Gather.Request<R, ?> request, String id) {
     Caster caster() {
       return Casts.get(system).caster();
     }
@@ -108,27 +94,48 @@ public sealed interface AskMessages<M, R> {
     }
 
     /**
-     * Returns one reference for the replies of all recipients. The nodes report who has replied.
+     * Returns the reference to which nodes send the replies. In a request, they replace it with the
+     * recipient's own reference.
      */
-    ActorRef<R> replyTo() {
-      return gatherer.unsafeUpcast();
+    <T> ActorRef<T> replyTo() {
+      return ReplyRefs.get(system).ref(id);
     }
 
-    /** Returns a reference for the reply of the recipient at this position. */
-    ActorRef<R> replyTo(int position) {
-      return Template.replyTo(
-          system,
-          request.timeout(),
-          reply -> gatherer.tell(new GatherActor.Replied(position, reply)));
+    /**
+     * Sends requests that nodes cannot copy. Each is created with the reference at which its
+     * recipient's node collects the reply.
+     */
+    long askWithOwnRefs(BiFunction<Integer, ActorRef<R>, ?> message) {
+      ReplyRefs refs = ReplyRefs.get(system);
+      Object[] messages = new Object[request.recipients().size()];
+      for (Branch node : group().nodes()) {
+        for (int rank : node.members().ranks().toArray()) {
+          ActorRef<R> own = refs.refOn(node.node(), ReplyRefs.nameOf(id, rank));
+          messages[position(rank)] = message.apply(position(rank), own);
+        }
+      }
+      return askEach(messages, CastAsk.OWN_REPLY_REFS);
+    }
+
+    /** Sends each recipient the message at its position. */
+    long askEach(Object[] messages, int slot) {
+      return caster().askEach(group(), rank -> messages[position(rank)], castAsk(slot)).sizeBytes();
+    }
+
+    private int position(int rank) {
+      return request.recipients().positions().applyAsInt(rank);
     }
 
     /** Returns the information that nodes need to collect the replies. */
     CastAsk castAsk(int slot) {
       return new CastAsk(
+          id,
+          request.recipients().lane(),
           slot,
           request.timeout(),
+          request.idleTimeout(),
           request.reducer(),
-          gatherer.unsafeUpcast(),
+          replyTo(),
           Optional.empty(),
           request.caller());
     }

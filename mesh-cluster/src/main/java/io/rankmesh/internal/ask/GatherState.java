@@ -6,27 +6,27 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastReply;
+import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Piece;
-import io.rankmesh.protocol.cast.MemberReply;
 import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Run;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
  * Tracks which recipients have replied and which have failed. The first result for each recipient
- * wins.
+ * wins, except that a combined reply replaces the failures of the ranks that it includes.
  */
 final class GatherState<R> {
   private final Recipients recipients;
   private final Class<R> type;
+  private final boolean areCombined;
   private final PayloadCodec codec;
   private final ReplySink<R, ?> sink;
   private final BitSet replied = new BitSet();
@@ -34,11 +34,12 @@ final class GatherState<R> {
   private final Map<Integer, Reply.Failure<R>> heldBack = new HashMap<>();
   private int missing;
 
-  GatherState(Recipients recipients, Class<R> type, PayloadCodec codec, ReplySink<R, ?> sink) {
-    this.recipients = recipients;
-    this.type = type;
+  GatherState(Gather.Request<R, ?> request, PayloadCodec codec) {
+    this.recipients = request.recipients();
+    this.type = request.messages().replies();
+    this.areCombined = request.reducer().isPresent();
     this.codec = codec;
-    this.sink = sink;
+    this.sink = request.sink();
     this.missing = recipients.size();
   }
 
@@ -49,6 +50,12 @@ final class GatherState<R> {
   /** Returns the failures whose exact cause is not known, by position. */
   SortedMap<Integer, Reply.Failure<R>> unexplained() {
     return unexplained;
+  }
+
+  /** Returns true if the rank of each recipient had a proc when the placement was read. */
+  boolean hasAllProcs() {
+    return recipients.group().nodes().stream().mapToInt(node -> node.members().size()).sum()
+        == recipients.size();
   }
 
   /** Fails the recipients whose rank had no proc when the placement was read. */
@@ -62,83 +69,42 @@ final class GatherState<R> {
     }
   }
 
-  /** Records a reply that a recipient sent directly. */
-  void onDirectReply(int position, Object result) {
-    if (isNew(position)) {
-      settle(
-          position,
-          type.isInstance(result)
-              ? new Reply.Value<>(type.cast(result))
-              : failure(
-                  position,
-                  FailureKind.INVALID_REPLY,
-                  "its reply is a " + result.getClass().getName() + ", not a " + type.getName()));
+  /** Records the replies that a node reports. */
+  void onReplies(CastReply.Replies replies) {
+    replies.pieces().forEach(areCombined ? this::onCombined : this::onSeparate);
+    replies.failures().forEach((failure, rank) -> fail(recipients.positionOf(rank), failure));
+  }
+
+  /** Deserializes the reply for each recipient, so that they share no mutable value. */
+  private void onSeparate(Piece piece) {
+    for (int position : positionsOf(piece.ranks()).filter(this::isNew).toArray()) {
+      decode(piece).ifPresent(value -> settle(position, new Reply.Value<>(value)));
     }
   }
 
-  /** Records the replies that a node reports for its members. */
-  void onReply(CastReply reply) {
-    if (reply instanceof CastReply.Replies batch) {
-      batch.replies().runs().forEach(this::onRun);
-    } else if (reply instanceof CastReply.Combined combined) {
-      onCombined(combined, sink::combined);
-    } else if (reply instanceof CastReply.Resent resent) {
-      onCombined(resent.replies(), sink::resent);
+  private void onCombined(Piece piece) {
+    Optional<R> value = decode(piece);
+    if (value.isPresent()) {
+      missing -= (int) piece.ranks().filter(this::isNew).count();
+      replied.set(piece.start(), piece.end());
+      unexplained.subMap(piece.start(), piece.end()).clear();
+      sink.onCombined(piece.start(), piece.end(), value.get());
     }
   }
 
-  private void onCombined(CastReply.Combined batch, BiConsumer<Piece, R> consumer) {
-    batch.pieces().forEach(piece -> onPiece(piece, consumer));
-    batch
-        .failures()
-        .forEach((failure, rank) -> onFailure(recipients.positionOf(rank), reported(failure)));
-  }
-
-  private void onRun(Run<MemberReply> run) {
-    if (run.value() instanceof MemberReply.Failure failure) {
-      eachNew(run, position -> fail(position, reported(failure)));
-      return;
-    }
+  /** Returns the value of a piece, or fails its recipients. */
+  private Optional<R> decode(Piece piece) {
     try {
-      Reply<R> value =
-          new Reply.Value<>(codec.decode(((MemberReply.Value) run.value()).value(), type));
-      eachNew(run, position -> settle(position, value));
-    } catch (IllegalArgumentException e) {
-      eachNew(run, position -> settle(position, bad(position, e)));
+      return Optional.of(codec.decode(piece.value(), type));
+    } catch (IllegalArgumentException | OutOfMemoryError e) {
+      positionsOf(piece.ranks()).forEach(position -> fail(position, Failure.invalidReply(e)));
+      return Optional.empty();
     }
   }
 
-  private void eachNew(Run<?> run, IntConsumer action) {
-    run.ranks().map(recipients::positionOf).filter(this::isNew).forEach(action);
-  }
-
-  /**
-   * Records a combined reply. All recipients in its range have replied, except those reported as
-   * failed.
-   */
-  private void onPiece(Piece piece, BiConsumer<Piece, R> consumer) {
-    missing -= piece.end() - piece.start() - replied.get(piece.start(), piece.end()).cardinality();
-    replied.set(piece.start(), piece.end());
-    unexplained.subMap(piece.start(), piece.end()).clear();
-    try {
-      piece
-          .value()
-          .map(value -> codec.decode(value, type))
-          .ifPresent(value -> consumer.accept(piece, value));
-    } catch (IllegalArgumentException e) {
-      for (int i = piece.start(); i < piece.end(); i++) {
-        sink.onReply(i, bad(i, e));
-      }
-    }
-  }
-
-  private void onFailure(int position, Reply.Failure<R> failure) {
-    if (isNew(position)) {
-      fail(position, failure);
-    } else {
-      unexplained.put(position, failure);
-      sink.onReply(position, failure);
-    }
+  /** Converts the ranks in a message from a node to positions. */
+  IntStream positionsOf(IntStream ranks) {
+    return ranks.map(recipients::positionOf);
   }
 
   /** Fails the recipient, if any, on a lost proc. */
@@ -152,23 +118,24 @@ final class GatherState<R> {
 
   /** Fails all outstanding recipients, because the world has terminated. */
   void onWorldTerminated(TerminationCause loss) {
-    for (int i : outstanding()) {
+    for (int i : outstanding().toArray()) {
       settle(i, new Reply.Failure<>(FailureKind.WORLD_TERMINATED, loss.of(recipients.member(i))));
     }
   }
 
-  /** Fails all outstanding recipients, because the timeout has expired. */
-  void onTimeout(String why) {
-    releaseHeldBack();
-    for (int i : outstanding()) {
-      Reply.Failure<R> failure = failure(i, FailureKind.NO_REPLY, why);
-      unexplained.put(i, failure);
-      settle(i, failure);
+  /** Fails an outstanding recipient, because its timeout has expired. */
+  void onTimeout(int position, String why) {
+    Reply.Failure<R> failure = heldBack.remove(position);
+    if (failure == null) {
+      failure = failure(position, FailureKind.NO_REPLY, why);
+      unexplained.put(position, failure);
     }
+    settle(position, failure);
   }
 
-  private int[] outstanding() {
-    return IntStream.range(0, recipients.size()).filter(i -> !replied.get(i)).toArray();
+  /** Returns the positions of the recipients that have neither replied nor failed. */
+  IntStream outstanding() {
+    return IntStream.range(0, recipients.size()).filter(this::isNew);
   }
 
   /** Returns whether failures of agents are being held back until their cause is reported. */
@@ -191,23 +158,21 @@ final class GatherState<R> {
    * An agent terminates with its proc. Its failure is held back, because the cause of the proc's
    * loss follows soon and explains more.
    */
-  private void fail(int position, Reply.Failure<R> failure) {
-    if (recipients.areAgents() && failure.kind() != FailureKind.INVALID_REPLY) {
-      heldBack.put(position, failure);
+  private void fail(int position, Failure reported) {
+    if (!isNew(position)) {
       return;
     }
-    if (failure.kind() != FailureKind.INVALID_REPLY) {
+    ActorId member = recipients.group().member(recipients.ranks()[position]);
+    Reply.Failure<R> failure =
+        new Reply.Failure<>(reported.kind(), member + ": " + reported.cause());
+    if (failure.kind() == FailureKind.INVALID_REPLY || failure.kind() == FailureKind.REPLY_LOST) {
+      settle(position, failure);
+    } else if (recipients.areAgents()) {
+      heldBack.put(position, failure);
+    } else {
       unexplained.put(position, failure);
+      settle(position, failure);
     }
-    settle(position, failure);
-  }
-
-  private Reply.Failure<R> reported(MemberReply.Failure failure) {
-    return new Reply.Failure<>(failure.kind(), failure.cause());
-  }
-
-  private Reply.Failure<R> bad(int position, IllegalArgumentException e) {
-    return failure(position, FailureKind.INVALID_REPLY, "its reply: " + e.getMessage());
   }
 
   private Reply.Failure<R> failure(int position, FailureKind kind, String why) {

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.ask;
 
 import io.rankmesh.internal.cast.Caster.Group;
+import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.MeshName;
@@ -15,8 +16,13 @@ import java.util.stream.IntStream;
  * @param group recipients by node
  * @param ranks rank in the world for each position
  * @param positions position for each rank in the world; negative if the rank is not a recipient
+ * @param lane the lane of the link in which requests and replies travel
  */
-public record Recipients(Group group, int[] ranks, IntUnaryOperator positions) {
+public record Recipients(Group group, int[] ranks, IntUnaryOperator positions, String lane) {
+  private Recipients(Group group, int[] ranks, IntUnaryOperator positions) {
+    this(group, ranks, positions, Target.lane(group.world(), group.actor()));
+  }
+
   /** Returns the members of a slice. The position is the rank in the slice. */
   public static Recipients of(Group group) {
     return group
@@ -29,6 +35,13 @@ public record Recipients(Group group, int[] ranks, IntUnaryOperator positions) {
   public static Recipients of(Group group, IntStream ranks) {
     int[] sorted = ranks.sorted().toArray();
     return new Recipients(group, sorted, rank -> Arrays.binarySearch(sorted, rank));
+  }
+
+  /**
+   * Returns these recipients for requests that keep their order with the casts to another actor.
+   */
+  Recipients inLaneOf(String actor) {
+    return new Recipients(group, ranks, positions, Target.lane(group.world(), actor));
   }
 
   public int size() {

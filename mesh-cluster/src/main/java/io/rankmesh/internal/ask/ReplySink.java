@@ -7,9 +7,10 @@ import io.rankmesh.Reduced;
 import io.rankmesh.Reply;
 import io.rankmesh.ReplyConsumer;
 import io.rankmesh.actor.Reducer;
-import io.rankmesh.protocol.cast.CastReply.Piece;
+import io.rankmesh.internal.cast.ReductionTree;
 import io.rankmesh.topology.ValueMesh;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -24,17 +25,12 @@ public interface ReplySink<R, T> {
   /** Processes the reply of the recipient at this position. */
   void onReply(int position, Reply<R> reply);
 
-  /** Processes a combined reply. Called only if the request has a reducer. */
-  default void combined(Piece piece, R value) {
-    throw new IllegalStateException("replies were combined without a reducer: " + piece);
-  }
-
   /**
-   * Processes a combined reply that may also be contained in another one, before or after this
-   * call. Called only if the request has a reducer.
+   * Processes the combined reply of the positions {@code start} to {@code end - 1}. It may repeat
+   * earlier replies, and replaces earlier failures. Called only if the request has a reducer.
    */
-  default void resent(Piece piece, R value) {
-    combined(piece, value);
+  default void onCombined(int start, int end, R value) {
+    throw new IllegalStateException("replies were combined without a reducer");
   }
 
   /**
@@ -106,88 +102,36 @@ public interface ReplySink<R, T> {
     };
   }
 
-  /** Combines the replies in rank order. */
+  /** Combines the replies in rank order, with the grouping of the {@link ReductionTree}. */
   static <R> ReplySink<R, Reduced<R>> reduce(Reducer<R> reducer) {
-    return new Reduction<>(reducer);
-  }
+    return new ReplySink<>() {
+      private final ReductionTree<R> tree = new ReductionTree<>(this::combine);
+      private final TreeMap<Integer, Reply.Failure<R>> failed = new TreeMap<>();
 
-  /**
-   * The combined replies of {@link #reduce}. Adjacent replies are combined immediately, others when
-   * the gap between them is closed.
-   */
-  final class Reduction<R> implements ReplySink<R, Reduced<R>> {
-    private final Reducer<R> reducer;
-    private final TreeMap<Integer, Part<R>> parts = new TreeMap<>(); // by start; none are adjacent
-    private final TreeMap<Integer, Part<R>> resent = new TreeMap<>(); // may be contained in parts
-    private final TreeMap<Integer, Reply.Failure<R>> failed = new TreeMap<>();
-
-    /** The combined replies up to {@code end}, exclusive. */
-    private record Part<R>(int end, R value) {}
-
-    private Reduction(Reducer<R> reducer) {
-      this.reducer = reducer;
-    }
-
-    @Override
-    public void onReply(int position, Reply<R> reply) {
-      if (reply instanceof Reply.Failure<R> failure) {
-        failed.put(position, failure);
-      } else {
-        put(position, new Part<>(position + 1, ((Reply.Value<R>) reply).value()));
+      private R combine(R left, R right) {
+        return Objects.requireNonNull(reducer.combine(left, right), "the reducer returned null");
       }
-    }
 
-    @Override
-    public void combined(Piece piece, R value) {
-      failed.subMap(piece.start(), piece.end()).clear(); // they replied after all
-      put(piece.start(), new Part<>(piece.end(), value));
-    }
-
-    @Override
-    public void resent(Piece piece, R value) {
-      failed.subMap(piece.start(), piece.end()).clear();
-      if (!contains(resent, piece.start(), piece.end())) {
-        resent.subMap(piece.start(), piece.end()).clear();
-        resent.put(piece.start(), new Part<>(piece.end(), value));
+      @Override
+      public void onReply(int position, Reply<R> reply) {
+        if (reply instanceof Reply.Failure<R> failure) {
+          failed.put(position, failure);
+        } else {
+          tree.add(position, position + 1, ((Reply.Value<R>) reply).value());
+        }
       }
-    }
 
-    private static boolean contains(TreeMap<Integer, ? extends Part<?>> parts, int start, int end) {
-      Map.Entry<Integer, ? extends Part<?>> before = parts.floorEntry(start);
-      return before != null && before.getValue().end() >= end;
-    }
-
-    private void put(int start, Part<R> part) {
-      int from = start;
-      Part<R> joined = part;
-      Map.Entry<Integer, Part<R>> before = parts.floorEntry(start);
-      if (before != null && before.getValue().end() == start) {
-        from = before.getKey();
-        joined = join(before.getValue(), part);
+      @Override
+      public void onCombined(int start, int end, R value) {
+        failed.subMap(start, end).clear(); // they replied after all
+        tree.add(start, end, value);
       }
-      Part<R> after = parts.remove(part.end());
-      parts.put(from, after == null ? joined : join(joined, after));
-    }
 
-    private Part<R> join(Part<R> left, Part<R> right) {
-      return new Part<>(right.end(), reducer.combine(left.value(), right.value()));
-    }
-
-    @Override
-    public Reduced<R> result(Map<Integer, Reply.Failure<R>> explained) {
-      failed.putAll(explained);
-      resent.forEach(
-          (start, part) -> {
-            if (!contains(parts, start, part.end())) {
-              put(start, part);
-            }
-          });
-      R value =
-          parts.values().stream()
-              .map(Part::value)
-              .reduce(reducer::combine)
-              .orElseGet(reducer::identity);
-      return new Reduced<>(value, failed);
-    }
+      @Override
+      public Reduced<R> result(Map<Integer, Reply.Failure<R>> explained) {
+        failed.putAll(explained);
+        return new Reduced<>(tree.result().orElseGet(reducer::identity), failed);
+      }
+    };
   }
 }

@@ -50,11 +50,13 @@ public final class WorldWatch {
    * @param termination completes with the cause of the world's termination before the watch stops
    * @param state completes when the watch has received the state of the world, or the world has
    *     terminated
+   * @param losses notifies requests of lost procs and of the termination
    */
   public record Handle(
       ActorRef<Command> watch,
       CompletableFuture<TerminationCause> termination,
-      CompletableFuture<Done> state) {}
+      CompletableFuture<Done> state,
+      Losses losses) {}
 
   /** Messages of the watch. */
   public sealed interface Command {}
@@ -114,16 +116,17 @@ public final class WorldWatch {
   static Handle start(WorldClient world) {
     CompletableFuture<TerminationCause> termination = new CompletableFuture<>();
     CompletableFuture<Done> state = new CompletableFuture<>();
-    return new Handle(
-        world.controlPlaneClient().start(create(world, termination, state), "watch"),
-        termination,
-        state);
+    Losses losses = new Losses();
+    ActorRef<Command> watch =
+        world.controlPlaneClient().start(create(world, termination, state, losses), "watch");
+    return new Handle(watch, termination, state, losses);
   }
 
   static Behavior<Command> create(
       WorldClient world,
       CompletableFuture<TerminationCause> termination,
-      CompletableFuture<Done> state) {
+      CompletableFuture<Done> state,
+      Losses losses) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
@@ -133,7 +136,7 @@ public final class WorldWatch {
                                 context,
                                 timers,
                                 world,
-                                new Handle(context.getSelf(), termination, state))
+                                new Handle(context.getSelf(), termination, state, losses))
                             .behavior()));
     return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
   }
@@ -155,9 +158,24 @@ public final class WorldWatch {
     listeners.put(listen.listener(), listen);
     List<WorldEvent.Change> known = new ArrayList<>(subscription.view().failures(world.id()));
     known.addAll(replaced.values());
-    lost.values().stream().filter(loss -> !awaitedExits.contains(loss.proc())).forEach(known::add);
+    known.addAll(reportedLosses());
     listen.publish(known);
     return Behaviors.same();
+  }
+
+  private List<WorldEvent.ProcLost> reportedLosses() {
+    return lost.values().stream().filter(loss -> !awaitedExits.contains(loss.proc())).toList();
+  }
+
+  /** Updates the losses first, because a listener may ask a rank that has been replaced. */
+  private void publish(List<? extends WorldEvent.Change> news) {
+    List<WorldEvent.ProcLost> newLosses =
+        news.stream()
+            .filter(WorldEvent.ProcLost.class::isInstance)
+            .map(WorldEvent.ProcLost.class::cast)
+            .toList();
+    handle.losses().update(reportedLosses(), newLosses);
+    listeners.values().forEach(listen -> listen.publish(news));
   }
 
   private Behavior<Command> onForget(Forget forget) {
@@ -183,7 +201,7 @@ public final class WorldWatch {
         termination = terminationAccordingTo(change);
       }
     }
-    listeners.values().forEach(listen -> listen.publish(news));
+    publish(news);
     if (!removed.isEmpty()) {
       timers.startSingleTimer(
           removed, new ExitsOverdue(removed), world.settings().lateReportTimeout());
@@ -193,6 +211,7 @@ public final class WorldWatch {
       return Behaviors.same();
     }
     handle.termination().complete(termination.get());
+    handle.losses().terminate(termination.get());
     handle.state().complete(Done.getInstance());
     return Behaviors.stopped();
   }
@@ -264,7 +283,7 @@ public final class WorldWatch {
   private Behavior<Command> onExitsOverdue(Set<ProcId> procs) {
     List<WorldEvent.ProcLost> overdue =
         procs.stream().filter(awaitedExits::remove).map(lost::get).toList();
-    listeners.values().forEach(listen -> listen.publish(overdue));
+    publish(overdue);
     return Behaviors.same();
   }
 }

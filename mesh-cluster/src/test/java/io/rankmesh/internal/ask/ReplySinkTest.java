@@ -3,10 +3,10 @@ package io.rankmesh.internal.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.Reduced;
+import io.rankmesh.Reply;
+import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Reducers;
-import io.rankmesh.protocol.cast.CastReply.Piece;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -16,27 +16,25 @@ class ReplySinkTest {
   @Test
   @DisplayName("AM-4: a reply that also arrives in a combined piece counts once")
   void countsARepeatedAnswerOnce() {
-    sink.resent(piece(1, 2), "b");
-    sink.combined(piece(0, 3), "abc");
-    sink.combined(piece(3, 4), "d");
-    sink.resent(piece(3, 4), "d");
-
-    assertThat(sink.result(Map.of()).valueOrThrow()).isEqualTo("abcd");
-  }
-
-  @Test
-  @DisplayName("AM-4: replies that only arrive directly are combined in rank order")
-  void combinesAnswersThatArriveDirectly() {
-    sink.combined(piece(4, 5), "e");
-    sink.resent(piece(2, 3), "c");
-    sink.resent(piece(1, 4), "bcd");
-    sink.resent(piece(3, 4), "d");
-    sink.combined(piece(0, 1), "a");
+    sink.onCombined(1, 2, "b");
+    sink.onCombined(0, 4, "abcd");
+    sink.onCombined(4, 5, "e");
+    sink.onCombined(3, 4, "d");
 
     assertThat(sink.result(Map.of()).valueOrThrow()).isEqualTo("abcde");
   }
 
-  private static Piece piece(int start, int end) {
-    return new Piece(start, end, Optional.empty());
+  @Test
+  @DisplayName("AM-4: a member that was reported as failed counts if a combined piece includes it")
+  void aCombinedPieceReplacesFailures() {
+    sink.onReply(1, new Reply.Failure<>(FailureKind.PROC_LOST, "after its reply"));
+    sink.onReply(2, new Reply.Failure<>(FailureKind.PROC_LOST, "before its reply"));
+    sink.onReply(3, new Reply.Value<>("d"));
+    sink.onCombined(0, 2, "ab");
+
+    Reduced<String> reduced = sink.result(Map.of());
+
+    assertThat(reduced.value()).isEqualTo("abd");
+    assertThat(reduced.failures()).containsExactly("before its reply");
   }
 }

@@ -63,7 +63,7 @@ class WorldWatchTest {
     state = new CompletableFuture<>();
     WorldSnapshot first = Events.world(List.of(Events.proc(0, 1, ALIVE), Events.proc(1, 1, ALIVE)));
     world = new WorldClient(client, first);
-    watch = KIT.spawn(WorldWatch.create(world, end, state));
+    watch = KIT.spawn(WorldWatch.create(world, end, state, new Losses()));
     subscription = controlPlane.expectMessageClass(SystemMessage.Subscribe.class);
     events = subscription.subscriber();
   }

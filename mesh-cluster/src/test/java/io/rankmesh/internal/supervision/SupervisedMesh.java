@@ -16,6 +16,7 @@ import io.rankmesh.Ownership;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.Events;
+import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
@@ -76,7 +77,7 @@ public final class SupervisedMesh {
             ownership.restarts().orElse(new Restarts(3, Duration.ofMinutes(5))),
             LEASE,
             RETRY,
-            new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>()),
+            new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>(), new Losses()),
             renewals.ref()::tell,
             () -> {
               stops.ref().tell("stop");

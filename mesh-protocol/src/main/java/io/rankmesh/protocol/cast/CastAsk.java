@@ -10,10 +10,15 @@ import java.util.Optional;
 /**
  * Describes the replies that the sender of a cast expects from its recipients.
  *
+ * @param id identifies the ask in the whole mesh; valid as the name of an actor
+ * @param lane the lane of the link in which the request and its replies travel
  * @param slot index of the message's record component that holds the reply reference. Each member
- *     receives its own reference there. With {@link #OWN_REPLY_REFS}, the messages already contain
- *     reply references, and only failures are reported.
- * @param timeout how long to wait for replies; positive and at most {@link Timeouts#LONGEST}
+ *     receives its own reference there. With {@link #OWN_REPLY_REFS}, each message already contains
+ *     that reference.
+ * @param timeout how long to wait for a reply after the request has arrived; positive and at most
+ *     {@link Timeouts#LONGEST}
+ * @param idleTimeout how long the caller waits for any reply or progress; limited like {@code
+ *     timeout}
  * @param reducer a serialized {@link io.rankmesh.actor.Reducer} when nodes combine the replies on
  *     the way to the sender
  * @param replyTo receives the replies in several parts
@@ -22,13 +27,16 @@ import java.util.Optional;
  * @param caller the actor that asked; empty if the caller is not an actor on a proc
  */
 public record CastAsk(
+    String id,
+    String lane,
     int slot,
     Duration timeout,
+    Duration idleTimeout,
     Optional<Payload> reducer,
     ActorRef<CastReply> replyTo,
     Optional<ActorRef<BranchMessage>> parent,
     Optional<ActorId> caller) {
-  /** The messages already contain reply references. */
+  /** Each message already contains its member's reply reference. */
   public static final int OWN_REPLY_REFS = -1;
 
   public CastAsk {
@@ -36,12 +44,12 @@ public record CastAsk(
       throw new IllegalArgumentException("a slot is an index or -1, was " + slot);
     }
     Timeouts.checkPositive(timeout);
+    Timeouts.checkPositive(idleTimeout);
   }
 
-  /** Returns the ask that a node forwards. The node receives the replies that it combines. */
+  /** Returns the ask that a node forwards if it combines the replies of its subtree. */
   public CastAsk forwardedBy(ActorRef<BranchMessage> node) {
-    return reducer.isEmpty()
-        ? this
-        : new CastAsk(slot, timeout, reducer, replyTo, Optional.of(node), caller);
+    return new CastAsk(
+        id, lane, slot, timeout, idleTimeout, reducer, replyTo, Optional.of(node), caller);
   }
 }

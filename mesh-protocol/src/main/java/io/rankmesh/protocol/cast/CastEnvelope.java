@@ -2,12 +2,12 @@ package io.rankmesh.protocol.cast;
 
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A cast on its way to all members of an actor mesh on one node. It contains one message for all
@@ -67,13 +67,23 @@ public record CastEnvelope(
         forwarded);
   }
 
-  /** Returns the member on the given rank of the world. */
-  public ActorId member(int rank) {
-    return world.proc(rank).actor(actor, 0);
+  /** Returns the ranks of the members on this node, as the sender counts them. */
+  public IntStream positions() {
+    return positions(members);
   }
 
-  /** Converts a rank of the world to the rank that the sender uses. */
-  public int position(int rank) {
-    return slice.map(part -> part.rankOf(rank)).orElse(rank);
+  /** Returns the {@link #positions} on this node and on all nodes below it. */
+  public IntStream subtreePositions() {
+    return IntStream.concat(positions(), positionsBelow(branches));
+  }
+
+  private IntStream positionsBelow(List<Branch> nodes) {
+    return nodes.stream()
+        .flatMapToInt(
+            node -> IntStream.concat(positions(node.members()), positionsBelow(node.below())));
+  }
+
+  private IntStream positions(ValueOverlay<Long> some) {
+    return some.ranks().map(rank -> slice.map(part -> part.rankOf(rank)).orElse(rank));
   }
 }

@@ -1,50 +1,87 @@
 package io.rankmesh.protocol.cast;
 
+import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.IntStream;
 
-/** Replies to an ask that a node returns to the sender. Ranks are those that the sender uses. */
+/** What nodes send to the caller of an ask, over the link. Ranks are those that the caller uses. */
 public sealed interface CastReply extends MeshSerializable {
   /**
-   * Replies from some members. The reply of each member is sent once; a lost reply counts as
-   * missing.
+   * The replies and failures of some members. If the link returns this message, the members that
+   * have replied are reported as failed.
    *
-   * <p>This message also reports that an ask did not reach a node, or may not have, even when
-   * replies are combined. Members that have already replied keep their replies.
+   * <p>A member that has replied keeps its reply if a failure follows. Combined replies may arrive
+   * twice, also as part of a larger piece, and count once.
    */
-  record Replies(ValueOverlay<MemberReply> replies) implements CastReply {}
+  record Replies(List<Piece> pieces, ValueOverlay<Failure> failures) implements CastReply {
+    public Replies {
+      pieces = List.copyOf(pieces);
+    }
+
+    /** Returns the message that reports the same failure for all of these ranks. */
+    public static Replies failed(IntStream ranks, Failure failure) {
+      return new Replies(List.of(), ValueOverlay.filled(ranks, failure));
+    }
+
+    /** Returns the ranks that have replied. */
+    public IntStream replied() {
+      return pieces.stream().flatMapToInt(Piece::ranks);
+    }
+
+    /** Returns the ranks that have replied or failed. */
+    public IntStream ranks() {
+      return IntStream.concat(replied(), failures.ranks());
+    }
+
+    /** Returns the number of bytes of the serialized replies. */
+    public long sizeBytes() {
+      return pieces.stream().mapToLong(piece -> piece.value().size()).sum();
+    }
+  }
 
   /**
-   * Combined replies, and the members without a reply.
-   *
-   * @param pieces combined replies, in rank order
-   * @param failures failures of ranks that these pieces cover
+   * The request to these members, or their reply, is being transferred, so their timeout starts
+   * again. Repeated while the transfer advances; a single lost notice has no effect.
    */
-  record Combined(List<Piece> pieces, ValueOverlay<MemberReply.Failure> failures)
-      implements CastReply {}
+  record Progress(RankSet ranks) implements CastReply {}
 
   /**
-   * Combined replies that a node sends directly, because the node that should have passed them on
-   * has not confirmed them. The same replies may also arrive within a larger piece, before or after
-   * this message. Each piece is then either wholly contained in the larger one or not at all.
-   */
-  record Resent(Combined replies) implements CastReply {}
-
-  /**
-   * The combined replies of ranks {@code start} to {@code end - 1}.
+   * The replies of ranks {@code start} to {@code end - 1}.
    *
-   * @param end last rank plus 1
-   * @param value empty when all of these ranks have failed
+   * @param value their combined reply if the ask has a reducer, otherwise the reply of each of them
    */
-  record Piece(int start, int end, Optional<Payload> value) {
+  record Piece(int start, int end, Payload value) {
     public Piece {
       if (start < 0 || end <= start) {
         throw new IllegalArgumentException(
             "a piece needs 0 <= start < end, was [" + start + ", " + end + ")");
       }
+    }
+
+    public IntStream ranks() {
+      return IntStream.range(start, end);
+    }
+  }
+
+  /**
+   * The caller will get no reply from a member.
+   *
+   * @param cause the reason, without the name of the member
+   */
+  record Failure(FailureKind kind, String cause) {
+    /** Maximum length of a cause, because the message of an exception can have any length. */
+    private static final int LONGEST_CAUSE = 1000;
+
+    /** Returns the failure for a reply that cannot be serialized, deserialized or combined. */
+    public static Failure invalidReply(Throwable why) {
+      boolean isExplained = why instanceof IllegalArgumentException && why.getMessage() != null;
+      String cause = "invalid reply: " + (isExplained ? why.getMessage() : why);
+      return new Failure(
+          FailureKind.INVALID_REPLY, cause.substring(0, Math.min(cause.length(), LONGEST_CAUSE)));
     }
   }
 }

@@ -112,9 +112,8 @@ final class Samples {
           Map.entry(
               Piece.class,
               List.of(
-                  new Piece(0, 1, Optional.empty()),
-                  new Piece(
-                      7, Integer.MAX_VALUE, Optional.of(new Payload(1, "", new byte[] {1}))))),
+                  new Piece(0, 1, new Payload(0, "", new byte[0])),
+                  new Piece(7, Integer.MAX_VALUE, new Payload(1, "", new byte[] {1})))),
           Map.entry(
               CodeJar.class,
               List.of(

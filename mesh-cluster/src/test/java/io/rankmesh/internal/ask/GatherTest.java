@@ -11,14 +11,18 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.client.Events;
+import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
@@ -29,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -36,7 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class GatherActorTest {
+class GatherTest {
   @AutoClose("shutdownTestKit")
   private static final ActorTestKit KIT = SynchronousKits.create();
 
@@ -64,7 +69,11 @@ class GatherActorTest {
       };
   private List<ProbeProc<Ask>> members = List.of();
   private TestProbe<WorldWatch.Command> watch;
-  private ActorRef<WorldWatch.News> listener;
+  private final Losses losses = new Losses();
+  private final AtomicLong clock = new AtomicLong();
+
+  /** The reference that nodes reply to, which a request contains until a node copies it. */
+  private ActorRef<Object> caller;
 
   record Ask(ActorRef<String> replyTo) implements MeshSerializable {}
 
@@ -195,14 +204,64 @@ class GatherActorTest {
     Waiting.until(
         "the answer of rank 1",
         () -> {
-          TIME.timePasses(Duration.ofMillis(50));
+          pass(Duration.ofMillis(50));
           return replied.contains(1);
         });
 
-    TIME.timePasses(HOUR.dividedBy(2));
+    pass(HOUR.dividedBy(2));
 
     assertThat(failures())
         .containsExactly("train[0].echo[0]: did not reply; no member has replied for 1800000 ms");
+  }
+
+  @Test
+  @DisplayName("AM-4, SA-22: a member whose proc was lost before the ask fails immediately")
+  void aMemberOfAnEarlierLossFailsAtOnce() {
+    lose(1);
+    gather();
+    answer(0);
+
+    assertThat(failures()).singleElement().asString().startsWith("proc train[1] was killed");
+  }
+
+  @Test
+  @DisplayName("AM-22: a transfer restarts the timeout of its member, and of no other")
+  void aTransferRestartsTheTimeoutOfItsMember() {
+    gather();
+    for (int i = 0; i < 5; i++) {
+      pass(HOUR.dividedBy(2));
+      caller.tell(new CastReply.Progress(RankSet.range(1, 2)));
+    }
+    Waiting.until("the timeout of rank 0", () -> replied.contains(0));
+    answer(1);
+
+    assertThat(failures()).containsExactly("train[0].echo[0]: did not reply within 3600000 ms");
+  }
+
+  @Test
+  @DisplayName("AM-22: members time out when their transfer has stalled")
+  void aStalledTransferTimesOut() {
+    gather();
+    pass(HOUR.dividedBy(2));
+    caller.tell(new CastReply.Progress(RankSet.range(0, 2)));
+    pass(HOUR.minusSeconds(1));
+    assertThat(replied).isEmpty();
+
+    assertThat(failures()).hasSize(2);
+  }
+
+  @Test
+  @DisplayName("AM-22: a transfer restarts the idle timeout")
+  void aTransferRestartsTheIdleTimeout() {
+    start("echo", Ask.class, Duration.ofMinutes(10));
+    for (int i = 0; i < 5; i++) {
+      pass(Duration.ofMinutes(6));
+      caller.tell(new CastReply.Progress(RankSet.range(1, 2)));
+    }
+    answer(0);
+    answer(1);
+
+    assertThat(values()).containsExactly("0", "1");
   }
 
   @Test
@@ -218,12 +277,10 @@ class GatherActorTest {
 
   private void gather() {
     start("echo", Ask.class);
-    listener = watch.expectMessageClass(WorldWatch.Listen.class).listener();
   }
 
   private void gatherFromAgents() {
     start(ActorLedger.AGENT, Ask.class);
-    listener = watch.expectMessageClass(WorldWatch.Listen.class).listener();
   }
 
   private void start(String actor, Class<Ask> messages) {
@@ -251,9 +308,15 @@ class GatherActorTest {
   }
 
   private void ask(Group group, Duration idleTimeout) {
-    AskMessages<Ask, String> inquiry = new AskMessages.OfAll<>(String.class, Ask::new);
-    GatherActor.Request<String, Gathered<String>> request =
-        new GatherActor.Request<>(
+    AskMessages<Ask, String> inquiry =
+        new AskMessages.OfAll<>(
+            String.class,
+            replyTo -> {
+              caller = replyTo.unsafeUpcast();
+              return new Ask(replyTo);
+            });
+    Gather.Request<String, Gathered<String>> request =
+        new Gather.Request<>(
             Recipients.of(group, IntStream.range(0, 2)),
             inquiry,
             HOUR,
@@ -261,16 +324,16 @@ class GatherActorTest {
             Optional.empty(),
             Optional.empty(),
             sink);
-    WorldWatch.Handle world =
-        new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>());
-    GatherActor.send(
-            KIT.system(),
-            KIT::spawn,
+    Gather.Timing timing = new Gather.Timing(clock::get, Duration.ofSeconds(1));
+    new Gather<>(KIT.system(), timing, request, settled)
+        .start(
             request,
-            world,
-            Duration.ofSeconds(1),
-            new CompletableFuture<>())
-        .whenComplete((answers, failure) -> settled.complete(answers));
+            new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>(), losses));
+  }
+
+  private void pass(Duration time) {
+    clock.addAndGet(time.toNanos());
+    TIME.timePasses(time);
   }
 
   private void answer(int rank) {
@@ -284,12 +347,13 @@ class GatherActorTest {
   }
 
   private void lose(int rank) {
-    listener.tell(new WorldWatch.News(List.of(Events.lost(rank, KILLED))));
+    List<ProcLost> lost = List.of((ProcLost) Events.lost(rank, KILLED));
+    losses.update(lost, lost);
   }
 
   private void stopWorld() {
     endOfWorld.complete(new TerminationCause("was stopped"));
-    watch.stop();
+    losses.terminate(endOfWorld.join());
   }
 
   /** Advances the clock until the gather has completed, because casts and gathers use timers. */
@@ -298,7 +362,7 @@ class GatherActorTest {
         Waiting.LIMIT,
         Duration.ofMillis(5),
         () -> {
-          TIME.timePasses(Duration.ofMillis(250));
+          pass(Duration.ofMillis(250));
           assertThat(settled).isDone();
           return null;
         });

@@ -1,0 +1,258 @@
+package io.rankmesh.internal.ask;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import io.rankmesh.Reply;
+import io.rankmesh.admin.WorldEvent.ProcLost;
+import io.rankmesh.internal.cast.ReplyRefs;
+import io.rankmesh.internal.client.Losses;
+import io.rankmesh.internal.client.TerminationCause;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.protocol.cast.CastReply;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ActorId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends one request to many recipients. Completes when each recipient has replied, been lost or
+ * timed out. Nodes report the replies and terminations of their own members; the {@link WorldWatch}
+ * reports lost procs.
+ *
+ * <p>This is not an actor, because starting, watching and stopping one takes more messages than a
+ * small request does. Events are handled one at a time and in order, as a chain of tasks: on the
+ * default dispatcher, or on the blocking one if they contain large replies.
+ */
+public final class Gather<R> implements Losses.Listener {
+  /** Size from which deserializing and combining replies would delay other actors. */
+  private static final int LARGE_BYTES = 256 * 1024;
+
+  private final ActorSystem<?> system;
+  private final Timing timing;
+  private final GatherState<R> state;
+  private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
+  private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
+  private CompletableFuture<Void> lastTask = started; // guarded by this
+  private Deadlines deadlines; // set before the first task
+  private boolean isAwaitingCauses;
+
+  /**
+   * A request and its recipients.
+   *
+   * @param timeout maximum time for a reply, not counting transfers; at most {@link
+   *     Timeouts#LONGEST}
+   * @param idleTimeout maximum time between two replies, not counting transfers
+   * @param reducer the serialized reducer, if replies are combined in the cast tree
+   * @param caller the actor that asks; empty if the caller is not an actor on a proc
+   */
+  public record Request<R, T>(
+      Recipients recipients,
+      AskMessages<?, R> messages,
+      Duration timeout,
+      Duration idleTimeout,
+      Optional<Payload> reducer,
+      Optional<ActorId> caller,
+      ReplySink<R, T> sink) {
+    public Request {
+      Timeouts.checkPositive(timeout);
+      Timeouts.checkPositive(idleTimeout);
+    }
+  }
+
+  /**
+   * How a gather measures time.
+   *
+   * @param clock monotonic time in nanoseconds, which advances with the scheduler
+   * @param lateReports how long replies and causes may arrive after a loss is known
+   */
+  record Timing(LongSupplier clock, Duration lateReports) {}
+
+  /** Creates a gather that completes {@code settled} with the failures whose cause is unknown. */
+  Gather(
+      ActorSystem<?> system,
+      Timing timing,
+      Request<R, ?> request,
+      CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled) {
+    this.system = system;
+    this.timing = timing;
+    this.settled = settled;
+    this.state = new GatherState<>(request, new PayloadCodec(system));
+  }
+
+  /** Sends a request to actors or agents of a world, and diagnoses failures. */
+  public static <R, T> CompletableFuture<T> ask(WorldClient world, Request<R, T> request) {
+    FailureDiagnosis diagnosis = new FailureDiagnosis(world, request.recipients());
+    return send(world, request).thenCompose(diagnosis::of).thenApply(request.sink()::result);
+  }
+
+  /** Sends a request like {@link #ask}, without diagnosing failures. */
+  static <R, T> CompletableFuture<T> askOnly(WorldClient world, Request<R, T> request) {
+    ReplySink<R, T> sink = request.sink();
+    return send(world, request).thenApply(settled -> sink.result(Map.of()));
+  }
+
+  private static <R> CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> send(
+      WorldClient world, Request<R, ?> request) {
+    Timing timing = new Timing(System::nanoTime, world.settings().lateReportTimeout());
+    ActorSystem<?> system = world.controlPlaneClient().system();
+    Gather<R> gather = new Gather<>(system, timing, request, world.controlPlaneClient().pending());
+    if (!gather.settled.isDone()) { // otherwise the ActorSystem has terminated
+      gather.start(request, world.watch());
+    }
+    return gather.settled;
+  }
+
+  /**
+   * Sends the request on the calling thread, so that it keeps its order relative to that thread's
+   * casts. The timeouts start when it has been serialized.
+   */
+  void start(Request<R, ?> request, WorldWatch.Handle world) {
+    try {
+      if (world.termination().isDone()) {
+        enqueue(() -> state.onWorldTerminated(world.termination().join()));
+      } else {
+        send(request, world.losses());
+      }
+      started.complete(null);
+    } catch (RuntimeException | Error e) { // such as an OutOfMemoryError for a large request
+      settled.completeExceptionally(e);
+    }
+  }
+
+  private void send(Request<R, ?> request, Losses losses) {
+    ReplyRefs refs = ReplyRefs.get(system);
+    String id = refs.newName();
+    if (!state.hasAllProcs() || state.isComplete()) {
+      enqueue(state::failAbsent);
+    }
+    refs.open(id, this::onMessage);
+    losses.add(this);
+    settled.whenComplete(
+        (failures, error) -> {
+          refs.close(id);
+          losses.remove(this);
+          timers.forEach(Cancellable::cancel);
+        });
+    request.messages().send(new AskMessages.Sender<>(system, request, id));
+    long now = timing.clock().getAsLong();
+    deadlines = new Deadlines(request.timeout(), request.idleTimeout(), now);
+    checkDeadlinesAfter(deadlines.remaining(0, now));
+  }
+
+  private void onMessage(Object message) {
+    if (message instanceof CastReply.Replies replies) {
+      enqueue(() -> onReplies(replies), executorFor(replies));
+    } else if (message instanceof CastReply.Progress progress) {
+      enqueue(() -> onProgress(progress));
+    } else {
+      system.log().debug("ignored a reply from an unknown sender: {}", message.getClass());
+    }
+  }
+
+  private Executor executorFor(CastReply.Replies replies) {
+    return replies.sizeBytes() < LARGE_BYTES
+        ? system.executionContext()
+        : system.dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  private void onReplies(CastReply.Replies replies) {
+    state.onReplies(replies);
+    deadlines.onReply(timing.clock().getAsLong());
+    if (state.hasHeldBack() && !isAwaitingCauses) {
+      isAwaitingCauses = true;
+      // The watch itself waits one timeout for a lost proc's exit report, so allow for two.
+      schedule(timing.lateReports().multipliedBy(2), () -> enqueue(this::onCausesOverdue));
+    }
+  }
+
+  private void onCausesOverdue() {
+    isAwaitingCauses = false;
+    state.releaseHeldBack();
+  }
+
+  private void onProgress(CastReply.Progress progress) {
+    long now = timing.clock().getAsLong();
+    state.positionsOf(progress.ranks().stream()).forEach(i -> deadlines.onProgress(i, now));
+  }
+
+  @Override
+  public void onLost(List<ProcLost> procs) {
+    enqueue(() -> procs.forEach(lost -> state.onLost(lost.proc(), lost.health())));
+  }
+
+  /**
+   * Replies from a terminated world may still be in transit, because they come from other nodes.
+   */
+  @Override
+  public void onTerminated(TerminationCause cause) {
+    schedule(timing.lateReports(), () -> enqueue(() -> state.onWorldTerminated(cause)));
+  }
+
+  /** The check uses the time at which it was enqueued, because later replies wait behind it. */
+  private void checkDeadlinesAfter(long nanos) {
+    schedule(
+        Duration.ofNanos(nanos),
+        () -> {
+          long now = timing.clock().getAsLong();
+          enqueue(() -> checkDeadlines(now));
+        });
+  }
+
+  private void checkDeadlines(long now) {
+    for (int position : state.outstanding().toArray()) {
+      deadlines.expired(position, now).ifPresent(why -> state.onTimeout(position, why));
+    }
+    long later = timing.clock().getAsLong();
+    state
+        .outstanding()
+        .mapToLong(position -> Math.max(0, deadlines.remaining(position, later)))
+        .min()
+        .ifPresent(this::checkDeadlinesAfter);
+  }
+
+  private void schedule(Duration delay, Runnable action) {
+    timers.add(system.scheduler().scheduleOnce(delay, action, system.executionContext()));
+    if (settled.isDone()) {
+      timers.forEach(Cancellable::cancel);
+    }
+  }
+
+  private void enqueue(Runnable change) {
+    enqueue(change, system.executionContext());
+  }
+
+  private synchronized void enqueue(Runnable change, Executor executor) {
+    lastTask = lastTask.thenRunAsync(() -> apply(change), executor);
+  }
+
+  /**
+   * Applies a change to the state, and completes when no reply is outstanding. The sink runs the
+   * caller's code. If that throws, the gather fails with the same exception.
+   */
+  private void apply(Runnable change) {
+    if (settled.isDone()) {
+      return;
+    }
+    try {
+      change.run();
+      if (state.isComplete()) {
+        settled.complete(state.unexplained());
+      }
+    } catch (RuntimeException | Error e) {
+      settled.completeExceptionally(e);
+    }
+  }
+}
