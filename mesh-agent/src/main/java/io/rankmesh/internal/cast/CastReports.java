@@ -52,6 +52,10 @@ final class CastReports {
     }
   }
 
+  boolean wereReturned() {
+    return !returned.isEmpty();
+  }
+
   boolean haveAllArrived() {
     return pending.get() == 0;
   }

@@ -156,11 +156,13 @@ final class LocalFanout implements CastHop.Source {
 
   /**
    * Reports the members whose actor has terminated with the cast in its mailbox, and repeats
-   * reports that were returned.
+   * reports that were returned, as long as the sender is heard from.
    */
   void sweep() {
     fail(i -> members.isGone(i) ? Optional.of(members.missing(i)) : Optional.empty());
-    reports.resendTo(upstream);
+    if (reports.wereReturned() && routes.stream().anyMatch(DeliveryRoute::isOpen)) {
+      reports.resendTo(upstream);
+    }
   }
 
   /** Gives up on the cast's sender, which has stopped waiting for it. */
