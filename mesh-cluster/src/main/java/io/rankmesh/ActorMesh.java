@@ -252,7 +252,8 @@ public final class ActorMesh<M> {
    * supervision strategy, the element is dropped instead.
    *
    * @param parallelism maximum number of outstanding asks, at least 1. There are fewer if the
-   *     requests exceed the limits of a {@link #sink}.
+   *     requests exceed the limits of a {@link #sink}. The size of replies is not known in advance:
+   *     this many must fit into {@code mesh.link.advanced.queue-bytes} on the nodes of the members.
    * @param replies type of the replies
    * @param message creates the request from an element and the {@code replyTo} reference
    */
