@@ -9,6 +9,7 @@ import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
+import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
@@ -34,7 +35,7 @@ import java.util.function.IntFunction;
 final class LocalFanout implements CastHop.Source {
   private static final UndeliverableReason TOO_MANY =
       new Overflow(
-          "the casts queued for the actor fill half of mesh.link.advanced.queue or mesh.link.advanced.credit");
+          "the actor does not keep up with its casts; wait for their outcomes, or use ActorMesh.sink");
 
   private final Casts casts;
   final CastEnvelope envelope;
@@ -123,25 +124,36 @@ final class LocalFanout implements CastHop.Source {
    * others.
    */
   private Optional<UndeliverableReason> hand(LocalReceiver to, int index, DeliveryRoute from) {
-    int load = loadOf(index);
+    LinkSettings limits = casts.links.settings();
+    if (!to.backlog().add(sizeOf(index), limits)) {
+      return Optional.of(TOO_MANY);
+    }
     Optional<UndeliverableReason> why =
-        to.castLoad().getAndAdd(load) >= casts.links.settings().maxCastLoad()
-            ? Optional.of(TOO_MANY)
-            : to.hand(message(index), new MemberDelivery(index, to, from));
-    why.ifPresent(reason -> to.castLoad().getAndAdd(-load));
+        to.hand(message(index), new MemberDelivery(index, to, from));
+    why.ifPresent(reason -> to.backlog().remove(sizeOf(index), limits));
     return why;
   }
 
-  /** Returns the load of a member's own message. */
-  private int loadOf(int index) {
-    return messages.size() == 1
-        ? load
-        : casts.links.settings().castLoad(envelope.messages().get(index).size());
+  /** Returns the size of a member's own message. */
+  private long sizeOf(int index) {
+    return envelope.messages().get(messages.size() == 1 ? 0 : index).size();
+  }
+
+  /**
+   * Returns true if other actors may be waiting for the casts behind this one: on this node, or in
+   * other branches of the tree.
+   */
+  private boolean holdsUpOthers() {
+    return envelope.relay().isPresent() || !envelope.branches().isEmpty() || members.isAnyIdle();
   }
 
   /** Returns the cast for the members that have not begun to handle it. */
-  void giveUp() {
-    fail(i -> Optional.of(TOO_MANY));
+  private void giveUp() {
+    fail(
+        i -> {
+          Optional.ofNullable(members.receivers()[i]).ifPresent(to -> to.backlog().markLagging());
+          return Optional.of(TOO_MANY);
+        });
   }
 
   @Override
@@ -163,6 +175,7 @@ final class LocalFanout implements CastHop.Source {
     if (reports.wereReturned() && routes.stream().anyMatch(DeliveryRoute::isOpen)) {
       reports.resendTo(upstream);
     }
+    routes.forEach(route -> route.unblock(this));
   }
 
   /** Gives up on the cast's sender, which has stopped waiting for it. */
@@ -256,7 +269,7 @@ final class LocalFanout implements CastHop.Source {
 
     @Override
     public boolean begin() {
-      member.castLoad().getAndAdd(-loadOf(index));
+      member.backlog().remove(sizeOf(index), casts.links.settings());
       if (!from.isOpen() || !settle(index)) {
         return false;
       }
@@ -292,6 +305,9 @@ final class LocalFanout implements CastHop.Source {
     default boolean isOver() {
       return false;
     }
+
+    /** Gives up casts for slow members, if this cast is the oldest and others wait behind it. */
+    default void unblock(LocalFanout cast) {}
 
     /** Notifies the route that all members have begun to handle one of its casts. */
     void advance();
@@ -373,24 +389,31 @@ final class LocalFanout implements CastHop.Source {
       }
       fanout.upstream = envelope.relay().orElse(envelope.origin());
       add(Optional.of(fanout), from);
+      oldestIfBlocked().ifPresent(this::unblock);
       fanout.handOut(this);
-      giveUpOldest();
       return Optional.empty();
     }
 
     /**
-     * Returns the oldest cast for the members that are holding it up, if too many casts are
-     * waiting. The sender would otherwise return later casts for all members.
+     * The link's credit slows the sender down when all members are slow. It would also make fast
+     * members wait for a slow one, so the oldest casts are returned for that one instead.
      */
-    private void giveUpOldest() {
-      Optional<LocalFanout> oldest;
-      synchronized (this) {
-        oldest =
-            waitingLoad > casts.links.settings().maxCastLoad()
-                ? waiting.element()
-                : Optional.empty();
+    @Override
+    public void unblock(LocalFanout cast) {
+      if (oldestIfBlocked().orElse(null) != cast || !cast.holdsUpOthers()) {
+        return;
       }
-      oldest.ifPresent(LocalFanout::giveUp);
+      LocalFanout oldest = cast;
+      for (LocalFanout before = null; oldest != null && oldest != before; ) {
+        oldest.giveUp();
+        before = oldest; // stays the oldest while it waits for other nodes
+        oldest = oldestIfBlocked().orElse(null);
+      }
+    }
+
+    private synchronized Optional<LocalFanout> oldestIfBlocked() {
+      boolean isBlocked = waitingLoad > casts.links.settings().maxCastLoad();
+      return isBlocked ? waiting.element() : Optional.empty();
     }
 
     private synchronized void add(Optional<LocalFanout> arrived, Inbox from) {

@@ -82,6 +82,14 @@ record Members(
     return inbox instanceof LocalReceiver receiver ? receiver : null;
   }
 
+  /** Returns true if any actor of this name on this node, member or not, has no cast to handle. */
+  boolean isAnyIdle() {
+    return links
+        .local(world)
+        .flatMap(proc -> proc.find(proc.id().actor(actor, 0).inbox()).stream())
+        .anyMatch(port -> port instanceof LocalReceiver other && other.backlog().isEmpty());
+  }
+
   UndeliverableReason missing(int index) {
     ProcId proc = world.proc(ranks[index]);
     LinkedProc here = links.local(proc);

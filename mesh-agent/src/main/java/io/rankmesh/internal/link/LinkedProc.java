@@ -7,7 +7,6 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** A proc of this node, as links see it. Implementations are thread-safe. */
 public interface LinkedProc {
@@ -38,10 +37,7 @@ public interface LinkedProc {
     /** Returns the error of the receiver if it has failed. Set before the receiver is closed. */
     Optional<String> failure();
 
-    /**
-     * Returns the sum of {@link io.rankmesh.internal.link.core.LinkSettings#castLoad} of the casts
-     * in the mailbox.
-     */
-    AtomicInteger castLoad();
+    /** Returns the count of the casts in the mailbox. */
+    CastBacklog backlog();
   }
 }

@@ -29,6 +29,7 @@ import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -124,6 +125,11 @@ public final class Links implements Extension {
   /** Returns the proc if it runs on this node, otherwise null. */
   public LinkedProc local(ProcId proc) {
     return procs.get(proc);
+  }
+
+  /** Returns the procs of a world that run on this node. */
+  public Stream<LinkedProc> local(WorldId world) {
+    return procs.values().stream().filter(proc -> proc.id().world().equals(world));
   }
 
   /**

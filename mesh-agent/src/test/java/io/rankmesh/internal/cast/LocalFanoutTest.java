@@ -274,6 +274,31 @@ class LocalFanoutTest {
   }
 
   @Test
+  @DisplayName(
+      "RT-9: casts to members that are all slow wait, until one of them holds up the other")
+  void slowMembersOnlySlowTheSenderDown() {
+    String text = "x".repeat((int) links.settings().credit() / 8);
+    int all = 8;
+    Payload first = cast(text, Optional.empty(), 0, 1);
+    arrivals.take(first);
+    LocalFanout oldest = casts.open.find(casts.codec.decode(first, CastEnvelope.class).id());
+    for (int i = 1; i < all; i++) {
+      arrivals.take(cast(i + text, Optional.empty(), 0, 1));
+    }
+    oldest.sweep();
+    assertThat(returned).isEmpty();
+    assertThat(arrivals.begun()).isZero();
+
+    zero.handleAll();
+    oldest.sweep();
+    one.handleAll();
+
+    assertThat(zero.handled).hasSize(all);
+    assertThat(one.handled).hasSize(3);
+    assertThat(returned).hasSize(all - 3);
+  }
+
+  @Test
   @DisplayName("RT-5: casts from the same node to a member that does not keep up are limited, too")
   void aSlowMemberOnTheSameNodeCostsOnlyItself() {
     for (int i = 0; i <= MOST_WAITING; i++) {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.internal.link.CastBacklog;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
@@ -16,14 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** A proc with one actor, which handles messages when the test requests it. */
 final class TestRank implements LinkedProc, LocalReceiver {
   final List<Object> handled = new ArrayList<>();
   final List<Delivery> begun = new ArrayList<>();
   private final Queue<Delivery> mailbox = new ArrayDeque<>();
-  private final AtomicInteger castLoad = new AtomicInteger();
+  private final CastBacklog backlog = new CastBacklog();
   private final ProcId id;
   private final PortId inbox;
   private volatile boolean ended;
@@ -108,7 +108,7 @@ final class TestRank implements LinkedProc, LocalReceiver {
   }
 
   @Override
-  public AtomicInteger castLoad() {
-    return castLoad;
+  public CastBacklog backlog() {
+    return backlog;
   }
 }

@@ -4,6 +4,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.internal.link.CastBacklog;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
@@ -16,7 +17,6 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** A proc with one actor on the node of a test kit. The actor forwards its messages to a probe. */
 final class ProbeProc<M> implements LinkedProc, LocalReceiver {
@@ -25,7 +25,7 @@ final class ProbeProc<M> implements LinkedProc, LocalReceiver {
   final TestProbe<M> probe;
   private final ActorId actor;
   private final Class<M> messages;
-  private final AtomicInteger castLoad = new AtomicInteger();
+  private final CastBacklog backlog = new CastBacklog();
   private volatile boolean closed;
 
   ProbeProc(ActorTestKit kit, ActorId actor, Class<M> messages) {
@@ -79,8 +79,8 @@ final class ProbeProc<M> implements LinkedProc, LocalReceiver {
   }
 
   @Override
-  public AtomicInteger castLoad() {
-    return castLoad;
+  public CastBacklog backlog() {
+    return backlog;
   }
 
   @Override

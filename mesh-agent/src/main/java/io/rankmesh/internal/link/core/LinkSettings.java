@@ -87,8 +87,8 @@ public record LinkSettings(
   }
 
   /**
-   * Returns the maximum load of the casts that wait for one actor. This is half of a link's queue
-   * and credit, so that a link can always transfer casts to the other actors.
+   * Returns the load of waiting casts at which a slow member must give way to the others on its
+   * node. This is half of a link's queue and credit, so that the link is not yet blocked.
    */
   public int maxCastLoad() {
     return Math.max(1, queued / 2);

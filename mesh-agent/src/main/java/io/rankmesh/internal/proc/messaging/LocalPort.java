@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc.messaging;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
+import io.rankmesh.internal.link.CastBacklog;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.protocol.routing.Payload;
@@ -10,7 +11,6 @@ import io.rankmesh.topology.PortId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** A port of an actor or client of this proc. Thread-safe. */
 final class LocalPort<M> implements LocalReceiver {
@@ -19,7 +19,7 @@ final class LocalPort<M> implements LocalReceiver {
   private final ActorRef<Object> receiver;
   private final boolean guarded;
   private final ProcMessaging ports;
-  private final AtomicInteger castLoad = new AtomicInteger();
+  private final CastBacklog backlog = new CastBacklog();
 
   /** The messages from this node that have no outcome yet, and whose senders wait. */
   final Set<LocalDelivery> awaited = ConcurrentHashMap.newKeySet();
@@ -91,7 +91,7 @@ final class LocalPort<M> implements LocalReceiver {
   }
 
   @Override
-  public AtomicInteger castLoad() {
-    return castLoad;
+  public CastBacklog backlog() {
+    return backlog;
   }
 }
