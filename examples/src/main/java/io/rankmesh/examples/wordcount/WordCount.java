@@ -7,8 +7,6 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.examples.wordcount.WordCounter.Command;
 import io.rankmesh.examples.wordcount.WordCounter.Count;
-import io.rankmesh.examples.wordcount.WordCounter.GetPage;
-import io.rankmesh.examples.wordcount.WordCounter.Page;
 import io.rankmesh.examples.wordcount.WordCounter.Params;
 import io.rankmesh.examples.wordcount.WordCounter.Share;
 import io.rankmesh.topology.Shape;
@@ -104,7 +102,7 @@ public final class WordCount implements Callable<Integer> {
         world.spawn("counter", WordCounter.TYPE, new Params(root.toUri())).join();
     ValueMesh<Share> shares =
         counters.ask(Share.class, Count::new).within(COUNT_TIMEOUT).gather().join().valuesOrThrow();
-    WordCounts counts = merge(counters);
+    WordCounts counts = merge(shares);
     long end = System.nanoTime();
     Shape shape = world.shape();
     return new Result(
@@ -131,22 +129,9 @@ public final class WordCount implements Callable<Integer> {
     return new RankResult(rank, proc.proc().toString(), proc.pid(), share.files(), share.words());
   }
 
-  /** Fetches the counts of all ranks page by page, because the size of a message is limited. */
-  private static WordCounts merge(ActorMesh<Command> counters) {
+  private static WordCounts merge(ValueMesh<Share> shares) {
     WordCounts all = new WordCounts();
-    boolean isLast = false;
-    for (int i = 0; !isLast; i++) {
-      int number = i;
-      List<Page> pages =
-          counters
-              .ask(Page.class, replyTo -> new GetPage(number, replyTo))
-              .gather()
-              .join()
-              .valuesOrThrow()
-              .values();
-      pages.forEach(page -> page.counts().forEach(all::add));
-      isLast = pages.stream().allMatch(page -> page.counts().isEmpty());
-    }
+    shares.values().forEach(share -> share.counts().forEach(all::add));
     return all;
   }
 

@@ -35,9 +35,6 @@ final class WordCounter {
   /** A file with a NUL among its first bytes is not text. */
   private static final int PROBE_BYTES = 8192;
 
-  /** Number of words that fit in a message. */
-  private static final int PAGE_WORDS = 800;
-
   private final Path root;
   private final ActorRef<Command> self;
   private final Queue<Path> files = new ArrayDeque<>();
@@ -62,15 +59,19 @@ final class WordCounter {
 
   private record ReadNext(ActorRef<Share> replyTo) implements Command {}
 
-  /** Requests one page of the counts. */
-  record GetPage(int number, ActorRef<Page> replyTo) implements Command {}
-
-  /** The totals of one rank. */
-  record Share(int files, long bytes, long words, int skippedBinary, int skippedSpecial)
+  /**
+   * The result of one rank.
+   *
+   * @param counts the number of occurrences of each word
+   */
+  record Share(
+      Map<String, Long> counts,
+      int files,
+      long bytes,
+      long words,
+      int skippedBinary,
+      int skippedSpecial)
       implements MeshSerializable {}
-
-  /** Some words and their numbers of occurrences. The page after the last one is empty. */
-  record Page(Map<String, Long> counts) implements MeshSerializable {}
 
   private WordCounter(Path root, ActorRef<Command> self) {
     this.root = root;
@@ -86,7 +87,6 @@ final class WordCounter {
     return Behaviors.receive(Command.class)
         .onMessage(Count.class, count -> onCount(where, count.replyTo()))
         .onMessage(ReadNext.class, next -> onReadNext(next.replyTo()))
-        .onMessage(GetPage.class, this::onGetPage)
         .onSignal(PostStop.class, stopped -> closeFile())
         .build();
   }
@@ -121,7 +121,9 @@ final class WordCounter {
 
   private Behavior<Command> onReadNext(ActorRef<Share> replyTo) throws IOException {
     if (files.isEmpty()) {
-      replyTo.tell(new Share(textFiles, bytes, counts.total(), skippedBinary, skippedSpecial));
+      replyTo.tell(
+          new Share(
+              counts.byWord(), textFiles, bytes, counts.total(), skippedBinary, skippedSpecial));
       return Behaviors.same();
     }
     boolean isStart = open.isEmpty();
@@ -159,11 +161,6 @@ final class WordCounter {
       open.get().close();
     }
     open = Optional.empty();
-    return Behaviors.same();
-  }
-
-  private Behavior<Command> onGetPage(GetPage get) {
-    get.replyTo().tell(new Page(counts.page(get.number(), PAGE_WORDS)));
     return Behaviors.same();
   }
 }

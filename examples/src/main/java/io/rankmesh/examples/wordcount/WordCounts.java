@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * The number of occurrences of each word. Words are separated as by {@code wc -w} in the C locale:
@@ -65,12 +64,8 @@ final class WordCounts {
     return counts.size();
   }
 
-  /** Returns one page of the counts. Each word is on exactly one page. */
-  Map<String, Long> page(int number, int size) {
-    return counts.entrySet().stream()
-        .skip((long) number * size)
-        .limit(size)
-        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  Map<String, Long> byWord() {
+    return Map.copyOf(counts);
   }
 
   /** Returns the most frequent words. Words with equal counts are sorted by their bytes. */

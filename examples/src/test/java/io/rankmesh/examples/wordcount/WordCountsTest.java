@@ -3,12 +3,8 @@ package io.rankmesh.examples.wordcount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,7 +44,7 @@ class WordCountsTest {
     read("ird");
     counts.endWord();
 
-    assertThat(counts.page(0, 10)).containsOnlyKeys("first", "second", "th", "ird");
+    assertThat(counts.byWord()).containsOnlyKeys("first", "second", "th", "ird");
   }
 
   @Test
@@ -58,7 +54,7 @@ class WordCountsTest {
 
     assertThat(counts.distinct()).isEqualTo(2);
     assertThat(counts.top(2)).extracting(Map.Entry::getValue).containsExactly(2L, 1L);
-    assertThat(counts.page(0, 10).keySet()).allMatch(text -> text.length() < 130);
+    assertThat(counts.byWord().keySet()).allMatch(text -> text.length() < 130);
   }
 
   @Test
@@ -66,18 +62,5 @@ class WordCountsTest {
     read("b x a Z b c c b ");
 
     assertThat(counts.top(4)).extracting(Map.Entry::getKey).isEqualTo(List.of("b", "c", "Z", "a"));
-  }
-
-  @Test
-  void eachWordIsOnOnePage() {
-    read(IntStream.range(0, 25).mapToObj(i -> "word" + i + " ").collect(Collectors.joining()));
-
-    Set<String> words = new HashSet<>();
-    for (int page = 0; page < 3; page++) {
-      words.addAll(counts.page(page, 10).keySet());
-    }
-    assertThat(words).hasSize(25);
-    assertThat(counts.page(2, 10)).hasSize(5);
-    assertThat(counts.page(3, 10)).isEmpty();
   }
 }
