@@ -251,8 +251,9 @@ class CastTreeTest {
   @DisplayName("AM-3: a cast that overflows the link to a forwarding node overtakes no earlier one")
   void anOverflowingCastIsReturnedForTheWholeBranch() {
     startRanks(Map.of());
-    Caster limited =
-        Casts.get(node("mesh.link.advanced.queue = 1").kit.system()).caster(back -> {});
+    String noDrain = "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
+    TestNode sender = node("mesh.link.advanced.queue = 1", noDrain);
+    Caster limited = Casts.get(sender.kit.system()).caster(back -> {});
     Slice two = Slice.ofRank(SHAPE, 2);
     List<Branch> leaf = List.of(branch(two, 2));
     Branch silent = new Branch("akka://mesh@127.0.0.1:1", ValueOverlay.empty(), leaf);

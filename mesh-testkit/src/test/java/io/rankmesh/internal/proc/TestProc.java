@@ -85,6 +85,8 @@ final class TestProc implements AutoCloseable {
             ConfigFactory.parseString(
                 """
                 mesh.proc.default-actor-dispatcher.elastic-executor.threads-min = 8
+                # Links drain during a coordinated shutdown, which needs a running clock.
+                akka.coordinated-shutdown.run-by-actor-system-terminate = off
                 mesh.proc.advanced { join-interval-max = 1s, outgoing-queue = 2, terminated-retention = 2 }
                 mesh.host.labels.role = test
                 mesh.link.delivery-timeout = 1h
