@@ -44,6 +44,7 @@ class UnknownSettingsTest {
   @ValueSource(
       strings = {
         "mesh.client.ask-timeout",
+        "mesh.client.code.0",
         "mesh.host.labels.zone",
         "mesh.proc.default-actor-dispatcher.fork-join-executor.parallelism-max",
         "mesh.http.address",

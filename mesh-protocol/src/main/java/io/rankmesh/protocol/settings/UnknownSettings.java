@@ -3,6 +3,7 @@ package io.rankmesh.protocol.settings;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigUtil;
@@ -55,7 +56,7 @@ public final class UnknownSettings {
     ConfigValue value = reference.root();
     for (String key : ConfigUtil.splitPath(path)) {
       if (!(value instanceof ConfigObject section)) {
-        return false;
+        return value instanceof ConfigList && key.matches("\\d+"); // as in -Dmesh.client.code.0=x
       }
       if (!section.containsKey(key)) {
         return hasFreeKeys(section);
