@@ -32,7 +32,12 @@ class HostSettingsTest {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),
                 Labels.none(),
-                List.of("-Xms16m", "-Xss512k", "-XX:+UseSerialGC", "-XX:CompileThresholdScaling=4"),
+                List.of(
+                    "-Xms16m",
+                    "-Xss512k",
+                    "-XX:+UseSerialGC",
+                    "-XX:NewRatio=3",
+                    "-XX:CompileThresholdScaling=4"),
                 Runtime.getRuntime().availableProcessors(),
                 0,
                 Optional.empty()));

@@ -37,6 +37,7 @@ public record JvmCommand(
   public static final String SPARE = "spare";
 
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
+  private static final Pattern OF_COLLECTOR = Pattern.compile(COLLECTOR + "|-XX:NewRatio=");
   private static final List<String> OF_ENVIRONMENT =
       Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")
           .map(name -> System.getenv().getOrDefault(name, ""))
@@ -73,8 +74,8 @@ public record JvmCommand(
 
   /**
    * Returns the command line with the options of a world, which override those of the mesh. If the
-   * world or the environment selects a garbage collector, that of the mesh is omitted, because a
-   * JVM refuses two.
+   * world or the environment selects a garbage collector, that of the mesh and its tuning are
+   * omitted, because a JVM refuses two.
    */
   public List<String> command(List<String> worldOptions) {
     boolean otherCollector =
@@ -85,7 +86,7 @@ public record JvmCommand(
     cdsArchive.ifPresent(archive -> command.addAll(archiveOptions(archive)));
     command.add(ERRORS_TO_STDERR);
     options.stream()
-        .filter(option -> !otherCollector || !COLLECTOR.matcher(option).find())
+        .filter(option -> !otherCollector || !OF_COLLECTOR.matcher(option).find())
         .forEach(command::add);
     command.addAll(worldOptions);
     command.add("-cp");

@@ -44,12 +44,12 @@ class JvmCommandTest {
             Path.of("/jdk"),
             "a.jar",
             "Main",
-            List.of("-XX:+UseSerialGC", "-Xss1m"),
+            List.of("-XX:+UseSerialGC", "-XX:NewRatio=3", "-Xss1m"),
             Optional.empty());
 
     assertThat(jvm.command(List.of("-XX:+UseParallelGC")))
         .contains("-Xss1m", "-XX:+UseParallelGC")
-        .doesNotContain("-XX:+UseSerialGC");
+        .doesNotContain("-XX:+UseSerialGC", "-XX:NewRatio=3");
   }
 
   @Test
