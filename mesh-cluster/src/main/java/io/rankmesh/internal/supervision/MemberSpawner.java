@@ -1,6 +1,8 @@
 package io.rankmesh.internal.supervision;
 
 import akka.Done;
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorSystem;
 import io.rankmesh.Ownership;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.cast.Caster;
@@ -11,6 +13,8 @@ import io.rankmesh.internal.client.Placement;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
+import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ProcId;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -78,18 +83,38 @@ public record MemberSpawner(
 
   private CompletableFuture<List<MeshMember>> start(IntStream ranks) {
     Placement placement = world.placement();
-    // Renewals begin only after the last actor has started, so the first lease includes that time.
+    int[] chosen = ranks.toArray();
+    // The supervisor begins its renewals only after the last actor has started.
     Duration firstLease = lease().plus(world.settings().spawnTimeout());
-    return calls()
-        .spawn(ActorCalls.agents(placement, ranks), type, params, Optional.of(firstLease))
-        .thenApply(
-            started ->
-                started.stream()
-                    .map(
-                        one ->
-                            new MeshMember(
-                                one.actorId(), one.startedAt(), incarnation(placement, one.rank())))
-                    .toList());
+    CompletableFuture<List<GspawnResult.Success>> spawned =
+        calls()
+            .spawn(
+                ActorCalls.agents(placement, IntStream.of(chosen)),
+                type,
+                params,
+                Optional.of(firstLease));
+    renewUntil(spawned, chosen, firstLease);
+    return spawned.thenApply(
+        started ->
+            started.stream()
+                .map(
+                    one ->
+                        new MeshMember(
+                            one.actorId(), one.startedAt(), incarnation(placement, one.rank())))
+                .toList());
+  }
+
+  /** Keeps the first actors alive while large parameters are still on their way to others. */
+  private void renewUntil(CompletableFuture<?> spawned, int[] ranks, Duration lease) {
+    ActorSystem<?> system = world.controlPlaneClient().system();
+    Duration interval = Timeouts.limited(lease.dividedBy(3));
+    Consumer<Duration> renewal = renewal(ranks);
+    Cancellable timer =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                interval, interval, () -> renewal.accept(lease), system.executionContext());
+    spawned.whenComplete((started, failure) -> timer.cancel());
   }
 
   private static long incarnation(Placement placement, Rank rank) {
@@ -97,11 +122,15 @@ public record MemberSpawner(
   }
 
   /** Renewals reach the agents in any incarnation of their procs. */
-  private MeshSupervisor.Settings supervision(int[] ranks, List<MeshMember> members) {
+  private Consumer<Duration> renewal(int[] ranks) {
     Supplier<Group> agents =
         world.group(placement -> placement.group(ActorLedger.AGENT, IntStream.of(ranks)));
     // Undelivered renewals need no handling, because the world watch reports lost procs.
     Caster caster = Casts.get(world.controlPlaneClient().system()).caster();
+    return length -> caster.cast(agents.get(), new MeshAgentMessage.KeepAlive(name, owner, length));
+  }
+
+  private MeshSupervisor.Settings supervision(int[] ranks, List<MeshMember> members) {
     ClientSettings settings = world.settings();
     return new MeshSupervisor.Settings(
         world.id() + "." + name,
@@ -111,7 +140,7 @@ public record MemberSpawner(
         lease(),
         settings.retryInterval(),
         world.watch(),
-        length -> caster.cast(agents.get(), new MeshAgentMessage.KeepAlive(name, owner, length)),
+        renewal(ranks),
         () -> stop(IntStream.of(ranks)),
         this::restart);
   }

@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Rank;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +56,8 @@ class ProcSpawnTest {
             kit,
             Worker.slow(constructing, constructed),
             Worker.broken(failure),
+            ActorType.of(
+                "reader", String.class, SlowToRead.class, (where, any) -> Behaviors.empty()),
             Worker.inSetup(
                 "headers",
                 context -> {
@@ -117,7 +123,7 @@ class ProcSpawnTest {
             new GspawnResult.Error(
                 new Rank(3),
                 "train[3].vincent: no actor type is named painter; the registered types are"
-                    + " [broken, broken-setup, headers, nothing, same, short, slow, worker]"));
+                    + " [broken, broken-setup, headers, nothing, reader, same, short, slow, worker]"));
     assertGoesOn("vincent");
   }
 
@@ -184,6 +190,49 @@ class ProcSpawnTest {
 
     constructed.countDown();
     assertThat(proc.report(TestProc.running(slow)).text()).isEqualTo("hello");
+  }
+
+  /** Parameters whose deserialization waits for the test. */
+  record SlowToRead(boolean waits) implements MeshSerializable {
+    static final CountDownLatch READING = new CountDownLatch(1);
+    static final CountDownLatch READ = new CountDownLatch(1);
+
+    SlowToRead {
+      if (waits) {
+        READING.countDown();
+        Waiting.await(READ);
+      }
+    }
+  }
+
+  @Test
+  @DisplayName("VA-6: reading parameters delays neither the agent nor other actors")
+  void readingParametersDelaysNoOthers() {
+    var slow = proc.spawn("reader", "snail", PayloadCodec.json("{\"waits\": true}"));
+    Waiting.await(SlowToRead.READING);
+
+    assertThat(proc.report(proc.worker("hare")).text()).isEqualTo("hello");
+
+    SlowToRead.READ.countDown();
+    slow.expectMessageClass(GspawnResult.Success.class);
+  }
+
+  @Test
+  @DisplayName("VA-6: a proc does not keep the serialized parameters of a running actor")
+  void serializedParametersAreReleased() {
+    Payload params = proc.codec.encode(new Worker.Params("hello"));
+    WeakReference<byte[]> bytes = new WeakReference<>(params.bytes());
+    ActorRef<Worker.Order> worker = TestProc.running(proc.spawn("worker", "trainer", params));
+    params = null;
+    proc.actors(); // The agent's mailbox keeps its latest message.
+
+    Waiting.until(
+        "the parameters are collected",
+        () -> {
+          System.gc();
+          return bytes.refersTo(null);
+        });
+    assertThat(proc.report(worker).text()).isEqualTo("hello");
   }
 
   @Test

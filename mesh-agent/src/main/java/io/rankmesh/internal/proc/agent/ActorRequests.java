@@ -11,6 +11,7 @@ import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.StartRefusedException;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
@@ -27,6 +28,7 @@ import io.rankmesh.topology.Shape;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Handles the requests to start, keep alive and describe actors. The requests name an actor by its
@@ -156,7 +158,7 @@ record ActorRequests(
     }
   }
 
-  /** Starts an actor of a type that this proc knows, after checking the parameters. */
+  /** Starts an actor of a type that this proc knows. */
   private CompletableFuture<ActorRef<Object>> start(
       String name, Origin origin, String typeName, Payload params, Shape shape) {
     if (!configuration.isComplete()) {
@@ -168,27 +170,33 @@ record ActorRequests(
     } catch (IllegalArgumentException e) {
       return actors.refused(name, e.getMessage());
     }
-    try {
-      return start(name, origin, type, codec.decode(params, type.params()), shape);
-    } catch (IllegalArgumentException e) {
-      return actors.refused(name, "invalid parameters: " + e.getMessage());
-    }
+    return start(name, origin, type, params, shape);
   }
 
   private <M> CompletableFuture<ActorRef<Object>> start(
-      String name, Origin origin, ActorType<M, ?> type, Object params, Shape shape) {
+      String name, Origin origin, ActorType<M, ?> type, Payload params, Shape shape) {
     Labels headers = CurrentHeaders.get();
+    // Akka keeps the function below as long as the actor lives, so it must let go of the payload.
+    AtomicReference<Payload> unread = new AtomicReference<>(params);
     return actors.start(
         name,
         origin,
         type.messages(),
-        ports ->
-            CurrentHeaders.startWith(
-                headers,
-                () ->
-                    type.create(
-                        new SpawnContext(ports.id(), shape, setup.incarnation().start(), ports),
-                        params)));
+        ports -> {
+          Object decoded = decode(unread.getAndSet(null), type);
+          SpawnContext context =
+              new SpawnContext(ports.id(), shape, setup.incarnation().start(), ports);
+          return CurrentHeaders.startWith(headers, () -> type.create(context, decoded));
+        });
+  }
+
+  /** Runs on the thread of the new actor, because parameters may be large. */
+  private Object decode(Payload params, ActorType<?, ?> type) {
+    try {
+      return codec.decode(params, type.params());
+    } catch (IllegalArgumentException e) {
+      throw new StartRefusedException("invalid parameters: " + e.getMessage());
+    }
   }
 
   private ActorId actor(ResourceName name) {

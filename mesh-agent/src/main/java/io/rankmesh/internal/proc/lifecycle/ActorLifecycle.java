@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -60,6 +61,7 @@ public final class ActorLifecycle {
    * A child actor.
    *
    * @param begun completes when the actor has started or has failed to start
+   * @param refusal set by the actor's thread if it has refused to start
    * @param stops the requests that wait for the actor to terminate
    */
   private record Child(
@@ -67,6 +69,7 @@ public final class ActorLifecycle {
       ActorGuard<?> guard,
       Class<?> messages,
       CompletableFuture<ActorRef<Object>> begun,
+      AtomicReference<Optional<String>> refusal,
       List<StopRequest> stops) {}
 
   /**
@@ -84,6 +87,15 @@ public final class ActorLifecycle {
    * @param isExpected whether it stopped by itself or on request
    */
   public record TerminatedActor(String text, boolean isExpected) {}
+
+  /** Thrown instead of creating a behaviour. The start fails with this text, and logs nothing. */
+  public static final class StartRefusedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public StartRefusedException(String why) {
+      super(why, null, false, false);
+    }
+  }
 
   /** A request to stop an actor; the number distinguishes equal requests. */
   private record StopRequest(long number, StopActor stop) {}
@@ -120,22 +132,24 @@ public final class ActorLifecycle {
    */
   public <M> CompletableFuture<ActorRef<Object>> start(
       String name, Origin origin, Class<M> messages, Function<Ports, Behavior<M>> behavior) {
-    Optional<String> refusal = ledger.start(name, origin, setup.now());
-    if (refusal.isPresent()) {
-      return refused(name, refusal.get());
+    Optional<String> obstacle = ledger.start(name, origin, setup.now());
+    if (obstacle.isPresent()) {
+      return refused(name, obstacle.get());
     }
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
     ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
     Runnable whenBegun = () -> onBegan(actor, begun);
+    AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
+    Function<Ports, Behavior<M>> factory = ports -> create(behavior, ports, refusal);
     ActorRef<Object> ref =
         context.spawn(
-            Behaviors.intercept(() -> guard, begin(actor, guard, messages, behavior, whenBegun)),
+            Behaviors.intercept(() -> guard, begin(actor, guard, messages, factory, whenBegun)),
             name,
             DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
     context.watch(ref);
-    Child child = new Child(ref, guard, messages, begun, new ArrayList<>());
+    Child child = new Child(ref, guard, messages, begun, refusal, new ArrayList<>());
     children.put(actor, child);
     Resume onTimeout = new Resume(() -> onStartTimeout(actor, child));
     timers.startSingleTimer(actor, onTimeout, setup.settings().startActorTimeout());
@@ -145,6 +159,18 @@ public final class ActorLifecycle {
   /** Returns the result of a start that is refused. The message begins with the actor's name. */
   public CompletableFuture<ActorRef<Object>> refused(String name, String why) {
     return CompletableFuture.failedFuture(new IllegalStateException(text(name, why)));
+  }
+
+  private static <M> Behavior<M> create(
+      Function<Ports, Behavior<M>> behavior,
+      Ports ports,
+      AtomicReference<Optional<String>> refusal) {
+    try {
+      return behavior.apply(ports);
+    } catch (StartRefusedException e) {
+      refusal.set(Optional.of(e.getMessage()));
+      return Behaviors.stopped();
+    }
   }
 
   private <M> Behavior<M> begin(
@@ -284,7 +310,8 @@ public final class ActorLifecycle {
     messaging.closeAll(
         actor,
         cause instanceof Cause.Failed failed ? Optional.of(failed.error()) : Optional.empty());
-    String why = hasBegun ? why(cause) : text(actor.name(), "did not start: " + why(cause));
+    String notStarted = child.refusal().get().orElse("did not start: " + why(cause));
+    String why = hasBegun ? why(cause) : text(actor.name(), notStarted);
     boolean isExpected = cause instanceof Cause.Stopped && !why(cause).equals(ORPHANED);
     lastTerminated = Optional.of(new TerminatedActor(actor.name() + " " + cause, isExpected));
     boolean continues =
