@@ -12,7 +12,6 @@ import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.protocol.proc.GspawnResult;
-import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -61,7 +60,7 @@ public final class NamedActor {
                     .spawn(
                         ActorCalls.agents(world, ranksOf(procs)),
                         type,
-                        PayloadCodec.json(params),
+                        world.controlPlaneClient().codec().encodeJson(params),
                         Optional.empty()))
         .thenApply(started -> started.stream().map(GspawnResult.Success::actorId).toList());
   }

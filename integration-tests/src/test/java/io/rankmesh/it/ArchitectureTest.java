@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.cli.Main;
 import io.rankmesh.internal.launch.ProcMain;
+import io.rankmesh.protocol.ProtocolMessage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ class ArchitectureTest {
   private static final JavaClasses MAIN =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
+          .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("io.rankmesh");
 
   /** Packages of each module, under io.rankmesh. */
@@ -294,6 +296,19 @@ class ArchitectureTest {
             .map(field -> field.getFullName())
             .toList();
     assertThat(untyped).isEmpty();
+  }
+
+  /** Otherwise, they would be serialized as user values, with the application's modules. */
+  @Test
+  void marksInternalMessagesAsPartOfTheProtocol() {
+    classes()
+        .that()
+        .resideInAPackage("io.rankmesh.internal..")
+        .and()
+        .areAssignableTo(MeshSerializable.class)
+        .should()
+        .beAssignableTo(ProtocolMessage.class)
+        .check(MAIN);
   }
 
   @Test

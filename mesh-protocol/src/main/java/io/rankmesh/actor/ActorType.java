@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.Behavior;
 import io.rankmesh.topology.ActorId;
+import java.lang.invoke.MethodType;
 import java.util.function.BiFunction;
 
 /**
@@ -14,8 +15,8 @@ import java.util.function.BiFunction;
  *     ActorType.of("greeter", Greeter.Command.class, Greeter.Params.class, Greeter::create);
  * }</pre>
  *
- * <p>Akka must be able to serialize the messages and parameters. Implement {@link
- * io.rankmesh.actor.MeshSerializable}, or bind another serializer.
+ * <p>Messages and parameters are standard values such as arrays and collections, implement {@link
+ * MeshSerializable}, or have their own Akka serializer.
  *
  * @param <M> type of the actor's messages
  * @param <P> type of the actor's parameters. If its constructor throws for invalid values, the
@@ -43,9 +44,15 @@ public final class ActorType<M, P> {
     }
     this.definedBy = definedBy;
     this.name = name;
-    this.messages = requireNonNull(messages, "messages");
-    this.params = requireNonNull(params, "params");
+    this.messages = boxed(requireNonNull(messages, "messages"));
+    this.params = boxed(requireNonNull(params, "params"));
     this.factory = requireNonNull(factory, "factory");
+  }
+
+  /** Kotlin and Scala name a primitive class where Java names its wrapper. */
+  @SuppressWarnings("unchecked") // long.class is a Class<Long>
+  private static <T> Class<T> boxed(Class<T> type) {
+    return (Class<T>) MethodType.methodType(type).wrap().returnType();
   }
 
   /**

@@ -26,9 +26,18 @@ import io.rankmesh.values.Application.Money;
 import io.rankmesh.values.Application.Ticket;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
@@ -37,6 +46,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -47,6 +57,8 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.Stack;
@@ -68,6 +80,8 @@ import scala.Tuple2;
 import scala.Tuple3;
 import scala.collection.immutable.Nil$;
 import scala.collection.immutable.Range;
+import scala.concurrent.duration.FiniteDuration;
+import scala.math.BigInt;
 import scala.util.Left;
 import scala.util.Right;
 
@@ -149,6 +163,21 @@ class OrdinaryValuesTest {
         OffsetDateTime.parse("2026-01-02T03:04:05+06:00"),
         ZonedDateTime.parse("2026-01-02T03:04:05+01:00[Europe/Paris]"),
         OptionalLong.of(1),
+        OptionalInt.empty(),
+        OptionalDouble.of(Double.NaN),
+        URI.create("akka://mesh"),
+        new Date(1),
+        LocalDate.of(2026, 1, 2),
+        LocalDateTime.of(2026, 1, 2, 3, 4, 5, 6),
+        LocalTime.NOON,
+        OffsetTime.parse("03:04+05:00"),
+        MonthDay.of(1, 2),
+        Year.of(2026),
+        YearMonth.of(2026, 1),
+        Period.ofDays(1),
+        BigInt.apply(BigInteger.TEN.pow(30)),
+        scala.math.BigDecimal.exact("1.50"),
+        FiniteDuration.fromNanos(1),
         Colour.RED,
         Colour.GREEN,
         new Point(1, 2),

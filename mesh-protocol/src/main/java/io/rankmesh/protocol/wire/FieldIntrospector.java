@@ -12,6 +12,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -20,6 +21,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
@@ -56,9 +58,12 @@ final class FieldIntrospector extends NopAnnotationIntrospector {
           JsonBackReference.class,
           JsonMerge.class);
 
+  private final MapperConfig<?> config;
   private final transient Function<JavaType, DeclaredType> declaredTypes;
 
-  FieldIntrospector(Function<JavaType, DeclaredType> declaredTypes) {
+  /** The configuration has the other introspectors. */
+  FieldIntrospector(MapperConfig<?> config, Function<JavaType, DeclaredType> declaredTypes) {
+    this.config = config;
     this.declaredTypes = declaredTypes;
   }
 
@@ -80,7 +85,7 @@ final class FieldIntrospector extends NopAnnotationIntrospector {
   }
 
   /** Returns the type of a field, accessor or parameter, unless it is left to Jackson. */
-  private static Optional<JavaType> typeOf(Annotated member) {
+  private Optional<JavaType> typeOf(Annotated member) {
     JavaType type;
     if (member instanceof AnnotatedMethod method && method.getParameterCount() == 1) {
       type = method.getParameterType(0);
@@ -95,9 +100,22 @@ final class FieldIntrospector extends NopAnnotationIntrospector {
         type.isPrimitive()
             || type.isEnumImplType()
             || type.isRecordType() && !type.hasGenericTypes();
-    return isPlain || CUSTOM_FORMS.stream().anyMatch(member::hasAnnotation)
+    return isPlain
+            || CUSTOM_FORMS.stream().anyMatch(member::hasAnnotation)
+            || isConverted(member, type)
         ? Optional.empty()
         : Optional.of(type);
+  }
+
+  /** Returns whether a module gives the member another type, as for Kotlin's value classes. */
+  private boolean isConverted(Annotated member, JavaType type) {
+    AnnotationIntrospector modules = config.getAnnotationIntrospector();
+    try {
+      return modules.findSerializationConverter(member) != null
+          || !modules.refineDeserializationType(config, member, type).equals(type);
+    } catch (JsonMappingException e) {
+      throw new IllegalArgumentException(e);
+    }
   }
 
   private static final class FieldSerializer extends JsonSerializer<Object> {

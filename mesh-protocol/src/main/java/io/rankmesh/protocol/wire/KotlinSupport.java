@@ -48,7 +48,7 @@ final class KotlinSupport extends SimpleModule {
 
   @Override
   public void setupModule(SetupContext context) {
-    context.addDeserializers(new Singletons());
+    context.addDeserializers(new KotlinDeserializers());
     if (describesDataClasses) {
       context.appendAnnotationIntrospector(new DataClasses());
     }
@@ -114,10 +114,13 @@ final class KotlinSupport extends SimpleModule {
     }
   }
 
-  private static final class Singletons extends Deserializers.Base {
+  private static final class KotlinDeserializers extends Deserializers.Base {
     @Override
     public JsonDeserializer<?> findBeanDeserializer(
         JavaType type, DeserializationConfig config, BeanDescription description) {
+      if (type.getRawClass().getName().equals("kotlin.time.Duration")) {
+        return new DurationDeserializer(type.getRawClass());
+      }
       return instanceField(type.getRawClass()).map(SingletonDeserializer::new).orElse(null);
     }
 
@@ -144,6 +147,24 @@ final class KotlinSupport extends SimpleModule {
         return instance.get(null);
       } catch (IllegalAccessException e) {
         throw context.instantiationException(instance.getType(), e);
+      }
+    }
+  }
+
+  /** Reads the number for a Duration that jackson-module-kotlin writes, but can't read. */
+  private static final class DurationDeserializer extends JsonDeserializer<Object> {
+    private final Class<?> type;
+
+    DurationDeserializer(Class<?> type) {
+      this.type = type;
+    }
+
+    @Override
+    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+      try {
+        return type.getMethod("box-impl", long.class).invoke(null, in.getLongValue());
+      } catch (ReflectiveOperationException e) {
+        throw context.instantiationException(type, e);
       }
     }
   }

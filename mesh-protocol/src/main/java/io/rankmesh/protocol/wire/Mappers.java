@@ -6,9 +6,13 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.deser.std.UntypedObjectDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -55,7 +59,14 @@ final class Mappers {
 
   /** Creates a mapper for user values. */
   ObjectMapper values() {
-    return forUsers(provider.create("mesh-values", factory(new CBORFactory())));
+    ObjectMapper mapper = forUsers(provider.create("mesh-values", factory(new CBORFactory())));
+    // Jackson writes Scala's BigInt and BigDecimal as text, and reads them as these classes.
+    for (Class<?> number : List.of(BigInteger.class, BigDecimal.class)) {
+      mapper
+          .coercionConfigFor(number)
+          .setCoercion(CoercionInputShape.String, CoercionAction.TryConvert);
+    }
+    return mapper;
   }
 
   /** Returns the mapper for JSON that users write. */

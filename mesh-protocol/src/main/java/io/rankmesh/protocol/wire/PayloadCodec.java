@@ -26,11 +26,6 @@ public final class PayloadCodec {
     this.mesh = MeshSerializer.of(system);
   }
 
-  /** Returns {@code mesh.max-message-size} in bytes. */
-  public long maxMessageSize() {
-    return mesh.maxMessageSize();
-  }
-
   /**
    * Serializes a value. The mesh's own messages have no size limit, because each user value in them
    * was checked when it was encoded.
@@ -40,31 +35,44 @@ public final class PayloadCodec {
    */
   public Payload encode(Object value) {
     Class<?> type = requireNonNull(value, "value").getClass();
-    long limit = AllowedTypes.isProtocol(type) ? Long.MAX_VALUE : maxMessageSize();
+    long limit = AllowedTypes.isProtocol(type) ? Long.MAX_VALUE : mesh.maxMessageSize();
     PayloadOutput out = PayloadOutput.withAttachments(limit);
-    long size;
+    Optional<Payload> payload;
     try {
-      Optional<Serializer> bound = mesh.types().foreignSerializer(type);
-      if (bound.isPresent()) {
-        Payload payload = mesh.registry().write(bound.get(), value);
-        size = payload.size();
-        if (size <= limit) {
-          return payload;
-        }
-      } else {
-        String manifest = mesh.write(value, out);
-        size = out.size();
-        if (size <= limit) {
-          return new Payload(MeshSerializer.ID, manifest, out.bytes(), out.attachments());
-        }
-      }
+      payload = write(value, out);
     } catch (Exception | LinkageError | OutOfMemoryError | StackOverflowError e) {
       throw new IllegalArgumentException(
           "cannot serialize " + type.getTypeName() + ": " + rootCause(e), e);
     }
-    throw new IllegalArgumentException(
-        "cannot send a %s of %s bytes: mesh.max-message-size is %s bytes; send it in parts"
-            .formatted(type.getTypeName(), size, limit));
+    requireSize(type.getTypeName(), payload.map(Payload::size).orElse(out.size()), limit);
+    return payload.orElseThrow();
+  }
+
+  /** Returns empty if the output has exceeded its limit. */
+  private Optional<Payload> write(Object value, PayloadOutput out) throws IOException {
+    Optional<Serializer> foreign = mesh.types().foreignSerializer(value.getClass());
+    return foreign.isPresent()
+        ? Optional.of(mesh.registry().write(foreign.get(), value))
+        : out.payload(mesh.write(value, out));
+  }
+
+  /**
+   * Creates a payload like {@link #json}.
+   *
+   * @throws IllegalArgumentException if the text exceeds {@code mesh.max-message-size}
+   */
+  public Payload encodeJson(String text) {
+    Payload payload = json(text);
+    requireSize("JSON text", payload.size(), mesh.maxMessageSize());
+    return payload;
+  }
+
+  private static void requireSize(String type, long size, long limit) {
+    if (size > limit) {
+      throw new IllegalArgumentException(
+          "cannot send a %s of %s bytes: mesh.max-message-size is %s bytes; send it in parts"
+              .formatted(type, size, limit));
+    }
   }
 
   /**

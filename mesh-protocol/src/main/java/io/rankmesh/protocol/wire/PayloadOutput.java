@@ -1,10 +1,12 @@
 package io.rankmesh.protocol.wire;
 
+import io.rankmesh.protocol.routing.Payload;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -74,7 +76,10 @@ final class PayloadOutput extends OutputStream {
     return joined.array();
   }
 
-  List<byte[]> attachments() {
-    return attachments;
+  /** Returns the result, or empty if it exceeds the limit. */
+  Optional<Payload> payload(String manifest) {
+    return size > limit
+        ? Optional.empty()
+        : Optional.of(new Payload(MeshSerializer.ID, manifest, bytes(), attachments));
   }
 }

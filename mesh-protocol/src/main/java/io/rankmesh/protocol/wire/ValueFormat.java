@@ -33,7 +33,7 @@ final class ValueFormat {
     mapper.setAnnotationIntrospector(
         AnnotationIntrospectorPair.create(
             mapper.getSerializationConfig().getAnnotationIntrospector(),
-            new FieldIntrospector(this::declared)));
+            new FieldIntrospector(mapper.getDeserializationConfig(), this::declared)));
     this.mapper = mapper;
     this.reader = mapper.reader();
     this.variants = new Variants(mapper, types, registry, this::declared);

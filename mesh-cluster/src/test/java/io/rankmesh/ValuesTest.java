@@ -1,0 +1,162 @@
+package io.rankmesh;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.topology.SliceName;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Ordinary, large and too large values on the paths between nodes. */
+class ValuesTest {
+  private static final int LIMIT = 2 << 20;
+  private static final String TOO_LARGE = " bytes: mesh.max-message-size is " + LIMIT;
+
+  private static final ActorType<Command, double[]> TYPE =
+      ActorType.of("holder", Command.class, double[].class, ValuesTest::holder);
+
+  @AutoClose private static LocalMesh local;
+  private static World world;
+  private static ActorMesh<Command> holders;
+
+  sealed interface Command extends MeshSerializable {}
+
+  record Return(Object value, ActorRef<Object> replyTo) implements Command {}
+
+  record HashParams(ActorRef<Integer> replyTo) implements Command {}
+
+  record Allocate(int bytes, ActorRef<byte[]> replyTo) implements Command {}
+
+  /** Sends a message by name to rank 1, and replies with the exception. */
+  record Send(int bytes, ActorRef<String> replyTo) implements Command {}
+
+  record Crash() implements Command {}
+
+  record Point(long x) implements MeshSerializable {}
+
+  private static Behavior<Command> holder(SpawnContext spawn, double[] params) {
+    return Behaviors.receiveMessage(
+        command -> {
+          if (command instanceof Return request) {
+            request.replyTo().tell(request.value());
+          } else if (command instanceof HashParams request) {
+            request.replyTo().tell(Arrays.hashCode(params));
+          } else if (command instanceof Allocate request) {
+            request.replyTo().tell(new byte[request.bytes()]);
+          } else if (command instanceof Send request) {
+            request.replyTo().tell(send(spawn, request.bytes()));
+          } else {
+            throw new IllegalStateException("crashes as requested");
+          }
+          return Behaviors.same();
+        });
+  }
+
+  private static String send(SpawnContext spawn, int bytes) {
+    try {
+      spawn
+          .ports()
+          .send(
+              spawn.proc().world().proc(1).actor(spawn.meshName(), 0),
+              new Return(new byte[bytes], null));
+      return "sent";
+    } catch (IllegalArgumentException e) {
+      return e.getMessage();
+    }
+  }
+
+  @BeforeAll
+  static void start() {
+    local =
+        LocalMesh.start(
+            4,
+            ConfigFactory.parseMap(Map.of("mesh.max-message-size", LIMIT))
+                .withFallback(ConfigFactory.defaultApplication()));
+    world = get(local.mesh().createWorld(WorldSpec.named("values").shape("host=2,slot=1")));
+    holders = get(world.spawn("holder", TYPE, new double[0]));
+  }
+
+  @Test
+  @DisplayName("VA-1: arrays and collections are messages and replies")
+  void arraysAndCollectionsAreMessagesAndReplies() {
+    List<Object> values =
+        List.of(
+            new double[] {1.5},
+            new float[100_000],
+            List.of("a"),
+            List.of(new Point(1)),
+            Map.of(1L, 2L),
+            Thread.State.NEW);
+
+    for (Object value : values) {
+      Gathered<Object> replies =
+          get(holders.ask(Object.class, replyTo -> new Return(value, replyTo)).gather());
+
+      assertThat(replies.valuesOrThrow().values().toArray()).isEqualTo(new Object[] {value, value});
+    }
+  }
+
+  @Test
+  @DisplayName("VA-5: a message or parameter above the limit fails at the sender on every path")
+  void aValueAboveTheLimitFailsAtTheSender() {
+    byte[] large = new byte[LIMIT];
+    NamedActor named = get(local.mesh().actor(SliceName.all(world.id()), "other"));
+
+    assertThatThrownBy(() -> holders.cast(new Return(large, null))).hasMessageContaining(TOO_LARGE);
+    assertThatThrownBy(() -> get(holders.ask(Object.class, to -> new Return(large, to)).gather()))
+        .hasMessageContaining(TOO_LARGE);
+    assertThatThrownBy(() -> get(world.spawn("other", TYPE, new double[LIMIT / 8])))
+        .hasMessageContaining(TOO_LARGE);
+    assertThatThrownBy(() -> get(named.spawn(TYPE.qualifiedName(), " ".repeat(LIMIT) + "[]")))
+        .hasMessageContaining(TOO_LARGE);
+    assertThat(get(holders.at(0).ask(String.class, to -> new Send(LIMIT, to)).one()))
+        .contains(TOO_LARGE);
+  }
+
+  @Test
+  @DisplayName("VA-5: a reply of the largest size arrives, and a larger one fails its ask")
+  void aReplyAboveTheLimitFailsItsAsk() {
+    Gathered<byte[]> largest =
+        get(holders.ask(byte[].class, replyTo -> new Allocate(LIMIT - 1, replyTo)).gather());
+    Gathered<byte[]> larger =
+        get(holders.ask(byte[].class, replyTo -> new Allocate(LIMIT, replyTo)).gather());
+
+    assertThat(largest.valuesOrThrow().values()).allMatch(reply -> reply.length == LIMIT - 1);
+    assertThat(larger.failures()).anyMatch(failure -> failure.contains(TOO_LARGE));
+  }
+
+  @Test
+  @DisplayName("VA-6: parameters of the largest size reach first, new and restarted members")
+  void largeParametersReachAllMembers() {
+    double[] params = new Random(1).doubles(LIMIT / 8 - 1).toArray();
+    int hash = Arrays.hashCode(params);
+    World small = get(local.mesh().createWorld(WorldSpec.named("growing").shape("host=1,slot=1")));
+    ActorMesh<Command> first =
+        get(small.spawn("large", TYPE, params, Ownership.restartOnFailure()));
+    Arrays.fill(params, 0);
+    CompletableFuture<MemberReplacement> replaced = new CompletableFuture<>();
+    first.onReplaced(replaced::complete);
+
+    ActorMesh<Command> all = get(first.resize(get(small.resize("host", 2))));
+    all.at(1).cast(new Crash());
+    get(replaced);
+
+    assertThat(get(all.ask(Integer.class, HashParams::new).gather()).valuesOrThrow().values())
+        .containsExactly(hash, hash);
+  }
+}
