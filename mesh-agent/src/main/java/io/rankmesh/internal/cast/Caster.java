@@ -92,8 +92,10 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
     Map<Integer, MessageBody> bodies = new HashMap<>();
     List<Part> parts = new ArrayList<>();
     long size = 0;
+    Optional<Payload> previous = Optional.empty();
     for (Branch node : group.nodes()) {
-      List<Addressed> all = address(node, messageOf, ask);
+      List<Addressed> all = address(node, messageOf, ask, previous);
+      previous = lastPayload(all);
       for (Addressed one : all) {
         bodies.put(one.member().start(), body(one.message(), one.payload()));
         size += one.payload().size();
@@ -106,7 +108,13 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
   /** A member, with its incarnation, and its own message. */
   private record Addressed(Run<Long> member, Object message, Payload payload) {}
 
-  private List<Addressed> address(Branch node, IntFunction<?> messageOf, Optional<CastAsk> ask) {
+  /**
+   * Creates and serializes the messages for one node. Messages often differ only in a small part,
+   * such as the reply reference, so a large array that equals that of the previous one is kept
+   * once.
+   */
+  private List<Addressed> address(
+      Branch node, IntFunction<?> messageOf, Optional<CastAsk> ask, Optional<Payload> previous) {
     List<Addressed> all = new ArrayList<>();
     node.members()
         .forEach(
@@ -114,9 +122,16 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
               Object message = messageOf.apply(rank);
               ask.ifPresent(asked -> Template.check(message, asked));
               Run<Long> member = new Run<>(rank, rank + 1, incarnation);
-              all.add(new Addressed(member, message, casts.codec.encode(message)));
+              Payload own = casts.codec.encode(message);
+              Payload payload =
+                  lastPayload(all).or(() -> previous).map(own::sharingAttachmentsWith).orElse(own);
+              all.add(new Addressed(member, message, payload));
             });
     return all;
+  }
+
+  private static Optional<Payload> lastPayload(List<Addressed> all) {
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1).payload());
   }
 
   /**

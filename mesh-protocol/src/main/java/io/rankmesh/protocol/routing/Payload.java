@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.routing;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -30,6 +31,17 @@ public record Payload(int serializerId, String manifest, byte[] bytes, List<byte
       size += attachment.length;
     }
     return size;
+  }
+
+  /** Returns an equal payload that uses the attachments of another one wherever they are equal. */
+  public Payload sharingAttachmentsWith(Payload other) {
+    List<byte[]> shared = new ArrayList<>(attachments);
+    for (int i = 0; i < Math.min(shared.size(), other.attachments.size()); i++) {
+      if (Arrays.equals(shared.get(i), other.attachments.get(i))) {
+        shared.set(i, other.attachments.get(i));
+      }
+    }
+    return new Payload(serializerId, manifest, bytes, shared);
   }
 
   @Override
