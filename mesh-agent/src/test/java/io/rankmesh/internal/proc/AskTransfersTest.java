@@ -44,6 +44,7 @@ class AskTransfersTest {
 
   private final TestProbe<CastReply> replies = HERE.probe(CastReply.class);
   private final TestProbe<Request> asked = HERE.probe(Request.class);
+  private int attempts;
 
   record Request(byte[] data, ActorRef<Object> replyTo) implements MeshSerializable {}
 
@@ -64,7 +65,7 @@ class AskTransfersTest {
     Waiting.until(
         "a notice",
         () -> {
-          world.caster.cast(member, new Request(new byte[TestNode.SLOW_BYTES], ignored()));
+          world.caster.cast(member, new Request(largerData(), ignored()));
           ask(world, Duration.ofMillis(600));
           asked.receiveMessage();
           asked.receiveMessage().replyTo().tell("small");
@@ -80,7 +81,7 @@ class AskTransfersTest {
         "more notices than the request can cause",
         () -> {
           ask(world, Duration.ofMillis(1));
-          asked.receiveMessage().replyTo().tell(new byte[2 * TestNode.SLOW_BYTES]);
+          asked.receiveMessage().replyTo().tell(largerData());
           return noticesBeforeTheReply() > 2;
         });
   }
@@ -167,6 +168,11 @@ class AskTransfersTest {
             replies.getRef(),
             Optional.empty(),
             Optional.empty()));
+  }
+
+  /** Returns more data with each attempt, so that a transfer outlasts some ticks on any machine. */
+  private byte[] largerData() {
+    return new byte[++attempts * TestNode.SLOW_BYTES];
   }
 
   private static Request request() {

@@ -34,6 +34,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -335,14 +336,17 @@ class CastTreeTest {
   void aRelayReportsProgress() {
     startRanks(Map.of(1, node(TestNode.SLOW_LINKS)));
     TestProbe<CastReply> replies = here.probe(CastReply.class);
-    Bulky request = new Bulky(new byte[TestNode.SLOW_BYTES], here.probe(String.class).getRef());
+    ActorRef<String> unused = here.probe(String.class).getRef();
+    CastReply ofRelay = new CastReply.Progress(RankSet.range(4, 5)); // the caller's includes rank 1
+    AtomicInteger size = new AtomicInteger();
 
     Waiting.until(
-        "a notice from the relay, which is the only one for rank 4 alone",
+        "more notices than deserializing the request can cause",
         () -> {
+          Bulky request = new Bulky(new byte[size.addAndGet(TestNode.SLOW_BYTES)], unused);
           caster.ask(all(), request, impatient(replies));
           heard.get(4).expectMessageClass(Bulky.class);
-          return drain(replies).contains(new CastReply.Progress(RankSet.range(4, 5)));
+          return Collections.frequency(drain(replies), ofRelay) > 2;
         });
   }
 
