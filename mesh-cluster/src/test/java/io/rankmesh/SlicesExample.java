@@ -35,7 +35,7 @@ final class SlicesExample {
 
     Ask<Long> totals =
         all.ask(Long.class, Total::new)
-            .within(Duration.ofMinutes(5)) // total timeout
+            .within(Duration.ofMinutes(5)) // timeout for each member, not counting transfers
             .idle(Duration.ofMinutes(1)); // timeout between two replies
     Gathered<Long> each = get(totals.gather()); // a value or a failure for every rank
     Reduced<Long> sum = get(totals.reduce(Reducers.longSum())); // combined on the members' nodes
