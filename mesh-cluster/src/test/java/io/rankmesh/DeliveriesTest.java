@@ -136,6 +136,26 @@ class DeliveriesTest {
   }
 
   @Test
+  @DisplayName("RT-9: a hung actor can be stopped although its casts have used up the credit")
+  void stopsAnActorWhoseCastsWaitForCredit() {
+    ActorMesh<Message> held = spawn(Node.SAME);
+    get(held.deliver(new Hold()));
+    String impatient =
+        SHORT_QUEUES + ", mesh.client { stop-timeout = 10ms, advanced.stop-margin = 200ms }";
+    Mesh remote =
+        get(Mesh.attach(OUTSIDE.client("remote", impatient), List.of(local.mesh().address())));
+    ActorMesh<Message> stores = get(remote.world(world.id())).actors(name, Message.class);
+    stores.cast(chunk(1, 2_000_000));
+    CompletableFuture<Done> behind = stores.deliver(chunk(2, 10));
+
+    stores.stop();
+
+    assertThat(failure(behind, UndeliverableException.class).returned())
+        .extracting(Undeliverable::reason)
+        .hasOnlyElementsOfType(NoSuchName.class);
+  }
+
+  @Test
   @DisplayName("AM-10: deliveries fail when the sender's ActorSystem terminates, and afterwards")
   void deliveriesFailWhenTheActorSystemTerminates() {
     ActorMesh<Message> held = spawn(Node.SAME);

@@ -24,6 +24,7 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,10 +72,46 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
         .thenCompose(this::allOrNone);
   }
 
-  /** Stops the actor on these ranks. Returns one outcome per rank, in rank order. */
+  /**
+   * Stops the actor on these ranks. Returns one outcome per rank, in rank order.
+   *
+   * <p>The request follows the messages that were sent to the actor before. An actor that hangs can
+   * hold those up, so a rank that does not reply in time gets a second request, which overtakes
+   * them.
+   */
   public CompletableFuture<Gathered<StopReport.Outcome>> stop(IntStream ranks, Duration timeout) {
     Timeouts.check(timeout);
     Recipients agents = agents(world, ranks);
+    return stop(agents.inLaneOf(name), timeout).thenCompose(first -> abortSilent(agents, first));
+  }
+
+  private CompletableFuture<Gathered<StopReport.Outcome>> abortSilent(
+      Recipients agents, Gathered<StopReport.Outcome> first) {
+    ValueMesh<Reply<StopReport.Outcome>> replies = first.replies();
+    int[] silent =
+        IntStream.range(0, agents.size()).filter(i -> isSilent(replies.get(i))).toArray();
+    if (silent.length == 0) {
+      return CompletableFuture.completedFuture(first);
+    }
+    return stop(agents(world, IntStream.of(silent).map(i -> agents.ranks()[i])), Duration.ZERO)
+        .thenApply(
+            second ->
+                ValueMesh.of(
+                    agents.size(),
+                    i -> {
+                      int again = Arrays.binarySearch(silent, i);
+                      boolean hasReplied = again >= 0 && !isSilent(second.replies().get(again));
+                      return hasReplied ? second.replies().get(again) : replies.get(i);
+                    }))
+        .thenApply(Gathered::new);
+  }
+
+  private static boolean isSilent(Reply<?> reply) {
+    return reply instanceof Reply.Failure<?> failure && failure.kind() == FailureKind.NO_REPLY;
+  }
+
+  private CompletableFuture<Gathered<StopReport.Outcome>> stop(
+      Recipients agents, Duration timeout) {
     AskMessages<ProcMessage, StopActorResult> stop =
         new AskMessages.OfEach<>(
             StopActorResult.class,
@@ -85,7 +122,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
                     timeout,
                     "requested by a client",
                     replyTo));
-    return ask(agents.inLaneOf(name), stop, timeout.plus(world.settings().stopMargin()))
+    return ask(agents, stop, timeout.plus(world.settings().stopMargin()))
         .thenApply(stopped -> new Gathered<>(stopped.replies().map(ActorCalls::outcome)));
   }
 
