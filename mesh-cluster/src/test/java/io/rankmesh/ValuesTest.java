@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +33,10 @@ class ValuesTest {
       ActorType.of("holder", Command.class, double[].class, ValuesTest::holder);
 
   @AutoClose private static LocalMesh local;
-  private static World world;
-  private static ActorMesh<Command> holders;
+  private static int worlds;
+
+  private World world;
+  private ActorMesh<Command> holders;
 
   sealed interface Command extends MeshSerializable {}
 
@@ -84,11 +88,21 @@ class ValuesTest {
   static void start() {
     local =
         LocalMesh.start(
-            4,
+            2,
             ConfigFactory.parseMap(Map.of("mesh.max-message-size", LIMIT))
                 .withFallback(ConfigFactory.defaultApplication()));
-    world = get(local.mesh().createWorld(WorldSpec.named("values").shape("host=2,slot=1")));
+  }
+
+  @BeforeEach
+  void spawn() {
+    world =
+        get(local.mesh().createWorld(WorldSpec.named("values" + worlds++).shape("host=2,slot=1")));
     holders = get(world.spawn("holder", TYPE, new double[0]));
+  }
+
+  @AfterEach
+  void stop() {
+    get(world.stop());
   }
 
   @Test
@@ -145,7 +159,7 @@ class ValuesTest {
   void largeParametersReachAllMembers() {
     double[] params = new Random(1).doubles(LIMIT / 8 - 1).toArray();
     int hash = Arrays.hashCode(params);
-    World small = get(local.mesh().createWorld(WorldSpec.named("growing").shape("host=1,slot=1")));
+    World small = get(world.resize("host", 1));
     ActorMesh<Command> first =
         get(small.spawn("large", TYPE, params, Ownership.restartOnFailure()));
     Arrays.fill(params, 0);

@@ -12,7 +12,6 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -69,66 +68,75 @@ final class FieldIntrospector extends NopAnnotationIntrospector {
 
   @Override
   public Object findSerializer(Annotated member) {
+    Optional<JavaType> type = typeOf(member);
+    Object converter = config.getAnnotationIntrospector().findSerializationConverter(member);
+    if (type.isPresent() && converter != null) {
+      // Kotlin's module boxes the value of a value class, and only the box tells its class.
+      return KotlinSupport.isOfJacksonsModule(converter)
+          ? new FieldSerializer(box -> declaredTypes.apply(config.constructType(box.getClass())))
+          : null;
+    }
     // Jackson passes only text to the creator of a class that is written as a string.
     boolean isText = member.hasAnnotation(JsonValue.class) && member.getRawType() == String.class;
-    return typeOf(member)
-        .filter(type -> !isText)
-        .map(type -> new FieldSerializer(declaredTypes.apply(type)))
+    return type.filter(found -> !isPlain(found) && !isText)
+        .map(declaredTypes)
+        .map(declared -> new FieldSerializer(value -> declared))
         .orElse(null);
   }
 
   @Override
   public Object findDeserializer(Annotated member) {
     return typeOf(member)
+        .flatMap(type -> refined(member, type))
+        .filter(type -> !isPlain(type))
         .map(type -> new FieldDeserializer(type, declaredTypes.apply(type)))
         .orElse(null);
   }
 
-  /** Returns the type of a field, accessor or parameter, unless it is left to Jackson. */
-  private Optional<JavaType> typeOf(Annotated member) {
-    JavaType type;
-    if (member instanceof AnnotatedMethod method && method.getParameterCount() == 1) {
-      type = method.getParameterType(0);
-    } else if (member instanceof AnnotatedMethod
-        || member instanceof AnnotatedField
-        || member instanceof AnnotatedParameter) {
-      type = member.getType();
-    } else {
+  /** Returns the type of a field, accessor or parameter, unless it has a custom form. */
+  private static Optional<JavaType> typeOf(Annotated member) {
+    if (CUSTOM_FORMS.stream().anyMatch(member::hasAnnotation)) {
       return Optional.empty();
     }
-    boolean isPlain =
-        type.isPrimitive()
-            || type.isEnumImplType()
-            || type.isRecordType() && !type.hasGenericTypes();
-    return isPlain
-            || CUSTOM_FORMS.stream().anyMatch(member::hasAnnotation)
-            || isConverted(member, type)
-        ? Optional.empty()
-        : Optional.of(type);
+    if (member instanceof AnnotatedMethod method && method.getParameterCount() == 1) {
+      return Optional.of(method.getParameterType(0));
+    }
+    boolean hasType =
+        member instanceof AnnotatedMethod
+            || member instanceof AnnotatedField
+            || member instanceof AnnotatedParameter;
+    return hasType ? Optional.of(member.getType()) : Optional.empty();
   }
 
-  /** Returns whether a module gives the member another type, as for Kotlin's value classes. */
-  private boolean isConverted(Annotated member, JavaType type) {
-    AnnotationIntrospector modules = config.getAnnotationIntrospector();
+  /** Returns whether Jackson alone loses nothing of this type. */
+  private static boolean isPlain(JavaType type) {
+    return type.isPrimitive()
+        || type.isEnumImplType()
+        || type.isRecordType() && !type.hasGenericTypes();
+  }
+
+  /** Returns empty if a module gives the member another type, unless that is a value class. */
+  private Optional<JavaType> refined(Annotated member, JavaType type) {
     try {
-      return modules.findSerializationConverter(member) != null
-          || !modules.refineDeserializationType(config, member, type).equals(type);
+      return Optional.of(
+              config.getAnnotationIntrospector().refineDeserializationType(config, member, type))
+          .filter(other -> other.equals(type) || ValueClassForm.isValueClass(other.getRawClass()));
     } catch (JsonMappingException e) {
       throw new IllegalArgumentException(e);
     }
   }
 
   private static final class FieldSerializer extends JsonSerializer<Object> {
-    private final DeclaredType declared;
+    private final Function<Object, DeclaredType> declaredTypeOf;
 
-    FieldSerializer(DeclaredType declared) {
-      this.declared = declared;
+    FieldSerializer(Function<Object, DeclaredType> declaredTypeOf) {
+      this.declaredTypeOf = declaredTypeOf;
     }
 
     @Override
     public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
         throws IOException {
-      declared.sequence().write(value, out, provider);
+      declaredTypeOf.apply(value).sequence().write(value, out, provider);
     }
 
     @Override

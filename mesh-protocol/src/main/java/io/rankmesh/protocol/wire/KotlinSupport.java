@@ -46,9 +46,14 @@ final class KotlinSupport extends SimpleModule {
         .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
   }
 
+  /** Returns whether the object is a part of jackson-module-kotlin. */
+  static boolean isOfJacksonsModule(Object part) {
+    return part.getClass().getPackageName().equals("com.fasterxml.jackson.module.kotlin");
+  }
+
   @Override
   public void setupModule(SetupContext context) {
-    context.addDeserializers(new KotlinDeserializers());
+    context.addDeserializers(new Singletons());
     if (describesDataClasses) {
       context.appendAnnotationIntrospector(new DataClasses());
     }
@@ -114,13 +119,10 @@ final class KotlinSupport extends SimpleModule {
     }
   }
 
-  private static final class KotlinDeserializers extends Deserializers.Base {
+  private static final class Singletons extends Deserializers.Base {
     @Override
     public JsonDeserializer<?> findBeanDeserializer(
         JavaType type, DeserializationConfig config, BeanDescription description) {
-      if (type.getRawClass().getName().equals("kotlin.time.Duration")) {
-        return new DurationDeserializer(type.getRawClass());
-      }
       return instanceField(type.getRawClass()).map(SingletonDeserializer::new).orElse(null);
     }
 
@@ -147,24 +149,6 @@ final class KotlinSupport extends SimpleModule {
         return instance.get(null);
       } catch (IllegalAccessException e) {
         throw context.instantiationException(instance.getType(), e);
-      }
-    }
-  }
-
-  /** Reads the number for a Duration that jackson-module-kotlin writes, but can't read. */
-  private static final class DurationDeserializer extends JsonDeserializer<Object> {
-    private final Class<?> type;
-
-    DurationDeserializer(Class<?> type) {
-      this.type = type;
-    }
-
-    @Override
-    public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
-      try {
-        return type.getMethod("box-impl", long.class).invoke(null, in.getLongValue());
-      } catch (ReflectiveOperationException e) {
-        throw context.instantiationException(type, e);
       }
     }
   }

@@ -82,10 +82,7 @@ final class Mappers {
   }
 
   private ObjectMapper forUsers(ObjectMapper mapper) {
-    boolean hasKotlinModule =
-        modules.stream()
-            .map(module -> module.getClass().getPackageName())
-            .anyMatch("com.fasterxml.jackson.module.kotlin"::equals);
+    boolean hasKotlinModule = modules.stream().anyMatch(KotlinSupport::isOfJacksonsModule);
     // Scala's module would give Java programs Scala collections for JSON without a declared type.
     Module untyped =
         new SimpleModule().addDeserializer(Object.class, new UntypedObjectDeserializer(null, null));

@@ -118,6 +118,9 @@ final class Variants {
     if (raw == String.class) {
       return new StringForm();
     }
+    if (ValueClassForm.isValueClass(raw)) {
+      return new ValueClassForm(raw, wrapped -> declaredTypes.apply(mapper.constructType(wrapped)));
+    }
     if (!raw.isArray()) {
       return new JacksonForm(mapper, type);
     }
