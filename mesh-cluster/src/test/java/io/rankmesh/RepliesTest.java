@@ -78,6 +78,7 @@ class RepliesTest {
 
   enum Answer {
     DATA,
+    REUSED_BUFFER,
     TERM,
     RANK_AS_LENGTH,
     UNSERIALIZABLE,
@@ -165,6 +166,11 @@ class RepliesTest {
     ActorRef<Object> replyTo = question.replyTo();
     switch (question.answer()) {
       case DATA -> replyTo.tell(question.data());
+      case REUSED_BUFFER -> {
+        double[] buffer = question.data().clone();
+        replyTo.tell(buffer);
+        Arrays.fill(buffer, 0);
+      }
       case TERM -> replyTo.tell(TERMS[rank]);
       case RANK_AS_LENGTH -> replyTo.tell(new double[1 + rank]);
       case UNSERIALIZABLE -> replyTo.tell(new Unserializable());
@@ -246,6 +252,15 @@ class RepliesTest {
     assertThatThrownBy(ask.reduce(Reducers.doubleArraySum())::join)
         .rootCause()
         .hasMessageContaining("cannot add arrays");
+  }
+
+  @Test
+  @DisplayName("AM-21: a member may modify its reply after sending it, also in a reduction")
+  void aReplyIsCopiedWhenItIsSent() {
+    Ask<double[]> ask =
+        new Caller(Node.OTHER, Form.RECORD).ask(double[].class, Answer.REUSED_BUFFER, 1);
+
+    assertThat(get(ask.reduce(Reducers.doubleArraySum())).valueOrThrow()).containsExactly(RANKS);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -25,8 +26,12 @@ final class CombinedReplies {
   private final ReductionTree<Object> tree = new ReductionTree<>(this::combine);
   private final SortedMap<Integer, Failure> failures = new TreeMap<>();
 
-  /** A value from another node. It is deserialized only if it has a sibling here. */
-  private record Serialized(Payload payload) {}
+  /**
+   * A value that is sent as it is, unless it has a sibling here.
+   *
+   * @param value empty if it has not been deserialized
+   */
+  private record Serialized(Payload payload, Optional<Object> value) {}
 
   @SuppressWarnings("unchecked") // only replies of the wrong type fail
   CombinedReplies(PayloadCodec codec, Reducer<?> reducer) {
@@ -35,21 +40,23 @@ final class CombinedReplies {
   }
 
   /** Adds the reply of a member. A reply that the reducer does not accept fails alone. */
-  void add(int rank, Object reply) {
+  void add(int rank, Payload payload) {
+    Object reply;
     try {
+      reply = codec.decode(payload, Object.class);
       combine(reducer.identity(), reply);
     } catch (RuntimeException | Error e) { // user code, whose errors must not stop the node
       failures.put(rank, Failure.invalidReply(e));
       return;
     }
-    addBlock(rank, rank + 1, reply);
+    addBlock(rank, rank + 1, new Serialized(payload, Optional.of(reply)));
   }
 
   /** Adds replies and failures that are ready to be sent. */
   void add(Replies replies) {
     replies.failures().forEach((failure, rank) -> failures.put(rank, failure));
     for (Piece piece : replies.pieces()) {
-      addBlock(piece.start(), piece.end(), new Serialized(piece.value()));
+      addBlock(piece.start(), piece.end(), new Serialized(piece.value(), Optional.empty()));
     }
   }
 
@@ -67,7 +74,9 @@ final class CombinedReplies {
   }
 
   private Object valueOf(Object value) {
-    return value instanceof Serialized other ? codec.decode(other.payload(), Object.class) : value;
+    return value instanceof Serialized other
+        ? other.value().orElseGet(() -> codec.decode(other.payload(), Object.class))
+        : value;
   }
 
   /** Serializes the combined replies. */

@@ -23,20 +23,13 @@ final class ReplyBatch {
   static final int FULL_BYTES = 64 * 1024;
 
   private final SortedMap<Integer, Payload> serialized = new TreeMap<>();
-  private final SortedMap<Integer, Object> uncombined = new TreeMap<>();
   private final SortedMap<Integer, Failure> failures = new TreeMap<>();
   private final List<Replied> received = new ArrayList<>();
   private long sizeBytes;
 
-  /** Adds a reply to an ask without a reducer. */
-  void addSerialized(int rank, Payload reply) {
+  void addReply(int rank, Payload reply) {
     serialized.put(rank, reply);
     sizeBytes += reply.size();
-  }
-
-  /** Adds a reply to an ask with a reducer. */
-  void addUncombined(int rank, Object reply) {
-    uncombined.put(rank, reply);
   }
 
   void addFailure(int rank, Failure failure) {
@@ -49,7 +42,7 @@ final class ReplyBatch {
   }
 
   boolean isEmpty() {
-    return serialized.isEmpty() && uncombined.isEmpty() && failures.isEmpty() && received.isEmpty();
+    return serialized.isEmpty() && failures.isEmpty() && received.isEmpty();
   }
 
   boolean isFull() {
@@ -64,7 +57,7 @@ final class ReplyBatch {
   /** Returns the ranks whose replies {@link #combined} combines. */
   IntStream ranksToCombine() {
     return IntStream.concat(
-        uncombined.keySet().stream().mapToInt(rank -> rank),
+        serialized.keySet().stream().mapToInt(rank -> rank),
         received.stream().flatMapToInt(replied -> replied.replies().replied()));
   }
 
@@ -83,7 +76,7 @@ final class ReplyBatch {
   List<Replies> combined(PayloadCodec codec, Reducer<?> reducer) {
     CombinedReplies combined = new CombinedReplies(codec, reducer);
     combined.add(new Replies(List.of(), ValueOverlay.of(failures)));
-    uncombined.forEach(combined::add);
+    serialized.forEach(combined::add);
     received.forEach(replied -> combined.add(replied.replies()));
     return messages(combined.result());
   }

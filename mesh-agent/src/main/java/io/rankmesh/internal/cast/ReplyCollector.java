@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
  * are combined. Sends them in batches: when all have arrived, when a batch is full, and
  * periodically, so that a slow member delays no others. Thread-safe. Keeps no part of the request.
  *
- * <p>A reply is serialized on the thread that replies. Replies are combined on the blocking
- * dispatcher.
+ * <p>A reply is serialized on the thread that replies, which may then modify it. Replies are
+ * combined on the blocking dispatcher.
  */
 final class ReplyCollector {
   /**
@@ -135,17 +135,8 @@ final class ReplyCollector {
   }
 
   private void onReply(int index, Object reply) {
-    if (reducer.isPresent()) {
-      keepToCombine(index, reply);
-    } else if (beginSerializing(index)) {
+    if (beginSerializing(index)) {
       endSerializing(serialize(positions[index], reply)).ifPresent(this::send);
-    }
-  }
-
-  private synchronized void keepToCombine(int index, Object reply) {
-    if (settle(index)) {
-      batch.addUncombined(positions[index], reply);
-      flushIfComplete();
     }
   }
 
@@ -160,7 +151,7 @@ final class ReplyCollector {
     Transfer transfer = sender.startTransfer(() -> IntStream.of(position), List.of());
     try {
       Payload payload = asks.codec.encode(reply);
-      return to -> to.addSerialized(position, payload);
+      return to -> to.addReply(position, payload);
     } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
       return to -> to.addFailure(position, Failure.invalidReply(e));
     } finally {
@@ -168,10 +159,14 @@ final class ReplyCollector {
     }
   }
 
-  /** Returns the batch if it must be sent now. */
+  /** Returns the batch if this thread must send it now. */
   private synchronized Optional<ReplyBatch> endSerializing(Consumer<ReplyBatch> add) {
     serializing--;
     add.accept(batch);
+    if (reducer.isPresent()) {
+      flushIfComplete();
+      return Optional.empty();
+    }
     return isComplete() || batch.isFull() ? Optional.of(takeBatch()) : Optional.empty();
   }
 

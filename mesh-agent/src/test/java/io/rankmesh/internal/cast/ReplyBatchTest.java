@@ -44,8 +44,8 @@ class ReplyBatchTest {
   @Test
   @DisplayName("AM-4: equal replies of neighbours are sent once")
   void equalRepliesAreOnePiece() {
-    IntStream.range(0, 10_000).forEach(rank -> batch.addSerialized(rank, codec.encode("same")));
-    batch.addSerialized(10_000, codec.encode("other"));
+    IntStream.range(0, 10_000).forEach(rank -> batch.addReply(rank, codec.encode("same")));
+    batch.addReply(10_000, codec.encode("other"));
 
     assertThat(only(batch.separate()).pieces())
         .containsExactly(piece(0, 10_000, "same"), piece(10_000, 10_001, "other"));
@@ -56,7 +56,7 @@ class ReplyBatchTest {
   void largeRepliesShareNoMessage() {
     String large = "x".repeat(ReplyBatch.FULL_BYTES);
     List<String> replies = List.of(large + 0, "a", large + 2, "b");
-    IntStream.range(0, 4).forEach(i -> batch.addSerialized(i, codec.encode(replies.get(i))));
+    IntStream.range(0, 4).forEach(i -> batch.addReply(i, codec.encode(replies.get(i))));
     batch.addFailure(4, new Failure(FailureKind.ACTOR_TERMINATED, "has terminated"));
 
     assertThat(batch.separate().stream().map(message -> message.ranks().boxed().toList()))
@@ -77,7 +77,7 @@ class ReplyBatchTest {
         if (kind == 1) {
           to.addFailure(rank, new Failure(FailureKind.ACTOR_TERMINATED, "of " + rank));
         } else if (kind > 1) {
-          to.addUncombined(rank, "<" + rank + ">");
+          to.addReply(rank, codec.encode("<" + rank + ">"));
         }
       }
       expected.append(kind > 1 ? "<" + rank + ">" : "");
@@ -156,7 +156,8 @@ class ReplyBatchTest {
   }
 
   private Replies combined(Reducer<?> reducer, Object... replies) {
-    IntStream.range(0, replies.length).forEach(rank -> batch.addUncombined(rank, replies[rank]));
+    IntStream.range(0, replies.length)
+        .forEach(rank -> batch.addReply(rank, codec.encode(replies[rank])));
     return only(batch.combined(codec, reducer));
   }
 
