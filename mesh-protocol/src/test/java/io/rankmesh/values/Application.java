@@ -46,6 +46,7 @@ public final class Application {
         actor.serializers.own = "io.rankmesh.values.Application$OwnSerializer"
         actor.serialization-bindings {
           "io.rankmesh.values.Application$Ticket" = own
+          "io.rankmesh.values.Application$Blob" = own
           "java.util.Stack" = own
         }
       }
@@ -93,7 +94,10 @@ public final class Application {
   /** Has its own Akka serializer. */
   record Ticket(String text) {}
 
-  /** Writes tickets, and stacks of one string. */
+  /** Its serializer returns the array itself. */
+  record Blob(byte[] bytes) {}
+
+  /** Writes tickets, blobs, and stacks of one string. */
   public static final class OwnSerializer extends SerializerWithStringManifest {
     @Override
     public int identifier() {
@@ -102,17 +106,26 @@ public final class Application {
 
     @Override
     public String manifest(Object value) {
+      if (value instanceof Blob) {
+        return "blob";
+      }
       return value instanceof Ticket ? "ticket$" : "stack";
     }
 
     @Override
     public byte[] toBinary(Object value) {
+      if (value instanceof Blob blob) {
+        return blob.bytes();
+      }
       Object text = value instanceof Ticket ticket ? ticket.text() : ((Stack<?>) value).peek();
       return text.toString().getBytes(UTF_8);
     }
 
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
+      if (manifest.equals("blob")) {
+        return new Blob(bytes);
+      }
       String text = new String(bytes, UTF_8);
       Stack<String> stack = new Stack<>();
       stack.push(text);

@@ -15,6 +15,7 @@ import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
 import io.rankmesh.protocol.proc.ResourceName;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.values.Application.Blob;
 import io.rankmesh.values.Application.Ticket;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -199,6 +200,35 @@ class LargeValuesTest {
     assertThatThrownBy(() -> CODEC.decode(payload, Greedy.class))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("out of memory", "-Xmx");
+  }
+
+  static Stream<Object> valuesWithAnAttachment() {
+    return Stream.of(new byte[MB], new long[MB / 8], "x".repeat(MB), new Ticket("x".repeat(MB)));
+  }
+
+  @ParameterizedTest(name = "VA-4: value {index} is not copied twice")
+  @MethodSource("valuesWithAnAttachment")
+  void anAttachmentIsCopiedOnlyOnce(Object value) {
+    Payload twice = CODEC.encode(List.of(value, value));
+    List<byte[]> same = Collections.nCopies(2, twice.attachments().get(0));
+    Payload forged = new Payload(twice.serializerId(), twice.manifest(), twice.bytes(), same);
+
+    assertThat(CODEC.decode(twice, List.class).size()).isEqualTo(2);
+    assertThatThrownBy(() -> CODEC.decode(forged, List.class)).hasMessageContaining("used twice");
+  }
+
+  @Test
+  void aSerializerMayReturnOneArrayTwice() {
+    Blob blob = new Blob(new byte[MB]);
+
+    assertThat(sent(List.of(blob, blob)).get(1).bytes()).isEqualTo(blob.bytes());
+  }
+
+  @Test
+  void nestedPayloadsMayShareAnAttachment() {
+    Payload inner = CODEC.encode(new byte[MB]);
+
+    assertThat(sent(List.of(inner, inner))).containsExactly(inner, inner);
   }
 
   @Test

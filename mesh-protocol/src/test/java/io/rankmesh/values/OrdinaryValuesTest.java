@@ -27,6 +27,7 @@ import io.rankmesh.values.Application.Ticket;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -43,6 +44,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -60,6 +62,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.Stack;
 import java.util.TreeMap;
@@ -67,6 +70,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -89,6 +93,8 @@ class OrdinaryValuesTest {
   record Point(int x, long y) implements MeshSerializable {}
 
   record Box<T>(T content) implements MeshSerializable {}
+
+  record Letter(char letter) implements MeshSerializable {}
 
   record Unmarked(String text) {}
 
@@ -144,6 +150,10 @@ class OrdinaryValuesTest {
         true,
         (byte) -1,
         'x',
+        '\ud83d',
+        "a\ud83db",
+        "\ude00\ud83d",
+        new Letter('\ud83d'),
         (short) 2,
         3,
         4L,
@@ -344,6 +354,77 @@ class OrdinaryValuesTest {
     assertThat(sent(value)).usingRecursiveComparison().isEqualTo(value);
   }
 
+  record ByColour(EnumMap<Colour, Number> numbers, EnumMap<Colour, List<Object>> lists)
+      implements MeshSerializable {}
+
+  @Test
+  @DisplayName("VA-1: the elements of an EnumMap keep their types")
+  void anEnumMapKeepsItsElements() {
+    ByColour full =
+        new ByColour(
+            new EnumMap<>(Map.of(Colour.GREEN, 1L)),
+            new EnumMap<>(Map.of(Colour.RED, List.of(new Point(1, 2)))));
+    ByColour empty = new ByColour(new EnumMap<>(Colour.class), null);
+
+    assertThat(sent(full)).isEqualTo(full);
+    assertThat(sent(empty)).isEqualTo(empty);
+  }
+
+  static final class Profile implements MeshSerializable {
+    private String nick;
+    private List<Object> tags;
+    private int age;
+
+    public Optional<String> getNick() {
+      return Optional.ofNullable(nick);
+    }
+
+    public Optional<List<Object>> getTags() {
+      return Optional.ofNullable(tags);
+    }
+
+    public Number getAge() {
+      return age;
+    }
+  }
+
+  @Test
+  @DisplayName("VA-1: a getter may have another type than its field")
+  void aGetterMayHaveAnotherTypeThanItsField() {
+    Profile profile = new Profile();
+    profile.nick = "nick";
+    profile.tags = List.of("a", 1L);
+    profile.age = 7;
+
+    assertThat(sent(profile)).usingRecursiveComparison().isEqualTo(profile);
+    assertThat(sent(new Profile()).getNick()).isEmpty();
+  }
+
+  static final class Rejected extends RuntimeException implements MeshSerializable {
+    private static final long serialVersionUID = 1L;
+    private long code;
+
+    Rejected(String message) {
+      super(message);
+    }
+  }
+
+  record Failed(Exception failure) implements MeshSerializable {}
+
+  @Test
+  @DisplayName("VA-1: an exception with the marker keeps its message, fields, cause and stack")
+  void aMarkedExceptionArrives() {
+    Rejected failure = new Rejected("why");
+    failure.code = 7;
+    failure.initCause(new Rejected("cause"));
+
+    Rejected arrived = (Rejected) sent(new Failed(failure)).failure();
+
+    assertThat(arrived).hasMessage("why").hasCause(failure.getCause());
+    assertThat(arrived.code).isEqualTo(7);
+    assertThat(arrived.getStackTrace()).hasSameSizeAs(failure.getStackTrace());
+  }
+
   record Before(String text) implements MeshSerializable {}
 
   record After(String text, Optional<Long> added) implements MeshSerializable {}
@@ -372,6 +453,19 @@ class OrdinaryValuesTest {
   record Typed(Number number, Runnable task, AtomicReference<Object> reference, Unfinished base)
       implements MeshSerializable {}
 
+  record OfTheJdk(
+      BitSet bits, Path path, Queue<Long> queue, CopyOnWriteArrayList<List<Number>> lists)
+      implements MeshSerializable {}
+
+  static class Tagged extends ArrayList<Long> {
+    private static final long serialVersionUID = 1L;
+    public String tag;
+  }
+
+  static final class Bag extends Tagged implements MeshSerializable {
+    private static final long serialVersionUID = 1L;
+  }
+
   static class Unfinished {}
 
   static final class Finished extends Unfinished {}
@@ -381,13 +475,27 @@ class OrdinaryValuesTest {
     List<Object> cycle = new ArrayList<>();
     cycle.add(cycle);
     String noSerializer = " has no serializer; implement io.rankmesh.actor.MeshSerializable";
+    String sendContent = " has no serializer; send its content";
+    String sendText = "Exception has no serializer; send its text";
+    Rejected suppressing = new Rejected("why");
+    suppressing.addSuppressed(new Rejected("other"));
     return Stream.of(
+        Arguments.of(new OfTheJdk(new BitSet(), null, null, null), "BitSet" + sendContent),
+        Arguments.of(new OfTheJdk(null, Path.of("a"), null, null), "Path" + sendContent),
+        Arguments.of(new OfTheJdk(null, null, new ConcurrentLinkedQueue<>(), null), "ArrayDeque"),
+        Arguments.of(new OfTheJdk(null, null, null, new CopyOnWriteArrayList<>()), "their types"),
+        Arguments.of(new Bag(), "Bag would lose its field tag"),
+        Arguments.of(new Box<>(new Tagged()), "Tagged would lose its field tag"),
+        Arguments.of(new Failed(new Exception()), sendText),
+        Arguments.of(new Failed(new IllegalStateException()), sendText),
+        Arguments.of(new IllegalStateException(), sendText),
+        Arguments.of(suppressing, "suppressed exceptions"),
         Arguments.of(List.of(new Unmarked("")), "Unmarked" + noSerializer),
         Arguments.of(new Box<>(new Unmarked("")), "Unmarked" + noSerializer),
         Arguments.of(new Unmarked[0], "Unmarked[]" + noSerializer),
-        Arguments.of(new Object(), "java.lang.Object" + noSerializer),
-        Arguments.of(new StringBuilder(), "StringBuilder" + noSerializer),
-        Arguments.of(new Typed(new AtomicLong(), null, null, null), "AtomicLong" + noSerializer),
+        Arguments.of(new Object(), "java.lang.Object" + sendContent),
+        Arguments.of(new StringBuilder(), "StringBuilder" + sendContent),
+        Arguments.of(new Typed(new AtomicLong(), null, null, null), "AtomicLong" + sendContent),
         Arguments.of(new Typed(null, lambda, null, null), lambda.getClass().getName()),
         Arguments.of(new Typed(null, null, new AtomicReference<>(1L), null), "lose their types"),
         Arguments.of(new Typed(null, null, null, new Finished()), "Finished" + noSerializer),

@@ -172,7 +172,7 @@ final class AllowedTypes {
     return isScalar(type) || type.isEnum() || Container.isContainer(type);
   }
 
-  private static boolean isScalar(Class<?> type) {
+  static boolean isScalar(Class<?> type) {
     return SCALARS.contains(type.getName()) || ABSTRACT_SCALARS.contains(type);
   }
 
@@ -200,6 +200,25 @@ final class AllowedTypes {
       }
       boundNames.add(name);
     }
+  }
+
+  static boolean isOfJdk(Class<?> type) {
+    return type.getName().startsWith("java.");
+  }
+
+  /** Returns the error for the sender, with a remedy that suits the class. */
+  static IllegalArgumentException refusal(Class<?> type) {
+    String remedy;
+    if (Throwable.class.isAssignableFrom(type)) {
+      remedy = "send its text, or an exception that implements " + MeshSerializable.class.getName();
+    } else if (!isOfJdk(type)) {
+      return refusal(type.getTypeName());
+    } else if (Container.isContainer(type)) {
+      remedy = "copy it to an ArrayList, ArrayDeque, HashSet or HashMap that fits the field";
+    } else {
+      remedy = "send its content as a string, an array or a record";
+    }
+    return new IllegalArgumentException(type.getTypeName() + " has no serializer; " + remedy);
   }
 
   static IllegalArgumentException refusal(String name) {

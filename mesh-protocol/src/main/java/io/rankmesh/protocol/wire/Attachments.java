@@ -12,7 +12,10 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import io.rankmesh.protocol.routing.Payload;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -22,6 +25,9 @@ import java.util.function.Supplier;
 final class Attachments {
   /** In bytes. Copying less than this costs less than a separate buffer does. */
   static final int SMALLEST = 64 * 1024;
+
+  /** The attachments of the payload that is being read, and the arrays that have been copied. */
+  private record Offer(List<byte[]> attachments, Set<byte[]> copied) {}
 
   private Attachments() {}
 
@@ -45,9 +51,20 @@ final class Attachments {
     }
   }
 
-  /** Returns a reader that finds the attachments of the payload. */
+  /** Returns the array, or a copy if it is attached already. See {@link #claim}. */
+  static byte[] unshared(byte[] data, JsonGenerator out) {
+    return attaches(out, data.length) && ((PayloadOutput) out.getOutputTarget()).hasAttached(data)
+        ? data.clone()
+        : data;
+  }
+
+  /** Returns a reader that finds the attachments of the payload. Use it only once. */
   static ObjectReader offer(Payload payload, ObjectReader reader) {
-    return payload.attachments().isEmpty() ? reader : reader.withAttribute(Payload.class, payload);
+    if (payload.attachments().isEmpty()) {
+      return reader;
+    }
+    Set<byte[]> copied = Collections.newSetFromMap(new IdentityHashMap<>());
+    return reader.withAttribute(Offer.class, new Offer(payload.attachments(), copied));
   }
 
   /** Returns whether the current token refers to an attachment. */
@@ -55,16 +72,36 @@ final class Attachments {
     return in.hasToken(JsonToken.VALUE_NUMBER_INT);
   }
 
-  /** Reads binary data. An attachment is not copied, so never modify it. */
-  static byte[] read(JsonParser in, DeserializationContext context) throws IOException {
+  /** Reads binary data that the caller will copy. Never modify an attachment. */
+  static byte[] readToCopy(JsonParser in, DeserializationContext context) throws IOException {
+    byte[] data = read(in, context);
+    if (isAttached(in)) {
+      claim(data, context);
+    }
+    return data;
+  }
+
+  /**
+   * Refuses a second copy of an array, by which a small payload could fill the heap. The index does
+   * not identify the array, because a nested payload could list it many times.
+   */
+  static void claim(byte[] data, DeserializationContext context) throws IOException {
+    if (data.length > 0
+        && context.getAttribute(Offer.class) instanceof Offer offer
+        && !offer.copied().add(data)) {
+      context.reportInputMismatch(byte[].class, "an attachment is used twice");
+    }
+  }
+
+  private static byte[] read(JsonParser in, DeserializationContext context) throws IOException {
     if (!isAttached(in)) {
       return in.getBinaryValue();
     }
     int index = in.getIntValue();
-    if (context.getAttribute(Payload.class) instanceof Payload payload
+    if (context.getAttribute(Offer.class) instanceof Offer offer
         && index >= 0
-        && index < payload.attachments().size()) {
-      return payload.attachments().get(index);
+        && index < offer.attachments().size()) {
+      return offer.attachments().get(index);
     }
     return context.reportInputMismatch(byte[].class, "attachment %s is missing", index);
   }

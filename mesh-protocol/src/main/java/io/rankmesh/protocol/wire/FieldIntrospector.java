@@ -23,6 +23,7 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
@@ -66,8 +67,25 @@ final class FieldIntrospector extends NopAnnotationIntrospector {
     this.declaredTypes = declaredTypes;
   }
 
+  /** The fields of Throwable are not accessible. Jackson uses its methods instead. */
+  @Override
+  public boolean hasIgnoreMarker(AnnotatedMember member) {
+    return member instanceof AnnotatedField && member.getDeclaringClass() == Throwable.class;
+  }
+
+  /** Under its own name, an ignored field would also hide its getter. */
+  @Override
+  public String findImplicitPropertyName(AnnotatedMember member) {
+    return hasIgnoreMarker(member) ? "Throwable." + member.getName() : null;
+  }
+
   @Override
   public Object findSerializer(Annotated member) {
+    if (member instanceof AnnotatedMethod method
+        && method.getDeclaringClass() == Throwable.class
+        && method.getName().equals("getSuppressed")) {
+      return new SuppressedSerializer();
+    }
     Optional<JavaType> type = typeOf(member);
     Object converter = config.getAnnotationIntrospector().findSerializationConverter(member);
     if (type.isPresent() && converter != null) {
@@ -94,7 +112,7 @@ final class FieldIntrospector extends NopAnnotationIntrospector {
   }
 
   /** Returns the type of a field, accessor or parameter, unless it has a custom form. */
-  private static Optional<JavaType> typeOf(Annotated member) {
+  static Optional<JavaType> typeOf(Annotated member) {
     if (CUSTOM_FORMS.stream().anyMatch(member::hasAnnotation)) {
       return Optional.empty();
     }
@@ -126,7 +144,20 @@ final class FieldIntrospector extends NopAnnotationIntrospector {
     }
   }
 
-  private static final class FieldSerializer extends JsonSerializer<Object> {
+  /** Jackson would read suppressed exceptions as plain Throwables, or skip them. */
+  private static final class SuppressedSerializer extends JsonSerializer<Throwable[]> {
+    @Override
+    public void serialize(Throwable[] suppressed, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      if (suppressed.length > 0) {
+        throw new IllegalArgumentException("suppressed exceptions can't be sent; send their text");
+      }
+      out.writeStartArray(suppressed, 0);
+      out.writeEndArray();
+    }
+  }
+
+  static final class FieldSerializer extends JsonSerializer<Object> {
     private final Function<Object, DeclaredType> declaredTypeOf;
 
     FieldSerializer(Function<Object, DeclaredType> declaredTypeOf) {

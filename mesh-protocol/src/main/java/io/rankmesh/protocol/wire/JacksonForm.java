@@ -13,14 +13,24 @@ import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Calendar;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The form that Jackson and its modules give a type. */
 final class JacksonForm implements Form {
+  /** Jackson makes paths absolute, and drops the flags of a pattern and the zone of a calendar. */
+  private static final List<Class<?>> CHANGED_BY_JACKSON =
+      List.of(Path.class, File.class, Pattern.class, Calendar.class);
+
   private final ObjectMapper mapper;
   private final JavaType type;
   private final Map<Class<?>, Writer> writers = new ConcurrentHashMap<>();
@@ -80,21 +90,39 @@ final class JacksonForm implements Form {
 
   /** Throws IllegalArgumentException unless a receiver can restore the values. */
   void requireReadable() {
-    if (Stream.of(type.getKeyType(), type.getContentType())
-        .anyMatch(element -> element != null && element.isJavaLangObject())) {
-      throw new IllegalArgumentException(
-          "the elements of a %s would lose their types; use a standard collection"
-              .formatted(type.getRawClass().getName()));
+    Class<?> raw = type.getRawClass();
+    if (CHANGED_BY_JACKSON.stream().anyMatch(changed -> changed.isAssignableFrom(raw))) {
+      throw AllowedTypes.refusal(raw);
     }
+    Stream.of(type.getKeyType(), type.getContentType())
+        .filter(Objects::nonNull)
+        .forEach(this::requireExact);
     if (type.isRecordType()) {
       return; // Saves the time to find a deserializer.
     }
     JsonDeserializer<Object> found = findDeserializer();
+    if (found instanceof BeanDeserializerBase
+        && AllowedTypes.isOfJdk(raw)
+        && mapper.findMixInClassFor(raw) == null) {
+      throw AllowedTypes.refusal(raw); // Jackson can't see the fields of the JDK's classes.
+    }
     if (found instanceof AbstractDeserializer
         || found instanceof BeanDeserializerBase bean
             && !bean.getValueInstantiator().canInstantiate()) {
       throw unreadable("it finds no constructor");
     }
+  }
+
+  /** Jackson writes the elements of its own containers without their classes. */
+  private void requireExact(JavaType element) {
+    if (!element.isFinal()
+        && !element.isEnumImplType()
+        && !AllowedTypes.isScalar(element.getRawClass())) {
+      throw new IllegalArgumentException(
+          "the elements of a %s would lose their types; declare a List, Set, Map or Optional"
+              .formatted(type.getRawClass().getName()));
+    }
+    new JacksonForm(mapper, element).requireReadable();
   }
 
   private JsonDeserializer<Object> findDeserializer() {

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,6 +63,12 @@ final class JavaContainers {
               elements -> elements.stream().findFirst()));
 
   private JavaContainers() {}
+
+  /** Is not among {@link #ALL}, because only a declared type tells the keys of an empty map. */
+  @SuppressWarnings({"unchecked", "rawtypes"})
+  static Container enumMap(Class<?> keys) {
+    return map(EnumMap.class, () -> new EnumMap(keys));
+  }
 
   private static Container collection(Class<?> type, Function<List<Object>, Object> build) {
     return new Container(type, 1, JavaContainers::splitCollection, build);

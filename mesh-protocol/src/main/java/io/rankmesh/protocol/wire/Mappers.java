@@ -3,14 +3,18 @@ package io.rankmesh.protocol.wire;
 import akka.actor.ExtendedActorSystem;
 import akka.serialization.jackson.JacksonObjectMapperProvider;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.deser.std.UntypedObjectDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -66,7 +70,30 @@ final class Mappers {
           .coercionConfigFor(number)
           .setCoercion(CoercionInputShape.String, CoercionAction.TryConvert);
     }
-    return mapper;
+    for (Class<Character> type : List.of(char.class, Character.class)) {
+      mapper
+          .coercionConfigFor(type)
+          .setCoercion(CoercionInputShape.Integer, CoercionAction.TryConvert);
+    }
+    return mapper.registerModule(
+        new SimpleModule("rankmesh-chars")
+            .addSerializer(char.class, new CharSerializer())
+            .addSerializer(Character.class, new CharSerializer()));
+  }
+
+  /** Writes a char as a number, because a surrogate is not valid text. */
+  private static final class CharSerializer extends StdScalarSerializer<Character> {
+    private static final long serialVersionUID = 1L;
+
+    CharSerializer() {
+      super(Character.class);
+    }
+
+    @Override
+    public void serialize(Character value, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      out.writeNumber((int) value);
+    }
   }
 
   /** Returns the mapper for JSON that users write. */

@@ -47,7 +47,7 @@ enum PackedArray implements Form {
 
   @Override
   public Object read(JsonParser in, DeserializationContext context) throws IOException {
-    byte[] data = Attachments.read(in, context);
+    byte[] data = Attachments.readToCopy(in, context);
     if (this == BYTES) {
       return Attachments.isAttached(in) ? data.clone() : data;
     }

@@ -60,6 +60,10 @@ final class PayloadOutput extends OutputStream {
     return index;
   }
 
+  boolean hasAttached(byte[] array) {
+    return attachments.contains(array); // Arrays are compared by identity.
+  }
+
   /** Returns the number of bytes that were written or attached. */
   long size() {
     return size;

@@ -13,7 +13,8 @@ import java.nio.ByteBuffer;
 /**
  * The form of a string: text, or for a large one {@code [bytes per char, attachment]}. Like the
  * JVM, an attachment uses Latin-1 if it can, and else UTF-16. Converting to UTF-8 and back would
- * need several times the memory of the string.
+ * need several times the memory of the string. A string that UTF-8 can't represent has the second
+ * form too.
  */
 final class StringForm implements Form {
   private static final char LAST_LATIN_1 = 0xff;
@@ -22,7 +23,7 @@ final class StringForm implements Form {
   public void write(Object value, JsonGenerator out, SerializerProvider provider)
       throws IOException {
     String text = (String) value;
-    if (!Attachments.attaches(out, text.length())) {
+    if (!Attachments.attaches(out, text.length()) && !hasUnpairedSurrogate(text)) {
       out.writeString(text);
       return;
     }
@@ -46,13 +47,25 @@ final class StringForm implements Form {
     }
     int width = in.nextIntValue(0);
     in.nextToken();
-    byte[] data = Attachments.read(in, context);
+    byte[] data = Attachments.readToCopy(in, context);
     if (width < 1 || width > Character.BYTES || in.nextToken() != JsonToken.END_ARRAY) {
       return context.reportInputMismatch(String.class, "malformed string");
     }
     return width == 1
         ? new String(data, ISO_8859_1)
         : ByteBuffer.wrap(data).asCharBuffer().toString();
+  }
+
+  private static boolean hasUnpairedSurrogate(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        if (Character.isBmpCodePoint(text.codePointAt(i))) {
+          return true;
+        }
+        i++;
+      }
+    }
+    return false;
   }
 
   private static boolean isLatin1(String text) {

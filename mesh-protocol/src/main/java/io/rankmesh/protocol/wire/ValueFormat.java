@@ -34,6 +34,11 @@ final class ValueFormat {
         AnnotationIntrospectorPair.create(
             mapper.getSerializationConfig().getAnnotationIntrospector(),
             new FieldIntrospector(mapper.getDeserializationConfig(), this::declared)));
+    mapper.setSerializerFactory(
+        mapper
+            .getSerializerFactory()
+            .withSerializerModifier(
+                new ReceiverTypes(mapper.getDeserializationConfig(), this::declared)));
     this.mapper = mapper;
     this.reader = mapper.reader();
     this.variants = new Variants(mapper, types, registry, this::declared);

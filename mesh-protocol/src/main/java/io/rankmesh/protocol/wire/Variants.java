@@ -11,7 +11,13 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.rankmesh.protocol.routing.Payload;
 import java.io.IOException;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -58,7 +64,17 @@ final class Variants {
     Class<?> base = declared.getRawClass();
     if (!base.isAssignableFrom(actual)) {
       throw new IllegalArgumentException(
-          "it has a %s in place of a %s".formatted(actual.getTypeName(), base.getTypeName()));
+          "it has a %s in place of a %s; give the field, its getter and its parameter one type"
+              .formatted(actual.getTypeName(), base.getTypeName()));
+    }
+    if (Throwable.class.isAssignableFrom(actual) && !types.isBound(actual)) {
+      if (types.foreignSerializer(actual).isEmpty() || declared.isFinal()) {
+        throw AllowedTypes.refusal(actual);
+      }
+      return FOREIGN;
+    }
+    if (Collection.class.isAssignableFrom(actual) || Map.class.isAssignableFrom(actual)) {
+      requireOnlyElements(actual, base);
     }
     Optional<Container> container = Container.find(actual, base);
     if (container.isPresent() && !types.isBound(actual)) {
@@ -74,7 +90,30 @@ final class Variants {
     if (types.isAllowed(type, base)) {
       return type.getTypeName();
     }
-    throw AllowedTypes.refusal(type.getTypeName());
+    throw AllowedTypes.refusal(type);
+  }
+
+  /**
+   * Refuses a collection with fields of its own. A library's implementation of an interface may
+   * have them, since it needs them for its elements, and arrives as a standard collection.
+   */
+  private void requireOnlyElements(Class<?> actual, Class<?> declared) {
+    List<Field> fields = new ArrayList<>();
+    Class<?> parent = actual;
+    for (; !AllowedTypes.isOfJdk(parent); parent = parent.getSuperclass()) {
+      fields.addAll(List.of(parent.getDeclaredFields()));
+    }
+    fields.removeIf(
+        field ->
+            field.isSynthetic()
+                || Modifier.isStatic(field.getModifiers())
+                || Modifier.isTransient(field.getModifiers()));
+    boolean inheritsStorage = parent != Object.class && !Modifier.isAbstract(parent.getModifiers());
+    if (!fields.isEmpty() && (inheritsStorage || actual == declared || types.isBound(actual))) {
+      throw new IllegalArgumentException(
+          "a %s would lose its field %s; put the field and a standard collection in a record"
+              .formatted(actual.getName(), fields.get(0).getName()));
+    }
   }
 
   /** Jackson also reads types such as Object and Number, but guesses the class of the value. */
@@ -121,6 +160,9 @@ final class Variants {
     if (ValueClassForm.isValueClass(raw)) {
       return new ValueClassForm(raw, wrapped -> declaredTypes.apply(mapper.constructType(wrapped)));
     }
+    if (raw == EnumMap.class && type.getKeyType().isEnumImplType()) {
+      return containerForm(JavaContainers.enumMap(type.getKeyType().getRawClass()), type);
+    }
     if (!raw.isArray()) {
       return new JacksonForm(mapper, type);
     }
@@ -162,13 +204,16 @@ final class Variants {
         throws IOException {
       Serializer serializer =
           types.foreignSerializer(AllowedTypes.canonical(value.getClass())).orElseThrow();
-      payloads.write(registry.write(serializer, value), out, provider);
+      Payload written = registry.write(serializer, value);
+      byte[] bytes = Attachments.unshared(written.bytes(), out);
+      payloads.write(new Payload(written.serializerId(), written.manifest(), bytes), out, provider);
     }
 
     @Override
     public Object read(JsonParser in, DeserializationContext context) throws IOException {
       Payload payload = (Payload) payloads.read(in, context);
       types.checkForeign(payload);
+      Attachments.claim(payload.bytes(), context);
       return declared.cast(registry.read(payload));
     }
   }
