@@ -208,7 +208,7 @@ class DeliveriesTest {
     get(stores.at(1).stop());
     stores.onReturned(
         message -> {
-          throw new IllegalStateException("defect");
+          throw new Error("defect");
         });
 
     failure(stores.deliver(chunk(1, 10)), UndeliverableException.class);

@@ -171,7 +171,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
   void returnToSender(Undeliverable message) {
     try {
       onReturned.accept(message);
-    } catch (RuntimeException | AssertionError e) {
+    } catch (Throwable e) { // Kotlin and Scala also throw checked exceptions and their own errors
       casts.links.undelivered().add(message + "; its handler has failed: " + e);
     }
   }

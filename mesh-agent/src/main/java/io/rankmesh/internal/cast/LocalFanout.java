@@ -13,6 +13,7 @@ import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
+import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ValueOverlay;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * One cast to the members on this node. Tracks which members have begun to handle it and which
@@ -147,6 +149,15 @@ final class LocalFanout implements CastHop.Source {
     return envelope.relay().isPresent() || !envelope.branches().isEmpty() || members.isAnyIdle();
   }
 
+  private boolean waitsForLaggard() {
+    return IntStream.range(0, members.ranks().length)
+        .anyMatch(
+            i ->
+                !isSettled(i)
+                    && !members.isGone(i)
+                    && members.receivers()[i].backlog().isLagging());
+  }
+
   /** Returns the cast for the members that have not begun to handle it. */
   private void giveUp() {
     fail(
@@ -170,12 +181,12 @@ final class LocalFanout implements CastHop.Source {
    * Reports the members whose actor has terminated with the cast in its mailbox, and repeats
    * reports that were returned, as long as the sender is heard from.
    */
-  void sweep() {
+  void sweep(long now) {
     fail(i -> members.isGone(i) ? Optional.of(members.missing(i)) : Optional.empty());
     if (reports.wereReturned() && routes.stream().anyMatch(DeliveryRoute::isOpen)) {
       reports.resendTo(upstream);
     }
-    routes.forEach(route -> route.unblock(this));
+    routes.forEach(route -> route.unblock(this, now));
   }
 
   /** Gives up on the cast's sender, which has stopped waiting for it. */
@@ -307,7 +318,7 @@ final class LocalFanout implements CastHop.Source {
     }
 
     /** Gives up casts for slow members, if this cast is the oldest and others wait behind it. */
-    default void unblock(LocalFanout cast) {}
+    default void unblock(LocalFanout cast, long now) {}
 
     /** Notifies the route that all members have begun to handle one of its casts. */
     void advance();
@@ -354,6 +365,10 @@ final class LocalFanout implements CastHop.Source {
 
     private volatile Inbox inbox;
 
+    // The oldest cast while it holds up others with the sender's credit. Guarded by this.
+    private CastId holdingCredit;
+    private long holdingSince;
+
     CastPort(Casts casts) {
       this.casts = casts;
     }
@@ -380,6 +395,9 @@ final class LocalFanout implements CastHop.Source {
           advance();
           return Optional.empty();
         }
+        if (casts.open.hasExpired(envelope.id())) { // the link reports this as unknown
+          return Optional.of(new CannotDeserialize("it arrived again too late"));
+        }
         fanout = casts.open.find(envelope.id()); // some members have begun in an earlier epoch
         if (fanout == null) {
           fanout = new LocalFanout(casts, envelope, messages);
@@ -389,7 +407,7 @@ final class LocalFanout implements CastHop.Source {
       }
       fanout.upstream = envelope.relay().orElse(envelope.origin());
       add(Optional.of(fanout), from);
-      oldestIfBlocked().ifPresent(this::unblock);
+      oldestIfBlocked().ifPresent(oldest -> unblock(oldest, System.nanoTime()));
       fanout.handOut(this);
       return Optional.empty();
     }
@@ -399,7 +417,10 @@ final class LocalFanout implements CastHop.Source {
      * members wait for a slow one, so the oldest casts are returned for that one instead.
      */
     @Override
-    public void unblock(LocalFanout cast) {
+    public void unblock(LocalFanout cast, long now) {
+      if (holdsCreditTooLong(cast, now)) {
+        cast.giveUp();
+      }
       if (oldestIfBlocked().orElse(null) != cast || !cast.holdsUpOthers()) {
         return;
       }
@@ -409,6 +430,25 @@ final class LocalFanout implements CastHop.Source {
         before = oldest; // stays the oldest while it waits for other nodes
         oldest = oldestIfBlocked().orElse(null);
       }
+    }
+
+    /**
+     * A few large casts use up the credit, although their members are only a few messages apart. So
+     * the others first wait for the delivery timeout, except for a member that is known to lag.
+     */
+    private synchronized boolean holdsCreditTooLong(LocalFanout cast, long now) {
+      if (waiting.isEmpty() || waiting.element().orElse(null) != cast) {
+        return false;
+      }
+      if (!inbox.blocksSender() || !cast.holdsUpOthers()) {
+        holdingCredit = null;
+        return false;
+      }
+      if (!cast.envelope.id().equals(holdingCredit)) {
+        holdingCredit = cast.envelope.id();
+        holdingSince = now;
+      }
+      return now - holdingSince >= casts.links.settings().delivery() || cast.waitsForLaggard();
     }
 
     private synchronized Optional<LocalFanout> oldestIfBlocked() {

@@ -2,7 +2,6 @@ package io.rankmesh.internal.cast;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
@@ -55,7 +54,7 @@ final class OpenAsks {
     this.codec = new PayloadCodec(system);
     this.refs = ReplyRefs.get(system);
     this.transfers = new Transfers(links.settings(), startTicks);
-    this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    this.blocking = system.dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
   }
 
   /**

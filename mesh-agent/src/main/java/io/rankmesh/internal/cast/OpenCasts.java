@@ -7,7 +7,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.protocol.cast.CastId;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +33,7 @@ final class OpenCasts {
   private final Map<CastId, LocalFanout> fanouts = new ConcurrentHashMap<>();
   private final AtomicBoolean isChecking = new AtomicBoolean();
   private final Set<CastId> done = new LinkedHashSet<>(); // guarded by itself
+  private final Set<CastId> expired = new LinkedHashSet<>(); // guarded by itself
 
   /** A cast is open, so that periodic checks are necessary. */
   record Wake() {}
@@ -84,7 +84,9 @@ final class OpenCasts {
 
   /** Reports the members that have terminated since the last check. */
   private Behavior<Object> onStopped() {
-    fanouts.values().stream().filter(fanout -> !fanout.isOver()).forEach(LocalFanout::sweep);
+    fanouts.values().stream()
+        .filter(fanout -> !fanout.isOver())
+        .forEach(fanout -> fanout.sweep(System.nanoTime()));
     return Behaviors.same();
   }
 
@@ -103,15 +105,24 @@ final class OpenCasts {
    */
   void remove(LocalFanout fanout) {
     if (fanout.envelope.relay().isPresent() && fanout.isDone()) {
-      synchronized (done) {
-        if (done.add(fanout.envelope.id()) && done.size() > DONE_KEPT) {
-          Iterator<CastId> oldest = done.iterator();
-          oldest.next();
-          oldest.remove();
-        }
-      }
+      remember(done, fanout.envelope.id());
     }
     fanouts.remove(fanout.envelope.id(), fanout);
+  }
+
+  private static void remember(Set<CastId> ids, CastId id) {
+    synchronized (ids) {
+      if (ids.add(id) && ids.size() > DONE_KEPT) {
+        ids.remove(ids.iterator().next());
+      }
+    }
+  }
+
+  /** Returns whether this node has forgotten which members have begun to handle a cast. */
+  boolean hasExpired(CastId id) {
+    synchronized (expired) {
+      return expired.contains(id);
+    }
   }
 
   /** Returns whether all members have begun to handle a forwarded cast. */
@@ -141,10 +152,11 @@ final class OpenCasts {
     long now = System.nanoTime();
     for (LocalFanout fanout : fanouts.values()) {
       if (fanout.overFor(now) > forgetAfter) {
+        remember(expired, fanout.envelope.id());
         remove(fanout);
         fanout.abandonReports();
       } else if (!fanout.isOver() && fanout.age(now) > SWEEP_AFTER) {
-        fanout.sweep();
+        fanout.sweep(now);
       }
     }
     asks.tick(now);

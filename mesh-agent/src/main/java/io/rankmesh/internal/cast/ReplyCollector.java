@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * periodically, so that a slow member delays no others. Thread-safe. Keeps no part of the request.
  *
  * <p>A reply is serialized on the thread that replies, which may then modify it. Replies are
- * combined on the blocking dispatcher.
+ * combined on the serialization dispatcher.
  */
 final class ReplyCollector {
   /**

@@ -34,6 +34,10 @@ public final class CastBacklog {
     isLagging = casts > 0;
   }
 
+  public synchronized boolean isLagging() {
+    return isLagging;
+  }
+
   public synchronized boolean isEmpty() {
     return casts == 0;
   }

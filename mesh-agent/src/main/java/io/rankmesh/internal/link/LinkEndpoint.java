@@ -4,7 +4,6 @@ import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -113,7 +112,7 @@ final class LinkEndpoint {
     this.resolver = ActorRefResolver.get(context.getSystem());
     this.links = links;
     LinkSettings limits = links.settings();
-    Executor readers = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    Executor readers = context.getSystem().dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
     ReassemblyMemory memory = new ReassemblyMemory(limits.queueBytes());
     this.node = new Receiver.Node(links.uid(), limits, links::port, memory, readers);
   }
@@ -171,7 +170,13 @@ final class LinkEndpoint {
     Peer peer = peers.get(exited.uid());
     if (peer != null) {
       peer.hasExited = true;
-      poll(peer, () -> peer.receiver.free(System.nanoTime()));
+      long dropped = peer.receiver.free(System.nanoTime());
+      if (dropped > 0) {
+        links.lost(
+            "%s messages from %s are not handled, because it became unreachable and exited"
+                .formatted(dropped, peer.address));
+      }
+      poll(peer, () -> {});
     }
     return Behaviors.same();
   }

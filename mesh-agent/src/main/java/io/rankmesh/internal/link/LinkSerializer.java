@@ -17,6 +17,7 @@ import io.rankmesh.internal.link.core.LinkAck.Progress;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
 import io.rankmesh.internal.link.core.Parcel;
 import io.rankmesh.internal.link.core.Parcel.Announcement;
+import io.rankmesh.internal.link.core.Parcel.Blocked;
 import io.rankmesh.internal.link.core.Parcel.Fragment;
 import io.rankmesh.internal.link.core.Parcel.Head;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
@@ -54,6 +55,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int WHOLE = 0;
   private static final int ANNOUNCEMENT = 1;
   private static final int FRAGMENT = 2;
+  private static final int BLOCKED = 3;
   private static final int KIND = 3;
   private static final int NAMES_DESTINATION = 4;
   private static final int NAMES_TYPE = 8;
@@ -156,6 +158,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
       write(announcement.head(), ANNOUNCEMENT, out);
       out.number(announcement.size());
       out.number(announcement.arrays());
+    } else if (parcel instanceof Blocked blocked) {
+      out.octet(BLOCKED);
+      out.number(blocked.destination());
     } else if (parcel instanceof Fragment fragment) {
       out.octet(FRAGMENT);
       out.number(fragment.message());
@@ -220,7 +225,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
               (flags & HAS_ATTACHMENTS) != 0 ? in.list(in::bytes) : List.of());
       case ANNOUNCEMENT -> new Announcement(readHead(flags, in), in.number(), in.integer());
       case FRAGMENT -> new Fragment(in.number(), in.integer(), ByteBuffer.wrap(in.bytes()));
-      default -> throw new IllegalArgumentException("unsupported parcel kind: " + (flags & KIND));
+      default -> new Blocked(in.integer());
     };
   }
 

@@ -53,6 +53,10 @@ public final class Links implements Extension {
   static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("akka.remote.default-remote-dispatcher");
 
+  /** Serializes, deserializes and combines large values. */
+  public static final DispatcherSelector SERIALIZATION_DISPATCHER =
+      DispatcherSelector.fromConfig("mesh.serialization-dispatcher");
+
   /** Time after which the state of an unused link is discarded, on either side. */
   static final Duration FORGET_AFTER = Duration.ofMinutes(10);
 

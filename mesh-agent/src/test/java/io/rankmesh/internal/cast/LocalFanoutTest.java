@@ -188,6 +188,7 @@ class LocalFanoutTest {
 
     open.tick();
     assertThat(open.find(id)).isNull();
+    assertThat(open.hasExpired(id)).as("so that no member handles it twice").isTrue();
     assertThat(open.isEmpty()).isTrue();
     zero.handleAll();
     one.handleAll();
@@ -285,17 +286,37 @@ class LocalFanoutTest {
     for (int i = 1; i < all; i++) {
       arrivals.take(cast(i + text, Optional.empty(), 0, 1));
     }
-    oldest.sweep();
+    oldest.sweep(0);
     assertThat(returned).isEmpty();
     assertThat(arrivals.begun()).isZero();
 
     zero.handleAll();
-    oldest.sweep();
+    oldest.sweep(0);
     one.handleAll();
 
     assertThat(zero.handled).hasSize(all);
     assertThat(one.handled).hasSize(3);
     assertThat(returned).hasSize(all - 3);
+  }
+
+  @Test
+  @DisplayName("RT-9: a large cast is returned for a member that holds up another for too long")
+  void aMemberHoldsTheCreditOnlyForTheDeliveryTimeout() {
+    long timeout = links.settings().delivery();
+    Payload large = cast("stands for one that fills the credit", Optional.empty(), 0, 1);
+    arrivals.take(large);
+    LocalFanout oldest = casts.open.find(casts.codec.decode(large, CastEnvelope.class).id());
+    zero.handleAll();
+    oldest.sweep(0);
+    oldest.sweep(timeout);
+    arrivals.block();
+    oldest.sweep(2 * timeout);
+    assertThat(returned).isEmpty();
+
+    oldest.sweep(3 * timeout);
+
+    assertThat(returned.remove().get(1)).containsInstanceOf(Overflow.class);
+    assertThat(arrivals.begun()).isEqualTo(1);
   }
 
   @Test

@@ -71,6 +71,12 @@ final class TestArrivals {
     first++;
   }
 
+  /** Reports that the next cast waits for credit. */
+  void block() {
+    receiver.onFrame(frame(List.of(new Parcel.Blocked(0))), System.nanoTime());
+    first++;
+  }
+
   /** Returns the number of casts reported as begun in this epoch. */
   long begun() {
     LinkAck ack = receiver.poll(System.nanoTime());

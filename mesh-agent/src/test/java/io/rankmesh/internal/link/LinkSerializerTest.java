@@ -101,6 +101,7 @@ class LinkSerializerTest {
                     sample(1, Optional.empty(), 1, type(Integer.MIN_VALUE, "x"), bytes(1)),
                     new Whole(AWAITED, bytes(1), List.of(bytes(0), bytes(7))),
                     new Announcement(AWAITED, 1L << 40, 3),
+                    new Parcel.Blocked(4),
                     new Fragment(7, Integer.MAX_VALUE, ByteBuffer.wrap(bytes(50), 10, 20)),
                     sample(2, Optional.of(TARGET), 2, Optional.empty(), bytes(100_000)))),
             ACK_TO));

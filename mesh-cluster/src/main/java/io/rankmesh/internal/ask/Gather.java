@@ -2,7 +2,6 @@ package io.rankmesh.internal.ask;
 
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import io.rankmesh.Reply;
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.internal.cast.ReplyRefs;
@@ -10,6 +9,7 @@ import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.link.Links;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.routing.Payload;
@@ -165,7 +165,7 @@ public final class Gather<R> implements Losses.Listener {
   private Executor executorFor(CastReply.Replies replies) {
     return replies.sizeBytes() < LARGE_BYTES
         ? system.executionContext()
-        : system.dispatchers().lookup(DispatcherSelector.blocking());
+        : system.dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
   }
 
   private void onReplies(CastReply.Replies replies) {

@@ -28,6 +28,7 @@ public final class Inbox {
   private final Runnable wake;
   private volatile long begun;
   private volatile long awaited; // the sender waits for the messages up to this count
+  volatile boolean blocksSender;
   private long taken;
   private long reported;
   private long reportedIn = Long.MIN_VALUE;
@@ -80,6 +81,11 @@ public final class Inbox {
       lease.revoke();
     }
     return !lease.isOver() && begun >= 0;
+  }
+
+  /** Returns true if the sender has a further message for several recipients, but no credit. */
+  public boolean blocksSender() {
+    return blocksSender;
   }
 
   /** Returns true if no further message begins in this epoch. */
@@ -198,6 +204,11 @@ public final class Inbox {
     /** Records that the sender has received all acks up to the given number. */
     void confirmed(long ackNumber) {
       confirmed = Math.max(confirmed, ackNumber);
+    }
+
+    /** Returns the number of messages that are delivered to their ports and have not begun. */
+    long waiting() {
+      return active.stream().mapToLong(inbox -> inbox.taken - inbox.count()).sum();
     }
 
     /** Returns true while messages are waiting or progress must be reported. */

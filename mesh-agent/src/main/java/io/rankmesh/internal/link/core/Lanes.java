@@ -2,18 +2,22 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import io.rankmesh.internal.link.core.Parcel.Announcement;
+import io.rankmesh.internal.link.core.Parcel.Blocked;
 import io.rankmesh.internal.link.core.Parcel.Fragment;
 import io.rankmesh.internal.link.core.Parcel.Head;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.ActorId;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +43,13 @@ final class Lanes {
     private int unaccepted;
     volatile long movedAt;
 
-    // The transfer of the first message, if it is large.
+    /** Messages to single actors that wait for credit. All are older than those in the queue. */
+    private final Map<ActorId, Deque<Outgoing>> parked = new LinkedHashMap<>();
+
+    private Outgoing reportedAsBlocked;
+
+    // The large message that is being transferred, or null. It is older than all others.
+    private Outgoing announced;
     private boolean isGranted;
     private int array;
     private int offset;
@@ -50,7 +60,17 @@ final class Lanes {
     }
 
     private boolean awaitsGrant() {
-      return queue.element().number != 0 && !isGranted;
+      return announced != null && !isGranted;
+    }
+
+    private boolean isEmpty() {
+      return announced == null && queue.isEmpty() && parked.isEmpty();
+    }
+
+    private Stream<Outgoing> messages() {
+      Stream<Outgoing> waiting = parked.values().stream().flatMap(Deque::stream);
+      return Stream.of(Stream.ofNullable(announced), waiting, queue.stream())
+          .flatMap(Function.identity());
     }
   }
 
@@ -69,7 +89,7 @@ final class Lanes {
   }
 
   Stream<Outgoing> messages() {
-    return turns.stream().flatMap(lane -> lane.queue.stream());
+    return turns.stream().flatMap(Lane::messages);
   }
 
   void add(Outgoing message, long now) {
@@ -78,7 +98,7 @@ final class Lanes {
       lane = new Lane(message.target().lane(), now);
       byName.put(lane.name, lane);
     }
-    if (lane.queue.isEmpty()) {
+    if (lane.isEmpty()) {
       turns.add(lane);
     }
     lane.queue.add(message);
@@ -109,7 +129,7 @@ final class Lanes {
     boolean wasWaiting = false;
     for (Lane lane : turns) {
       if (lane.awaitsGrant()) {
-        lane.isGranted = grants.contains(lane.queue.element().number);
+        lane.isGranted = grants.contains(lane.announced.number);
         lane.movedAt = now;
         wasWaiting = true;
       }
@@ -134,7 +154,7 @@ final class Lanes {
         break; // this lane keeps its turn
       }
       turns.remove();
-      if (!lane.queue.isEmpty()) {
+      if (!lane.isEmpty()) {
         turns.add(lane);
       }
     }
@@ -143,31 +163,70 @@ final class Lanes {
 
   /** Adds parcels of a lane. Returns true if the next one does not fit. */
   private boolean fill(Batch batch, Lane lane, long room) {
-    while (!lane.queue.isEmpty() && !lane.awaitsGrant()) {
-      Outgoing message = lane.queue.element();
+    while (!lane.awaitsGrant()) {
       long free = room - batch.wireBytes;
       if (lane.isGranted) {
         if (free <= Outgoing.OVERHEAD && !batch.isEmpty()) {
           return true;
         }
         addFragment(batch, lane, Math.max(1, free - Outgoing.OVERHEAD));
-      } else if (!credit.admits(message)) {
-        return false;
-      } else if (firstParcelBytes(message) > free && !batch.isEmpty()) {
-        return true;
-      } else {
-        addHead(batch, lane);
+        continue;
       }
+      Deque<Outgoing> source = nextSource(lane);
+      if (source == null) {
+        reportBlocked(batch, lane);
+        return false;
+      }
+      if (firstParcelBytes(source.element()) > free && !batch.isEmpty()) {
+        return true;
+      }
+      Outgoing message = source.remove();
+      if (source.isEmpty() && source != lane.queue) {
+        lane.parked.remove(message.target().port().owner());
+      }
+      addHead(batch, lane, message);
     }
     return false;
+  }
+
+  /**
+   * Returns the queue whose first message may be sent now, or null. Messages to one actor that lack
+   * credit are parked, so that those to the other actors of the lane can pass. A message for
+   * several recipients passes none, and none passes it.
+   */
+  private Deque<Outgoing> nextSource(Lane lane) {
+    for (Deque<Outgoing> parked : lane.parked.values()) {
+      if (credit.admits(parked.element())) {
+        return parked;
+      }
+    }
+    for (Outgoing first = lane.queue.peek(); first != null; first = lane.queue.peek()) {
+      if (first.target().isOfNode()) {
+        return lane.parked.isEmpty() && credit.admits(first) ? lane.queue : null;
+      }
+      ActorId actor = first.target().port().owner();
+      if (credit.admits(first) && (lane.parked.isEmpty() || !lane.parked.containsKey(actor))) {
+        return lane.queue;
+      }
+      lane.parked.computeIfAbsent(actor, none -> new ArrayDeque<>()).add(lane.queue.remove());
+    }
+    return null;
+  }
+
+  private void reportBlocked(Batch batch, Lane lane) {
+    Outgoing first = lane.queue.peek();
+    if (first != null && first != lane.reportedAsBlocked && !credit.admits(first)) {
+      lane.reportedAsBlocked = first;
+      batch.add(new Blocked(first.destination.number), 0, Outgoing.OVERHEAD);
+    }
   }
 
   private long firstParcelBytes(Outgoing message) {
     return message.isLarge(limits) ? message.headerBytes() + Outgoing.OVERHEAD : message.wireSize();
   }
 
-  private void addHead(Batch batch, Lane lane) {
-    Outgoing message = lane.queue.element();
+  private void addHead(Batch batch, Lane lane, Outgoing message) {
+    lane.reportedAsBlocked = null;
     message.number = ++lastNumber;
     credit.charge(message);
     Head head = head(message);
@@ -175,10 +234,11 @@ final class Lanes {
     if (message.isLarge(limits)) {
       batch.add(new Announcement(head, message.size(), message.arrays()), 0, bytes);
       batch.ackRequested = true;
+      lane.announced = message;
     } else {
       Payload payload = message.payload();
       batch.add(new Whole(head, payload.bytes(), payload.attachments()), message.size(), bytes);
-      complete(batch, lane);
+      complete(batch, message);
     }
   }
 
@@ -208,7 +268,7 @@ final class Lanes {
   }
 
   private void addFragment(Batch batch, Lane lane, long maxLength) {
-    Outgoing message = lane.queue.element();
+    Outgoing message = lane.announced;
     byte[] array = message.array(lane.array);
     int length = (int) Math.min(maxLength, array.length - lane.offset);
     ByteBuffer bytes = ByteBuffer.wrap(array, lane.offset, length);
@@ -222,12 +282,12 @@ final class Lanes {
     if (lane.array == message.arrays()) {
       lane.array = 0;
       lane.isGranted = false;
-      complete(batch, lane);
+      lane.announced = null;
+      complete(batch, message);
     }
   }
 
-  private void complete(Batch batch, Lane lane) {
-    Outgoing message = lane.queue.remove();
+  private void complete(Batch batch, Outgoing message) {
     queued--;
     message.sent = true;
     batch.completed.add(message);

@@ -22,7 +22,9 @@ final class Outcomes {
     message.listener().onBegun();
   }
 
-  void returnToSender(Outgoing message, UndeliverableReason why) {
+  /** Returns a message. If some of its recipients may have handled it, the outcome is unknown. */
+  void returnToSender(Outgoing message, UndeliverableReason reason) {
+    UndeliverableReason why = message.begunInPart ? new Unknown() : reason;
     countReturned(why.getClass().getSimpleName(), 1);
     message.returned(why);
   }

@@ -26,7 +26,8 @@ public final class Outgoing {
   long position; // in the order of posting
   long number; // 0 until the head is sent
   boolean sent; // whether the other node may have all of the message
-  private boolean begunInPart;
+  boolean begunInPart;
+  int restarts; // of its transfer, after a seal
 
   /** Receives the one outcome of a message, on any thread. Must not block or throw. */
   public interface Listener {
@@ -115,6 +116,7 @@ public final class Outgoing {
   void onSealed() {
     begunInPart |= isAccepted() && target.incarnation() == Target.OF_NODE;
     sent = begunInPart;
+    restarts += number == 0 ? 0 : 1;
   }
 
   /** Returns the approximate number of bytes that the headers take in a frame. */

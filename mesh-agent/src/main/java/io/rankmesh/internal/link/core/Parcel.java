@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message in a {@link Frame}, or a part of one. Both sides number the messages of an epoch from
- * 1, in the order of their heads. No array is ever modified.
+ * A message in a {@link Frame}, a part of one, or a notice. Both sides number the messages of an
+ * epoch from 1, in the order of their heads. No array is ever modified.
  */
 public sealed interface Parcel {
   /** A message that fits into a frame. */
@@ -29,6 +29,12 @@ public sealed interface Parcel {
    * @param arrayLength length of the whole array
    */
   record Fragment(long message, int arrayLength, ByteBuffer bytes) implements Parcel {}
+
+  /**
+   * The next message for several recipients waits for credit, until its head arrives. Like QUIC's
+   * STREAM_DATA_BLOCKED, this lets the receiver decide whether to make room.
+   */
+  record Blocked(int destination) implements Parcel {}
 
   /**
    * Describes a message. The first message that needs a name carries it, and later ones carry only

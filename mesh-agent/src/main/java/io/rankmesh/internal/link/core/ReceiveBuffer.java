@@ -7,6 +7,7 @@ import io.rankmesh.internal.link.core.InboundPort.Arrival;
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
 import io.rankmesh.internal.link.core.LinkAck.Reject;
 import io.rankmesh.internal.link.core.Parcel.Announcement;
+import io.rankmesh.internal.link.core.Parcel.Blocked;
 import io.rankmesh.internal.link.core.Parcel.Fragment;
 import io.rankmesh.internal.link.core.Parcel.Head;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
@@ -65,6 +66,8 @@ final class ReceiveBuffer {
         return CurrentHeaders.with(head.headers(), () -> inbox.port.read(payload));
       } catch (IllegalArgumentException e) {
         return Arrival.rejected(new CannotDeserialize(String.valueOf(e.getMessage())));
+      } catch (Throwable e) { // a user's deserializer must not stop the link
+        return Arrival.rejected(new CannotDeserialize(e.toString()));
       }
     }
 
@@ -104,6 +107,8 @@ final class ReceiveBuffer {
       enqueue(message, now);
     } else if (parcel instanceof Announcement announcement) {
       announce(announcement);
+    } else if (parcel instanceof Blocked blocked) {
+      inboxes.of(blocked.destination()).blocksSender = true;
     } else if (parcel instanceof Fragment fragment) {
       Incoming message = partial.get(fragment.message());
       if (message == null || !message.memory.isGranted()) {
@@ -121,7 +126,11 @@ final class ReceiveBuffer {
     head.newType().ifPresent(type -> types[head.type()] = type);
     head.newDestination()
         .ifPresent(target -> inboxes.put(head.destination(), target, node.ports().find(target)));
-    return new Incoming(++messages, head, types[head.type()], inboxes.of(head.destination()));
+    Inbox inbox = inboxes.of(head.destination());
+    if (inbox.blocksSender) {
+      inbox.blocksSender = false;
+    }
+    return new Incoming(++messages, head, types[head.type()], inbox);
   }
 
   private void announce(Announcement announcement) {
@@ -147,8 +156,7 @@ final class ReceiveBuffer {
       return;
     }
     message.reading =
-        CompletableFuture.supplyAsync(() -> message.read(payload.get()), node.readers())
-            .exceptionally(e -> Arrival.rejected(new CannotDeserialize("" + e.getCause())));
+        CompletableFuture.supplyAsync(() -> message.read(payload.get()), node.readers());
     message.reading.thenRun(wake);
   }
 

@@ -200,17 +200,19 @@ public final class Receiver {
   }
 
   /**
-   * Lifts the lease after the sender's process has exited. Messages in mailboxes may then begin at
-   * any time. So may those that are held, unless the lease had expired: they may have been
-   * returned.
+   * Lifts the lease after the sender's process has exited, so that complete messages may begin at
+   * any time. An expired lease stays expired, because the messages may have been returned.
+   *
+   * @return the number of messages in mailboxes that will not be handled
    */
-  public void free(long now) {
-    if (lease.holds(now)) {
-      buffer.dropPartial();
-    } else {
+  public long free(long now) {
+    if (!lease.holds(now)) {
       buffer.dropLeased();
+      return inboxes.waiting();
     }
+    buffer.dropPartial();
     lease.free(now);
+    return 0;
   }
 
   /** Returns true if a message is accepted but not yet delivered to its port. */

@@ -3,6 +3,7 @@ package io.rankmesh.internal.link.core;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
+import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.LinkStats.State;
@@ -24,6 +25,9 @@ import java.util.function.Predicate;
 public final class Sender {
   /** How long after the last message a link that is down keeps probing. */
   private static final long PROBED_FOR = TimeUnit.MINUTES.toNanos(10);
+
+  /** Bounds the attempts to transfer a large message whose receiver loses the lease each time. */
+  private static final int MAX_RESTARTS = 8;
 
   private final String address;
   private final long self;
@@ -323,7 +327,13 @@ public final class Sender {
     reopen(now);
     for (Outgoing message : all) {
       message.onSealed();
-      buffer.requeue(message, now);
+      if (message.isLarge(limits) && message.restarts > MAX_RESTARTS) {
+        String why =
+            "its transfer was interrupted %s times by pauses longer than mesh.link.advanced.lease";
+        outcomes.returnUnfinished(message, new Overflow(why.formatted(message.restarts)));
+      } else {
+        buffer.requeue(message, now);
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.TestLink.Box;
+import io.rankmesh.topology.PortId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -136,6 +137,51 @@ class BackPressureTest {
     }
 
     assertThat(link.returned).isEmpty();
+  }
+
+  @Test
+  @DisplayName("RT-9: an actor without credit holds up casts, but no messages to other ranks")
+  void otherRanksPassAnActorWithoutCredit() {
+    link = new TestLink(TestLink.limits(10_000, 10_000_000, 10_000, 2 * SIZE));
+    Target busy = new Target(PortId.parse("w[0].a[0][0]"), Target.ANY_INCARNATION);
+    Target idle = new Target(PortId.parse("w[1].a[0][0]"), Target.ANY_INCARNATION);
+    Target all = new Target(TestLink.target(5).port(), Target.OF_NODE, busy.lane());
+    List.of(busy, idle, all).forEach(link::box);
+    IntStream.rangeClosed(1, 4).forEach(i -> link.post(i, busy, SIZE));
+    link.post(5, idle, 1);
+    link.post(6, all, 1);
+    link.post(7, idle, 1);
+    link.exchange();
+    assertThat(link.box(busy).messages).containsExactly(1, 2);
+    assertThat(link.box(idle).messages).containsExactly(5);
+    assertThat(link.box(all).messages).isEmpty();
+
+    link.box(busy).inboxes.forEach(inbox -> inbox.begin(link.now));
+    link.exchange();
+
+    assertThat(link.box(busy).messages).containsExactly(1, 2, 3, 4);
+    assertThat(link.box(all).messages).containsExactly(6);
+    assertThat(link.box(idle).messages).containsExactly(5, 7);
+  }
+
+  @Test
+  @DisplayName("RT-9: the receiver knows while a cast waits for credit")
+  void reportsACastThatWaitsForCredit() {
+    link = new TestLink(TestLink.limits(10_000, 10_000_000, 10_000, SIZE));
+    Target all = new Target(SLOW.port(), Target.OF_NODE);
+    Box box = link.box(all);
+    link.post(1, all, SIZE);
+    link.exchange();
+    Inbox inbox = box.inboxes.get(0);
+    assertThat(inbox.blocksSender()).isFalse();
+    link.post(2, all, 1);
+    link.exchange();
+    assertThat(inbox.blocksSender()).isTrue();
+
+    inbox.begin(link.now);
+    link.exchange();
+
+    assertThat(inbox.blocksSender()).isFalse();
   }
 
   @Test

@@ -2,9 +2,11 @@ package io.rankmesh.internal.link.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.internal.link.core.TestLink.Returned;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,18 @@ class ForManyTest {
 
     link.sender.onAck(sealed(link.sender.stats(0, 0).epoch()), link.now);
     link.sender.onPeerExited(TestLink.RECEIVER, link.now);
+
+    assertThat(link.returned).containsExactly(new Returned(1, new Unknown()));
+  }
+
+  @Test
+  @DisplayName("RT-5: a cast that may have begun is unknown if its retransmission is rejected")
+  void aRejectedRetransmissionIsUnknown() {
+    postForMany(1);
+    link.exchange();
+    seal();
+    link.box(1).rejects = Optional.of(new CannotDeserialize("out of memory"));
+    link.exchange();
 
     assertThat(link.returned).containsExactly(new Returned(1, new Unknown()));
   }

@@ -207,6 +207,21 @@ class LargeMessagesTest {
   }
 
   @Test
+  @DisplayName("RT-8: a message is returned if pauses interrupt every attempt to transfer it")
+  void givesUpAfterManyInterruptions() {
+    link.post(1, ONE, LARGE);
+    for (int attempt = 0; attempt <= 8; attempt++) {
+      assertThat(link.returned).isEmpty();
+      link.exchangeUntilQuiet();
+      link.pass(1500);
+      assertThat(one.inboxes.get(attempt).begin(link.now)).isFalse();
+      link.hear();
+    }
+
+    assertThat(link.returned).singleElement().asString().contains("interrupted 9 times");
+  }
+
+  @Test
   @DisplayName("RT-8: the queue admits a message of any size, and small ones behind it")
   void admitsAnySize() {
     link.post(1, ONE, 3_000_000);

@@ -195,4 +195,15 @@ class ReceiverTest {
     link.receiver.free(link.now);
     assertThat(link.box(1).inboxes.get(0).begin(link.now + 1000 * link.limits.lease())).isTrue();
   }
+
+  @Test
+  @DisplayName("RT-5: the exit of a sender does not revive a lease that has expired")
+  void anExpiredLeaseStaysExpired() {
+    link.box(1);
+    link.receiver.onFrame(frame(link.now, 1, parcel(1)), link.now);
+    link.pass(10_000);
+
+    assertThat(link.receiver.free(link.now)).isEqualTo(1);
+    assertThat(link.box(1).inboxes.get(0).begin(link.now)).isFalse();
+  }
 }

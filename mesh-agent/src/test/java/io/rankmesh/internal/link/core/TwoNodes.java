@@ -44,7 +44,9 @@ final class TwoNodes {
 
   static Target target(int index) {
     return new Target(
-        PortId.parse("w[1].a[0][" + index + "]"), Target.ANY_INCARNATION, "lane " + index % 3);
+        PortId.parse("w[" + index % 4 + "].a[0][" + index + "]"),
+        Target.ANY_INCARNATION,
+        "lane " + index % 3);
   }
 
   long randomTime(int mostMillis) {
