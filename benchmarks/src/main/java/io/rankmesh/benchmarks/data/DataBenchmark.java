@@ -1,7 +1,7 @@
 package io.rankmesh.benchmarks.data;
 
-import akka.Done;
 import io.rankmesh.ActorMesh;
+import io.rankmesh.Ask;
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -12,12 +12,14 @@ import io.rankmesh.topology.Selection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,6 +34,8 @@ import picocli.CommandLine.Option;
     sortOptions = false)
 public final class DataBenchmark implements Callable<Integer> {
   private static final int MB = 1_000_000;
+  private static final Duration FLOOD_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   /** The groups of measurements. */
   private enum Part {
@@ -144,17 +148,32 @@ public final class DataBenchmark implements Callable<Integer> {
     AtomicLong returned = new AtomicLong();
     workers.onReturned(undeliverable -> returned.incrementAndGet());
     long before = loopbackBytes();
-    for (int cast = 1; cast < casts; cast++) {
+    for (int cast = 0; cast < casts; cast++) {
       workers.cast(message);
     }
-    workers.deliver(message).exceptionally(counted -> Done.getInstance()).join();
-    long traffic = loopbackBytes() - before;
-    long delivered = (long) casts * workers.size() - returned.get();
+    awaitAllOutcomes(workers);
+    double traffic = (double) (loopbackBytes() - before) / message.bytes().length;
+    long sent = (long) casts * workers.size();
+    row(title + ": returned", "%d of %d", returned.get(), sent);
     row(
         title + ": bytes on the wire per byte delivered",
-        "%.2f (%d returned)",
-        (double) traffic / (delivered * message.bytes().length),
-        returned.get());
+        "%.2f",
+        traffic / (sent - returned.get()));
+  }
+
+  /**
+   * Asks until all members reply. They have then handled all earlier casts that were not returned.
+   */
+  private static void awaitAllOutcomes(ActorMesh<Message> workers) {
+    Ask<byte[]> echo =
+        workers.ask(byte[].class, replyTo -> new Echo(new byte[0], replyTo)).within(FLOOD_TIMEOUT);
+    long start = System.nanoTime();
+    while (!echo.gather().join().failures().isEmpty()) {
+      if (System.nanoTime() - start > FLOOD_TIMEOUT.toNanos()) {
+        echo.barrier().join(); // throws with the reason
+      }
+      LockSupport.parkNanos(RETRY.toNanos());
+    }
   }
 
   /** Returns the bytes that the loopback interface has carried, including TCP/IP headers. */
