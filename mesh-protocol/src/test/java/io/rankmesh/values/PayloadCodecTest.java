@@ -7,7 +7,9 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Reducers;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.testing.Waiting;
 import java.io.Serializable;
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,28 @@ class PayloadCodecTest {
     assertThat(codec.decode(payload, Object.class)).isEqualTo(greeting);
     assertThat(payload.serializerId()).isEqualTo(MESH_CBOR);
     assertThat(payload.manifest()).isEqualTo(Greeting.class.getName());
+  }
+
+  /** No other test may read this type, because only the first read builds a deserializer. */
+  record ReadOnce(byte[] bytes) implements MeshSerializable {}
+
+  @Test
+  @DisplayName("VA-4: the codec does not keep a large value that it has read")
+  void keepsNoPayload() {
+    WeakReference<byte[]> attachment = attachmentOfFirstRead();
+
+    Waiting.until(
+        "the attachment is garbage",
+        () -> {
+          System.gc();
+          return attachment.refersTo(null);
+        });
+  }
+
+  private WeakReference<byte[]> attachmentOfFirstRead() {
+    Payload payload = codec.encode(new ReadOnce(new byte[100_000]));
+    codec.decode(payload, ReadOnce.class);
+    return new WeakReference<>(payload.attachments().get(0));
   }
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import io.rankmesh.protocol.routing.Payload;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -28,6 +29,11 @@ final class Attachments {
 
   /** The attachments of the payload that is being read, and the arrays that have been copied. */
   private record Offer(List<byte[]> attachments, Set<byte[]> copied) {}
+
+  /** Reads one value. The reader is valid only during the call. */
+  interface Read {
+    Object with(ObjectReader reader) throws IOException;
+  }
 
   private Attachments() {}
 
@@ -58,13 +64,19 @@ final class Attachments {
         : data;
   }
 
-  /** Returns a reader that finds the attachments of the payload. Use it only once. */
-  static ObjectReader offer(Payload payload, ObjectReader reader) {
+  /** Reads a payload with a reader that finds its attachments. */
+  static Object offer(Payload payload, ObjectReader reader, Read read) throws IOException {
     if (payload.attachments().isEmpty()) {
-      return reader;
+      return read.with(reader);
     }
+    List<byte[]> attachments = new ArrayList<>(payload.attachments());
     Set<byte[]> copied = Collections.newSetFromMap(new IdentityHashMap<>());
-    return reader.withAttribute(Offer.class, new Offer(payload.attachments(), copied));
+    try {
+      return read.with(reader.withAttribute(Offer.class, new Offer(attachments, copied)));
+    } finally { // Jackson caches deserializers with the attributes of the reader that built them
+      attachments.clear();
+      copied.clear();
+    }
   }
 
   /** Returns whether the current token refers to an attachment. */

@@ -128,7 +128,8 @@ public final class MeshSerializer extends SerializerWithStringManifest {
       return values::read;
     }
     ObjectReader reader = protocol.readerFor(type);
-    return payload -> Attachments.offer(payload, reader).readValue(payload.bytes());
+    return payload ->
+        Attachments.offer(payload, reader, attached -> attached.readValue(payload.bytes()));
   }
 
   /** Reads JSON that a user has written. */

@@ -62,8 +62,11 @@ final class ValueFormat {
 
   Object read(Payload payload) throws IOException {
     Form form = root.formNamed(payload.manifest());
-    ObjectReader attached = Attachments.offer(payload, reader);
-    try (JsonParser parser = attached.createParser(payload.bytes())) {
+    return Attachments.offer(payload, reader, attached -> read(form, payload.bytes(), attached));
+  }
+
+  private Object read(Form form, byte[] bytes, ObjectReader attached) throws IOException {
+    try (JsonParser parser = attached.createParser(bytes)) {
       parser.setCodec(attached);
       if (parser.nextToken() == null) {
         throw new EOFException("it has no bytes");
