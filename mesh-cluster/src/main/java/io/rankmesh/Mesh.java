@@ -25,6 +25,7 @@ import io.rankmesh.internal.diagnosis.EventJournal;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
+import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.SliceName;
@@ -88,15 +89,24 @@ public final class Mesh implements Extension, AutoCloseable {
     return ProgramMesh.connect(ConfigFactory.defaultApplication());
   }
 
-  /** Returns the same mesh, with an action to run when it is closed. */
+  /** Returns the same mesh, with an action to run when it is closed and its links are drained. */
   Mesh onClose(Runnable action) {
-    return new Mesh(client, ended, action);
+    return new Mesh(
+        client,
+        ended,
+        () -> {
+          if (!system().getWhenTerminated().toCompletableFuture().isDone()) {
+            Links.get(system()).drain().join();
+          }
+          action.run();
+        });
   }
 
   /**
    * Closes the connection that {@link #connect} opened, or stops the mesh that it started in this
-   * JVM. Worlds on other nodes keep running. Has no effect on a mesh from {@link #get} or {@link
-   * #attach}.
+   * JVM. Worlds on other nodes keep running. First waits for messages that are still being
+   * transferred, at most for {@code mesh.link.delivery-timeout}. Has no effect on a mesh from
+   * {@link #get} or {@link #attach}.
    */
   @Override
   public void close() {

@@ -8,10 +8,14 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Greeter.Greet;
 import io.rankmesh.Greeter.Greeting;
 import io.rankmesh.Greeter.Params;
+import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** {@link Mesh#connect}, with actor types that are not registered. */
@@ -35,6 +39,22 @@ class ProgramMeshTest {
       assertThat(Waiting.get(running.mesh().world(new WorldId("theirs"))).shape().size())
           .isEqualTo(2);
     }
+  }
+
+  @Test
+  @DisplayName("RT-8: closing the mesh waits for a large cast before it stops the program's world")
+  void closingWaitsForALargeCast() {
+    Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
+    try (LocalMesh running = LocalMesh.start();
+        Mesh mesh = ProgramMesh.connect(seed(running.mesh().address()))) {
+      World world =
+          Waiting.get(mesh.createWorld(WorldSpec.named("own").shape("slot=1").stopWithCreator()));
+      ActorMesh<Store.Message> stores = Waiting.get(world.spawn("store", Store.TYPE, "open"));
+      stores.onReturned(returned::add);
+      stores.cast(new Store.Chunk(1, new byte[30_000_000]));
+    }
+
+    assertThat(returned).isEmpty();
   }
 
   @Test

@@ -49,6 +49,14 @@ public sealed interface UndeliverableReason {
     }
   }
 
+  /** The sender's ActorSystem terminated before it had sent the message. */
+  record SenderTerminated() implements UndeliverableReason {
+    @Override
+    public String toString() {
+      return "its sender terminated first; wait for the outcome with deliver";
+    }
+  }
+
   /** The transfer of the message made no progress for the delivery timeout. */
   record TimedOut(Duration after) implements UndeliverableReason {
     @Override

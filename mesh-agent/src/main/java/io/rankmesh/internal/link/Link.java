@@ -9,8 +9,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.UndeliverableReason.SenderTerminated;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
@@ -92,7 +92,7 @@ public final class Link {
         left.add(message);
       }
     }
-    left.forEach(message -> refuse(message, new NodeRemoved(links.self())));
+    left.forEach(message -> refuse(message, new SenderTerminated()));
   }
 
   private void refuse(Outgoing message, UndeliverableReason why) {
@@ -130,10 +130,10 @@ public final class Link {
     return stats;
   }
 
-  /** Completes when the link has no messages left, or they have stopped making progress. */
-  CompletableFuture<Done> drain() {
+  /** Completes when the link has no messages left, or none has made progress for the given time. */
+  CompletableFuture<Done> drain(long patienceNanos) {
     CompletableFuture<Done> drained = new CompletableFuture<>();
-    sender.tell(new LinkSender.Drain(drained));
+    sender.tell(new LinkSender.Drain(patienceNanos, drained));
     return drained;
   }
 
@@ -153,7 +153,7 @@ public final class Link {
     private final Sender sender;
     private final String self;
     private final ActorRef<FrameMessage> endpoint;
-    private final List<CompletableFuture<Done>> drains = new ArrayList<>();
+    private final List<Drain> drains = new ArrayList<>();
 
     sealed interface Command permits AckMessage, Posted, Tick, GetStats, Drain, Forget {}
 
@@ -164,7 +164,7 @@ public final class Link {
 
     record GetStats(CompletableFuture<LinkStats> stats) implements Command {}
 
-    record Drain(CompletableFuture<Done> drained) implements Command {}
+    record Drain(long patienceNanos, CompletableFuture<Done> drained) implements Command {}
 
     private record Forget() implements Command {}
 
@@ -241,7 +241,7 @@ public final class Link {
     }
 
     private Behavior<Command> onDrain(Drain drain) {
-      drains.add(drain.drained());
+      drains.add(drain);
       return onPosted();
     }
 
@@ -251,7 +251,7 @@ public final class Link {
     }
 
     private Behavior<Command> onStopped() {
-      sender.terminate(new NodeRemoved(links.self()), System.nanoTime());
+      sender.terminate(new SenderTerminated(), System.nanoTime());
       link.isTerminated = true;
       link.returnPosted();
       return Behaviors.same();
@@ -262,9 +262,11 @@ public final class Link {
         boolean mayBeFirst = frame.number() == 1 || frame.parcels().isEmpty();
         endpoint.tell(new FrameMessage(frame, mayBeFirst ? self : ""));
       }
-      if (!drains.isEmpty() && link.posted.isEmpty() && sender.isDrained(now)) {
-        drains.forEach(drained -> drained.complete(Done.getInstance()));
-        drains.clear();
+      if (!drains.isEmpty() && link.posted.isEmpty()) {
+        drains.stream()
+            .filter(drain -> sender.isDrained(drain.patienceNanos(), now))
+            .forEach(drain -> drain.drained().complete(Done.getInstance()));
+        drains.removeIf(drain -> drain.drained().isDone());
       }
       if (!sender.isBusy(now)) {
         timers.cancel(Tick.class);

@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -86,7 +87,7 @@ public final class Links implements Extension {
     this.replies = new ReplyPort(ActorRefResolver.get(system), new PayloadCodec(system));
     this.endpoint = system.systemActorOf(LinkEndpoint.create(this), LinkEndpoint.NAME, DISPATCHER);
     CoordinatedShutdown.get(system)
-        .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::drain);
+        .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::flush);
     this.outcomes = new PendingOutcomes(system.executionContext());
     system.systemActorOf(untilTermination(), "mesh-outcomes", DISPATCHER);
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
@@ -218,13 +219,31 @@ public final class Links implements Extension {
     return outgoing;
   }
 
-  /** Waits for the messages that are making progress, and sends the acks that others wait for. */
-  private CompletionStage<Done> drain() {
-    CompletableFuture<Done> flushed = new CompletableFuture<>();
-    endpoint.tell(new LinkEndpoint.Flush(flushed));
-    Stream<CompletableFuture<Done>> drained = links.values().stream().map(Link::drain);
-    return CompletableFuture.allOf(drained.toArray(CompletableFuture[]::new))
-        .thenCompose(all -> flushed);
+  /**
+   * Completes when all messages have an outcome or have made no progress for a lease, and at the
+   * latest after the delivery timeout.
+   */
+  public CompletableFuture<Done> drain() {
+    return drain(settings.lease())
+        .completeOnTimeout(Done.getInstance(), settings.delivery(), TimeUnit.NANOSECONDS);
+  }
+
+  private CompletableFuture<Done> drain(long patienceNanos) {
+    return CompletableFuture.allOf(
+            links.values().stream()
+                .map(link -> link.drain(patienceNanos))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> Done.getInstance());
+  }
+
+  /**
+   * Sends the acks that others wait for, and drains the links with little patience, because their
+   * nodes may be terminating, too.
+   */
+  private CompletionStage<Done> flush() {
+    CompletableFuture<Done> acknowledged = new CompletableFuture<>();
+    endpoint.tell(new LinkEndpoint.Flush(acknowledged));
+    return drain(settings.lease() / 5).thenCompose(drained -> acknowledged);
   }
 
   /**

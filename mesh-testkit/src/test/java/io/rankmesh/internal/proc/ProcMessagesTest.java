@@ -62,7 +62,7 @@ class ProcMessagesTest {
   private static List<ProcMessage> all() {
     ResourceName name = new ResourceName("trainer");
     Payload empty = new Payload(0, "", new byte[0]);
-    var spec = new ResourceMessage.ActorSpec("worker", empty, TestProc.SHAPE);
+    var spec = new ResourceMessage.ActorSpec("unknown type", empty, TestProc.SHAPE);
     ProcAddress address = new ProcAddress("akka://mesh@127.0.0.1:25520/user/agent#1");
     return List.of(
         new ProcMessage.Snapshot(anyone()),
@@ -71,7 +71,7 @@ class ProcMessagesTest {
         new IntrospectMessage.Links(anyone()),
         new IntrospectMessage.Stacks(anyone()),
         new MeshAgentMessage.Gspawn(
-            "worker",
+            "unknown type",
             "trainer",
             empty,
             TestProc.SHAPE,

@@ -232,9 +232,9 @@ public final class Sender {
     return !buffer.isEmpty() || down != null && now - probedUntil < 0;
   }
 
-  /** Returns true if no message is left, or none has made progress for a fifth of the lease. */
-  public boolean isDrained(long now) {
-    return buffer.isEmpty() || now - movedAt >= limits.lease() / 5;
+  /** Returns true if no message is left, or none has made progress for the given time. */
+  public boolean isDrained(long patience, long now) {
+    return buffer.isEmpty() || now - movedAt >= patience;
   }
 
   public long epoch() {

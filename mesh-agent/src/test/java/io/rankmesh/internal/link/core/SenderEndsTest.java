@@ -123,9 +123,9 @@ class SenderEndsTest {
   @DisplayName("RT-5: when this node terminates, all messages are returned")
   void returnsAllOnTermination() {
     fill();
-    assertThat(link.sender.isDrained(link.now)).isFalse();
+    assertThat(link.sender.isDrained(200 * TestLink.MILLI, link.now)).isFalse();
     link.silence(400);
-    assertThat(link.sender.isDrained(link.now)).isTrue();
+    assertThat(link.sender.isDrained(200 * TestLink.MILLI, link.now)).isTrue();
 
     link.sender.terminate(new NodeRemoved("here"), link.now);
 
