@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 class CastsUnderLapsingLeasesTest {
   private static final String SHORT =
-      "mesh.link { delivery-timeout = 1s, advanced { lease = 30ms, retransmit-after = 20ms } }";
+      "mesh.link { delivery-timeout = 1s, advanced { lease = 30ms, probe-after = 20ms } }";
 
   private final TestNode here = new TestNode(SHORT);
   private final TestNode there = new TestNode(SHORT);

@@ -1,6 +1,7 @@
 package io.rankmesh.protocol.wire;
 
 import com.fasterxml.jackson.core.Version;
+import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.rankmesh.protocol.routing.Payload;
 
@@ -20,19 +21,22 @@ public final class MeshJacksonModule extends SimpleModule {
   }
 
   /**
-   * Registers the types.
+   * Checks the version of Jackson, before any class is used that an old version lacks.
    *
    * @throws IllegalStateException if the application has a version of Jackson that is too old
    */
-  @Override
-  public void setupModule(SetupContext context) {
-    Version found = context.getMapperVersion();
+  static void checkJacksonVersion() {
+    Version found = PackageVersion.VERSION;
     if (found.getMajorVersion() == 2 && found.getMinorVersion() < FIRST_MINOR) {
       throw new IllegalStateException(
           "Rankmesh needs Jackson 2.%s or later, found %s; import io.rankmesh:mesh-bom in the"
                   .formatted(FIRST_MINOR, found)
               + " dependencyManagement of your project");
     }
+  }
+
+  @Override
+  public void setupModule(SetupContext context) {
     super.setupModule(context);
     context.insertAnnotationIntrospector(new SealedTypeIntrospector());
   }

@@ -22,6 +22,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * PayloadCodec} also calls it for standard types, and gets attachments.
  */
 public final class MeshSerializer extends SerializerWithStringManifest {
+  static {
+    MeshJacksonModule.checkJacksonVersion();
+  }
+
   /** Part of the wire format. */
   static final int ID = 7370617;
 
