@@ -14,8 +14,10 @@ import java.util.Optional;
  * @param startNumber identifies the incarnation of the actor's rank, and increases with each
  *     restart of that rank. Use it as a fencing token for external storage.
  * @param ports sends messages by name, and opens ports that receive them
+ * @param runtime runs blocking code on threads that belong to the actor
  */
-public record SpawnContext(ActorId actor, Shape shape, long startNumber, Ports ports) {
+public record SpawnContext(
+    ActorId actor, Shape shape, long startNumber, Ports ports, ActorRuntime runtime) {
   /** Returns the proc that the actor runs on. */
   public ProcId proc() {
     return actor.owner();

@@ -27,7 +27,7 @@ public record StackTrace(String error, Optional<String> frame) {
       Pattern.compile(
           "(java|javax|jdk|sun|com\\.sun|akka|scala)\\..*"
               + "|(com\\.fasterxml\\.jackson|com\\.typesafe|ch\\.qos\\.logback|org\\.slf4j)\\..*"
-              + "|io\\.rankmesh\\.(actor|admin|cli|http|internal|protocol|report|topology)\\..*"
+              + "|io\\.rankmesh\\.(actor|admin|cli|compute|http|internal|protocol|report|topology)\\..*"
               + "|io\\.rankmesh\\.[A-Z].*"
               + "|.*\\$\\$Lambda.*");
 

@@ -2,7 +2,9 @@ package io.rankmesh.testkit;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.CastPoint;
+import io.rankmesh.actor.PeerProgress;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.Undeliverable;
@@ -13,9 +15,16 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A rank without a mesh, for unit tests of one actor with Akka's {@code BehaviorTestKit}. Records
@@ -27,11 +36,15 @@ import java.util.concurrent.CompletableFuture;
  * rank.cast("gpu=1", () -> actor.run(message));
  * }</pre>
  *
- * <p>Not thread-safe.
+ * <p>{@link ActorRuntime#runBlocking} starts a daemon thread, which only its future can cancel.
+ * Such code may send messages; otherwise, a TestRank is not thread-safe.
  */
 public final class TestRank {
+  private static final Logger LOG = LoggerFactory.getLogger(TestRank.class);
+
   private final SpawnContext context;
-  private final List<Sent> sent = new ArrayList<>();
+  private final List<Sent> sent = Collections.synchronizedList(new ArrayList<>());
+  private final List<Supplier<PeerProgress>> reports = new CopyOnWriteArrayList<>();
   private Optional<CastPoint> currentCast = Optional.empty();
 
   /** A message that the actor has sent by name. */
@@ -39,7 +52,7 @@ public final class TestRank {
 
   private TestRank(Shape shape, int rank) {
     ActorId actor = new WorldId("test").proc(rank).actor("actor", 0);
-    this.context = new SpawnContext(actor, shape, 1, new RecordingPorts());
+    this.context = new SpawnContext(actor, shape, 1, new RecordingPorts(), new ThreadRuntime());
   }
 
   /**
@@ -85,6 +98,38 @@ public final class TestRank {
   /** Returns the messages that the actor has sent by name so far. */
   public List<Sent> sent() {
     return List.copyOf(sent);
+  }
+
+  /** Returns what the actor currently reports with {@link ActorRuntime#reportProgress}. */
+  public List<PeerProgress> progress() {
+    return reports.stream().map(Supplier::get).toList();
+  }
+
+  private final class ThreadRuntime implements ActorRuntime {
+    @Override
+    public Future<?> runBlocking(String task, Runnable code) {
+      FutureTask<Void> result =
+          new FutureTask<>(code, null) {
+            @Override
+            protected void setException(Throwable failure) {
+              if (!isCancelled()) {
+                LOG.error("{}: {} failed", context.actor(), task, failure);
+              }
+              super.setException(failure);
+            }
+          };
+      Thread thread = new Thread(result, context.actor() + ": " + task);
+      thread.setDaemon(true);
+      thread.start();
+      return result;
+    }
+
+    @Override
+    public Runnable reportProgress(Supplier<PeerProgress> progress) {
+      Supplier<PeerProgress> report = progress::get; // distinct, even if a supplier is added twice
+      reports.add(report);
+      return () -> reports.remove(report);
+    }
   }
 
   private final class RecordingPorts implements Ports {

@@ -73,7 +73,11 @@ record ActorRequests(
   <M> void onSpawnLocally(SpawnLocally<M> spawn) {
     Origin origin = new Origin("started in its JVM", Optional.empty(), configuration.rank(), false);
     actors
-        .start(spawn.name(), origin, spawn.messages(), spawn.behavior())
+        .start(
+            spawn.name(),
+            origin,
+            spawn.messages(),
+            (ports, runtime) -> spawn.behavior().apply(ports))
         .whenComplete(
             (reference, failure) -> {
               if (failure == null) {
@@ -182,10 +186,10 @@ record ActorRequests(
         name,
         origin,
         type.messages(),
-        ports -> {
+        (ports, runtime) -> {
           Object decoded = decode(unread.getAndSet(null), type);
           SpawnContext context =
-              new SpawnContext(ports.id(), shape, setup.incarnation().start(), ports);
+              new SpawnContext(ports.id(), shape, setup.incarnation().start(), ports, runtime);
           return CurrentHeaders.startWith(headers, () -> type.create(context, decoded));
         });
   }

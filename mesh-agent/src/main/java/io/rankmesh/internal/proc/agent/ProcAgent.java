@@ -367,6 +367,7 @@ public final class ProcAgent {
   }
 
   private Behavior<Command> onPostStop() {
+    actors.interruptAll();
     messaging.close();
     LocalProcs.get(context.getSystem()).remove(handle);
     handle.end();

@@ -83,7 +83,7 @@ record ProcStop(
   }
 
   Behavior<Command> kill() {
-    actors.running().forEach(actor -> actor.guard().interrupt());
+    actors.interruptAll();
     actors.abandon();
     return Behaviors.stopped();
   }

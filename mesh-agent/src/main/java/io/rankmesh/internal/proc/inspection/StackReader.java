@@ -12,8 +12,8 @@ import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.lifecycle.ActorCells;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
-import io.rankmesh.internal.proc.lifecycle.ActorGuard.Observation;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
@@ -88,7 +88,7 @@ public final class StackReader {
         } else {
           classesOfOthers.add(actor.messages());
         }
-        Observation observed = actor.guard().observe();
+        Observation observed = actor.guard().thread().observe();
         observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), actor));
         Seen seen = new Seen(actor, observed, rank);
         if (isRequested) {
@@ -136,7 +136,7 @@ public final class StackReader {
   /** Returns the thread of an actor that is still handling the same message as before the dump. */
   private Optional<ThreadInfo> thread(Seen seen) {
     Observation observed = seen.observed();
-    return observed.thread().isPresent() && seen.actor().guard().observe().equals(observed)
+    return observed.thread().isPresent() && seen.actor().guard().thread().observe().equals(observed)
         ? Optional.ofNullable(threads.get(observed.thread().get().getId()))
         : Optional.empty();
   }
@@ -251,7 +251,7 @@ public final class StackReader {
    */
   private boolean isYoungerThanWaiters(ThreadInfo holder, GuardedActor actor) {
     long waiting = holders.getOrDefault(holder.getThreadId(), now);
-    return actor.guard().observe().since() - waiting >= LONG_NANOS;
+    return actor.guard().thread().observe().since() - waiting >= LONG_NANOS;
   }
 
   /** Returns the idle actors whose last message was handled on this thread. */

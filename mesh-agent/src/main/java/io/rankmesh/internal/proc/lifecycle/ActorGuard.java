@@ -12,11 +12,9 @@ import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.ActorId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -30,40 +28,20 @@ import java.util.function.Supplier;
  * <p>Each message costs four writes, a compare-and-set and a clock read.
  */
 public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
-  /** Shorter activities are not reported. Constant, because it affects only what people read. */
-  private static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
-
-  private static final Thread INTERRUPTING = new Thread();
-  private static final Thread INTERRUPTED = new Thread();
-
-  /** The guard that a thread entered most recently, for {@link #current}. */
-  private static final ThreadLocal<Entered> ENTERED = ThreadLocal.withInitial(Entered::new);
-
-  private final ActorId actor;
+  private final ActorThread thread;
   private final BooleanSupplier mayRun;
-  private final AtomicReference<Thread> inside = new AtomicReference<>();
   private volatile Optional<akka.actor.ActorContext> started = Optional.empty();
-  private Class<?> handling; // written before and read after "inside"
-  private long since;
-  private long threadId;
   private Delivery handed; // accessed only by the thread that runs the actor
-
-  private static final class Entered {
-    private ActorGuard<?> last;
-  }
 
   public ActorGuard(ActorId actor, BooleanSupplier mayRun) {
     super(Object.class);
-    this.actor = actor;
+    this.thread = new ActorThread(actor);
     this.mayRun = mayRun;
   }
 
-  /** Returns the actor whose code the calling thread is running. */
-  public static Optional<ActorId> current() {
-    ActorGuard<?> last = ENTERED.get().last;
-    return last != null && last.isInside(Thread.currentThread())
-        ? Optional.of(last.actor)
-        : Optional.empty();
+  /** Returns the record of the thread that runs the actor's handlers. */
+  public ActorThread thread() {
+    return thread;
   }
 
   @Override
@@ -105,7 +83,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
    * cast message in this actor.
    */
   Optional<CastPoint> cast() {
-    if (!isInside(Thread.currentThread())) {
+    if (!thread.isInside(Thread.currentThread())) {
       return Optional.empty();
     }
     return handed == null ? Optional.empty() : handed.cast();
@@ -125,14 +103,14 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
    * starting.
    */
   private Behavior<M> run(Class<?> what, Supplier<Behavior<M>> code) {
-    enter(what);
+    thread.enter(what);
     try {
       return code.get();
     } catch (Throwable e) {
       ActorErrors.replace(e);
       throw e;
     } finally {
-      leave();
+      thread.leave();
     }
   }
 
@@ -140,27 +118,6 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   @SuppressWarnings("unchecked")
   private M messages(Object message) {
     return (M) message;
-  }
-
-  /** Describes the current activity of the actor if it has lasted for a second or longer. */
-  Optional<String> activity() {
-    Thread thread = running();
-    Class<?> what = handling;
-    long entered = since;
-    long nanos = System.nanoTime() - entered;
-    if (thread == null || nanos < LONG_NANOS) {
-      return Optional.empty();
-    }
-    StackTraceElement[] stack = thread.getStackTrace();
-    if (inside.get() != thread || since != entered) { // the actor has moved on
-      return Optional.empty();
-    }
-    return Optional.of(
-        (what == null ? "starting" : "handling " + what.getSimpleName())
-            + " for "
-            + Duration.ofNanos(nanos).toSeconds()
-            + " s"
-            + UserCode.firstOf(stack).map(where -> ", at " + where).orElse(""));
   }
 
   /**
@@ -173,66 +130,5 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     started.ifPresent(
         context -> context.children().foreach(child -> names.add(child.path().name())));
     return names.isEmpty() ? Optional.empty() : Optional.of(new ActorChildren(names.size(), names));
-  }
-
-  /**
-   * What the actor is handling, or last handled.
-   *
-   * @param thread runs the actor's code; empty if the actor is idle or was interrupted
-   * @param message class of the message; empty if the actor is starting
-   * @param since when the handling began, as a value of {@link System#nanoTime}
-   * @param threadId the thread that runs the actor's code, or ran it last
-   */
-  public record Observation(
-      boolean isBusy,
-      Optional<Thread> thread,
-      Optional<Class<?>> message,
-      long since,
-      long threadId) {}
-
-  /** Observes the actor. May be called on any thread. */
-  public Observation observe() {
-    boolean isBusy = inside.get() != null;
-    return new Observation(
-        isBusy, Optional.ofNullable(running()), Optional.ofNullable(handling), since, threadId);
-  }
-
-  /** Returns true if the thread is running the actor's code. */
-  public boolean isInside(Thread thread) {
-    return inside.get() == thread;
-  }
-
-  /** Interrupts the current activity of the actor, but never a later task of the same thread. */
-  public void interrupt() {
-    Thread thread = running();
-    if (thread != null && inside.compareAndSet(thread, INTERRUPTING)) {
-      thread.interrupt();
-      inside.set(INTERRUPTED);
-    }
-  }
-
-  /** Returns the thread that runs the actor's code, or null if there is none to interrupt. */
-  private Thread running() {
-    Thread thread = inside.get();
-    return thread == INTERRUPTING || thread == INTERRUPTED ? null : thread;
-  }
-
-  private void enter(Class<?> what) {
-    handling = what;
-    since = System.nanoTime();
-    ENTERED.get().last = this;
-    Thread thread = Thread.currentThread();
-    threadId = thread.getId();
-    inside.setRelease(thread);
-  }
-
-  private void leave() {
-    if (!inside.compareAndSet(Thread.currentThread(), null)) {
-      while (inside.get() != INTERRUPTED) {
-        Thread.onSpinWait();
-      }
-      Thread.interrupted();
-      inside.set(null);
-    }
   }
 }

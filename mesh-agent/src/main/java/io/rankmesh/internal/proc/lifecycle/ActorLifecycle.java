@@ -8,6 +8,7 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.proc.Command;
@@ -30,9 +31,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -67,6 +70,7 @@ public final class ActorLifecycle {
   private record Child(
       ActorRef<Object> ref,
       ActorGuard<?> guard,
+      GuardedRuntime runtime,
       Class<?> messages,
       CompletableFuture<ActorRef<Object>> begun,
       AtomicReference<Optional<String>> refusal,
@@ -78,7 +82,11 @@ public final class ActorLifecycle {
    * @param messages class of the messages that the actor receives
    */
   public record GuardedActor(
-      ActorId id, ActorRef<Object> ref, ActorGuard<?> guard, Class<?> messages) {}
+      ActorId id,
+      ActorRef<Object> ref,
+      ActorGuard<?> guard,
+      GuardedRuntime runtime,
+      Class<?> messages) {}
 
   /**
    * A terminated actor, for observers.
@@ -127,11 +135,14 @@ public final class ActorLifecycle {
   /**
    * Starts an actor.
    *
-   * @param behavior creates the behaviour from the ports of the new actor
+   * @param behavior creates the behaviour from the ports and the runtime of the new actor
    * @return the actor when it has started; fails with IllegalStateException if it did not start
    */
   public <M> CompletableFuture<ActorRef<Object>> start(
-      String name, Origin origin, Class<M> messages, Function<Ports, Behavior<M>> behavior) {
+      String name,
+      Origin origin,
+      Class<M> messages,
+      BiFunction<Ports, ActorRuntime, Behavior<M>> behavior) {
     Optional<String> obstacle = ledger.start(name, origin, setup.now());
     if (obstacle.isPresent()) {
       return refused(name, obstacle.get());
@@ -139,17 +150,19 @@ public final class ActorLifecycle {
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
     ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
+    GuardedRuntime runtime = new GuardedRuntime(actor, mayRun, context.getSystem());
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
     Runnable whenBegun = () -> onBegan(actor, begun);
     AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
-    Function<Ports, Behavior<M>> factory = ports -> create(behavior, ports, refusal);
+    Function<Ports, Behavior<M>> factory =
+        ports -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(
             Behaviors.intercept(() -> guard, begin(actor, guard, messages, factory, whenBegun)),
             name,
             DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
     context.watch(ref);
-    Child child = new Child(ref, guard, messages, begun, refusal, new ArrayList<>());
+    Child child = new Child(ref, guard, runtime, messages, begun, refusal, new ArrayList<>());
     children.put(actor, child);
     Resume onTimeout = new Resume(() -> onStartTimeout(actor, child));
     timers.startSingleTimer(actor, onTimeout, setup.settings().startActorTimeout());
@@ -162,11 +175,9 @@ public final class ActorLifecycle {
   }
 
   private static <M> Behavior<M> create(
-      Function<Ports, Behavior<M>> behavior,
-      Ports ports,
-      AtomicReference<Optional<String>> refusal) {
+      Supplier<Behavior<M>> behavior, AtomicReference<Optional<String>> refusal) {
     try {
-      return behavior.apply(ports);
+      return behavior.get();
     } catch (StartRefusedException e) {
       refusal.set(Optional.of(e.getMessage()));
       return Behaviors.stopped();
@@ -203,13 +214,13 @@ public final class ActorLifecycle {
 
   /** Stops and interrupts an actor whose behaviour was not created in time. */
   private void onStartTimeout(ActorId actor, Child child) {
-    String doing = child.guard().activity().orElse("waiting for a thread");
+    String doing = child.guard().thread().activity().orElse("waiting for a thread");
     long seconds = setup.settings().startActorTimeout().toSeconds();
     String why = text(actor.name(), "did not start in " + seconds + " s: " + doing);
     ledger.startTimedOut(actor, why, setup.now());
     child.begun().completeExceptionally(new IllegalStateException(why));
     context.stop(child.ref());
-    child.guard().interrupt();
+    interrupt(child);
   }
 
   /**
@@ -285,10 +296,29 @@ public final class ActorLifecycle {
   }
 
   private void interrupt(ActorId actor) {
-    ActorGuard<?> guard = children.get(actor).guard();
-    String doing = guard.activity().orElse("waiting for its children, or handling many messages");
+    Child child = children.get(actor);
+    String doing =
+        child
+            .guard()
+            .thread()
+            .activity()
+            .orElse("waiting for its children, or handling many messages");
     context.getLog().warn("{}: did not stop in time: {}", actor, doing);
-    guard.interrupt();
+    interrupt(child);
+  }
+
+  /** Interrupts the handlers and tasks of all actors when the proc is killed or has terminated. */
+  public void interruptAll() {
+    children.values().forEach(this::interrupt);
+  }
+
+  private void interrupt(Child child) {
+    child.guard().thread().interrupt();
+    endTasks(child);
+  }
+
+  private void endTasks(Child child) {
+    child.runtime().end(setup.settings().stopActorTimeout());
   }
 
   /**
@@ -304,6 +334,7 @@ public final class ActorLifecycle {
       return true;
     }
     timers.cancel(actor);
+    endTasks(child);
     boolean hasBegun = ledger.hasBegun(actor);
     boolean wasInterrupted = ledger.isInterrupted(actor);
     Cause cause = ledger.terminationCause(actor, failure(signal));
@@ -349,7 +380,8 @@ public final class ActorLifecycle {
 
   /** Describes what an actor is doing if it has been busy for a second or longer. */
   public Optional<String> activity(ActorId actor) {
-    return Optional.ofNullable(children.get(actor)).flatMap(child -> child.guard().activity());
+    return Optional.ofNullable(children.get(actor))
+        .flatMap(child -> child.guard().thread().activity());
   }
 
   /** Returns the children that an actor has spawned itself, if any. */
@@ -366,6 +398,7 @@ public final class ActorLifecycle {
                     child.getKey(),
                     child.getValue().ref,
                     child.getValue().guard,
+                    child.getValue().runtime,
                     child.getValue().messages))
         .toList();
   }

@@ -12,7 +12,6 @@ import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.TerminatedActor;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.CurrentHeaders;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
@@ -106,14 +105,6 @@ public final class LocalProc {
     hasTerminated = true;
     IllegalStateException failure = new IllegalStateException(id + ": the proc has terminated");
     pending.forEach(reply -> reply.completeExceptionally(failure));
-  }
-
-  /** Returns the actor of this proc whose code the thread is running, if any. */
-  Optional<ActorId> actorOn(Thread thread) {
-    return actors().stream()
-        .filter(actor -> actor.guard().isInside(thread))
-        .map(GuardedActor::id)
-        .findFirst();
   }
 
   /** Returns the actors of this proc that have not terminated. */

@@ -10,14 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The procs of an ActorSystem, for code in the same JVM. */
 public final class LocalProcs implements Extension {
   private static final Id ID = new Id();
 
   private final Map<ProcId, LocalProc> procs = new ConcurrentHashMap<>();
+  private final BlockingTasks blockingTasks;
 
-  private LocalProcs() {}
+  private LocalProcs(ActorSystem<?> system) {
+    blockingTasks = new BlockingTasks(system);
+  }
 
   public static LocalProcs get(ActorSystem<?> system) {
     return ID.apply(system);
@@ -30,12 +34,23 @@ public final class LocalProcs implements Extension {
 
   /** Returns the user actor whose code the thread is running, if any. */
   public Optional<ActorId> actorOn(Thread thread) {
-    return all().stream().flatMap(proc -> proc.actorOn(thread).stream()).findFirst();
+    return Stream.concat(
+            all().stream()
+                .flatMap(proc -> proc.actors().stream())
+                .map(actor -> actor.guard().thread()),
+            blockingTasks.running().stream().map(BlockingTasks.Task::thread))
+        .filter(its -> its.isInside(thread))
+        .map(ActorThread::actor)
+        .findFirst();
   }
 
   /** Returns the user actor whose code the calling thread is running, if any. */
   public static Optional<ActorId> currentActor() {
-    return ActorGuard.current();
+    return ActorThread.currentActor();
+  }
+
+  public BlockingTasks blockingTasks() {
+    return blockingTasks;
   }
 
   public List<LocalProc> all() {
@@ -54,7 +69,7 @@ public final class LocalProcs implements Extension {
     @Override
     public LocalProcs createExtension(ActorSystem<?> system) {
       LocalDelivery.returnUnhandled(system);
-      return new LocalProcs();
+      return new LocalProcs(system);
     }
   }
 }

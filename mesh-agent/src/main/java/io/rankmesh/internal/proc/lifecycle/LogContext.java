@@ -13,7 +13,7 @@ import org.slf4j.Marker;
 
 /**
  * Sets {@code mesh.world}, {@code mesh.rank} and {@code mesh.actor} in the MDC when the code of a
- * user actor logs on the actor's thread.
+ * user actor logs on a thread of the actor.
  *
  * <p>Logback calls this filter before it creates an event. Setting the MDC costs more than handling
  * many messages, so only actors that log pay for it. This class is loaded only if the application
@@ -50,7 +50,7 @@ public final class LogContext extends TurboFilter implements LoggerContextListen
       Object[] parameters,
       Throwable failure) {
     if (level.isGreaterOrEqual(logger.getEffectiveLevel())) {
-      ActorGuard.current().ifPresentOrElse(this::set, this::clear);
+      ActorThread.currentActor().ifPresentOrElse(this::set, this::clear);
     }
     return FilterReply.NEUTRAL;
   }

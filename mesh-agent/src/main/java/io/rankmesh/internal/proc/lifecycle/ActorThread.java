@@ -1,0 +1,132 @@
+package io.rankmesh.internal.proc.lifecycle;
+
+import io.rankmesh.topology.ActorId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Records which thread runs code of an actor, and since when, so that the code can be reported and
+ * interrupted. An actor has one for its handlers, and one for each blocking task. One thread at a
+ * time enters and leaves; all other methods may be called on any thread.
+ */
+public final class ActorThread {
+  /** Shorter activities are not reported. Constant, because it affects only what people read. */
+  private static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final Thread INTERRUPTING = new Thread();
+  private static final Thread INTERRUPTED = new Thread();
+
+  /** What a thread entered most recently, for {@link #currentActor}. */
+  private static final ThreadLocal<Entered> ENTERED = ThreadLocal.withInitial(Entered::new);
+
+  private final ActorId actor;
+  private final AtomicReference<Thread> inside = new AtomicReference<>();
+  private Class<?> handling; // written before and read after "inside"
+  private long since;
+  private long threadId;
+
+  private static final class Entered {
+    private ActorThread last;
+  }
+
+  /**
+   * What the actor is handling, or last handled.
+   *
+   * @param thread runs the actor's code; empty if the actor is idle or was interrupted
+   * @param message class of the message; empty if the actor is starting, and for a blocking task
+   * @param since when the handling began, as a value of {@link System#nanoTime}
+   * @param threadId the thread that runs the actor's code, or ran it last
+   */
+  public record Observation(
+      boolean isBusy,
+      Optional<Thread> thread,
+      Optional<Class<?>> message,
+      long since,
+      long threadId) {}
+
+  ActorThread(ActorId actor) {
+    this.actor = actor;
+  }
+
+  /** Returns the actor whose code the calling thread is running. */
+  static Optional<ActorId> currentActor() {
+    ActorThread last = ENTERED.get().last;
+    return last != null && last.isInside(Thread.currentThread())
+        ? Optional.of(last.actor)
+        : Optional.empty();
+  }
+
+  public ActorId actor() {
+    return actor;
+  }
+
+  public Observation observe() {
+    boolean isBusy = inside.get() != null;
+    return new Observation(
+        isBusy, Optional.ofNullable(running()), Optional.ofNullable(handling), since, threadId);
+  }
+
+  /** Describes the current handler of the actor if it has run for a second or longer. */
+  Optional<String> activity() {
+    Observation observed = observe();
+    long nanos = System.nanoTime() - observed.since();
+    if (observed.thread().isEmpty() || nanos < LONG_NANOS) {
+      return Optional.empty();
+    }
+    StackTraceElement[] stack = observed.thread().get().getStackTrace();
+    if (!observe().equals(observed)) { // the actor has moved on
+      return Optional.empty();
+    }
+    return Optional.of(
+        observed.message().map(type -> "handling " + type.getSimpleName()).orElse("starting")
+            + " for "
+            + Duration.ofNanos(nanos).toSeconds()
+            + " s"
+            + UserCode.firstOf(stack).map(where -> ", at " + where).orElse(""));
+  }
+
+  /** Returns true if the thread is running the actor's code. */
+  boolean isInside(Thread thread) {
+    return inside.get() == thread;
+  }
+
+  /** Interrupts the current activity of the actor, but never a later task of the same thread. */
+  void interrupt() {
+    Thread thread = running();
+    if (thread != null && inside.compareAndSet(thread, INTERRUPTING)) {
+      thread.interrupt();
+      inside.set(INTERRUPTED);
+    }
+  }
+
+  /** Returns the thread that runs the actor's code, or null if there is none to interrupt. */
+  private Thread running() {
+    Thread thread = inside.get();
+    return thread == INTERRUPTING || thread == INTERRUPTED ? null : thread;
+  }
+
+  /** Begins code that handles no message. */
+  void enter() {
+    enter(null);
+  }
+
+  void enter(Class<?> message) {
+    handling = message;
+    since = System.nanoTime();
+    ENTERED.get().last = this;
+    Thread thread = Thread.currentThread();
+    threadId = thread.getId();
+    inside.setRelease(thread);
+  }
+
+  void leave() {
+    if (!inside.compareAndSet(Thread.currentThread(), null)) {
+      while (inside.get() != INTERRUPTED) {
+        Thread.onSpinWait();
+      }
+      Thread.interrupted();
+      inside.set(null);
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.rankmesh.internal.proc.lifecycle;
+
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.actor.ActorRuntime;
+import io.rankmesh.actor.PeerProgress;
+import io.rankmesh.internal.proc.lifecycle.BlockingTasks.Task;
+import io.rankmesh.topology.ActorId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The blocking tasks and progress reports of one user actor. They end with the actor. */
+public final class GuardedRuntime implements ActorRuntime {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedRuntime.class);
+
+  private final ActorId actor;
+  private final BooleanSupplier mayRun;
+  private final ActorSystem<?> system;
+  private final BlockingTasks pool;
+  private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
+  private final List<Supplier<PeerProgress>> reports = new CopyOnWriteArrayList<>();
+  private volatile boolean hasEnded;
+
+  GuardedRuntime(ActorId actor, BooleanSupplier mayRun, ActorSystem<?> system) {
+    this.actor = actor;
+    this.mayRun = mayRun;
+    this.system = system;
+    this.pool = LocalProcs.get(system).blockingTasks();
+  }
+
+  @Override
+  public Future<?> runBlocking(String name, Runnable code) {
+    Objects.requireNonNull(name, "task");
+    Objects.requireNonNull(code, "code");
+    FutureTask<Void> result = new LoggedTask(name, code);
+    Task task = new Task(name, new ActorThread(actor), result);
+    pool.start(task, () -> run(task, result));
+    return result;
+  }
+
+  private void run(Task task, FutureTask<Void> code) {
+    tasks.add(task); // before the check, so that either this thread or end() cancels the task
+    try {
+      if (hasEnded || !mayRun.getAsBoolean()) {
+        code.cancel(false);
+      }
+      code.run();
+    } finally {
+      tasks.remove(task);
+    }
+  }
+
+  /** Logs what the code throws, because few callers read the result. */
+  private final class LoggedTask extends FutureTask<Void> {
+    private final String name;
+
+    LoggedTask(String name, Runnable code) {
+      super(code, null);
+      this.name = name;
+    }
+
+    @Override
+    protected void setException(Throwable failure) {
+      try {
+        if (isCancelled()) { // throwing is the usual response to an interrupt
+          LOG.debug("{}: {} failed after it was cancelled", actor, name, failure);
+        } else {
+          LOG.error("{}: {} failed", actor, name, failure);
+        }
+      } finally {
+        super.setException(failure);
+      }
+    }
+  }
+
+  @Override
+  public Runnable reportProgress(Supplier<PeerProgress> progress) {
+    Supplier<PeerProgress> report = progress::get; // distinct, even if a supplier is added twice
+    reports.add(report);
+    return () -> reports.remove(report);
+  }
+
+  /** Calls the suppliers of the actor. One that throws is logged and skipped. */
+  public List<PeerProgress> progress() {
+    return reports.stream().<PeerProgress>mapMulti(this::read).toList();
+  }
+
+  private void read(Supplier<PeerProgress> report, Consumer<PeerProgress> all) {
+    try {
+      all.accept(Objects.requireNonNull(report.get(), "progress"));
+    } catch (RuntimeException e) {
+      LOG.warn("{}: can't report its progress", actor, e);
+    }
+  }
+
+  /**
+   * Cancels all current and later tasks. Called only by the agent.
+   *
+   * @param stopTimeout time after which tasks that are still running are logged
+   */
+  void end(Duration stopTimeout) {
+    if (hasEnded) {
+      return;
+    }
+    hasEnded = true;
+    tasks.forEach(task -> task.result().cancel(true));
+    if (!tasks.isEmpty()) {
+      Runnable check = () -> tasks.forEach(task -> warn(task, stopTimeout));
+      system.scheduler().scheduleOnce(stopTimeout, check, system.executionContext());
+    }
+  }
+
+  private void warn(Task task, Duration stopTimeout) {
+    task.thread()
+        .observe()
+        .thread()
+        .ifPresent(
+            thread ->
+                LOG.warn(
+                    "{}: {} is still running {} s after it was interrupted{}. It will end with its"
+                        + " process; make the code respond to interrupts.",
+                    actor,
+                    task.name(),
+                    stopTimeout.toSeconds(),
+                    UserCode.firstOf(thread.getStackTrace()).map(", at "::concat).orElse("")));
+  }
+}

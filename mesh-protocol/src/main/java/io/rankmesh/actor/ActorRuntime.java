@@ -1,0 +1,36 @@
+package io.rankmesh.actor;
+
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+
+/**
+ * Runs the blocking code of an actor, and tells {@code mesh stacks} which peers the actor waits
+ * for. An actor gets it from {@link SpawnContext#runtime}. Thread-safe; no method blocks.
+ */
+public interface ActorRuntime {
+  /**
+   * Runs code at once on a thread of its own, while the actor goes on handling messages. The number
+   * of such threads is not limited, and each has a stack of 8 MB. Like a callback of a future, the
+   * code must not touch the actor's state or its {@code ActorContext}.
+   *
+   * <p>The thread belongs to the actor: logs and {@code mesh stacks} name the actor, and the code
+   * is cancelled when the actor terminates or does not stop in time. The stop does not wait for the
+   * code. If it still runs after {@code mesh.proc.stop-actor-timeout}, a warning shows where.
+   *
+   * @param task what the code does, in a few words. Ranks with the same text are shown together.
+   * @return completes when the code has returned. Fails with what the code throws, which is also
+   *     logged and does not affect the actor. {@code cancel(true)} interrupts the code. Code that
+   *     is cancelled before it starts never runs; nor does code of an actor that has terminated or
+   *     whose host has lost its lease.
+   */
+  Future<?> runBlocking(String task, Runnable code);
+
+  /**
+   * Reports which collectives the actor has entered and which peers it waits for, until the actor
+   * terminates. An actor may have several reports.
+   *
+   * @param progress called on any thread, and only when stacks are requested. Must not block.
+   * @return withdraws the report
+   */
+  Runnable reportProgress(Supplier<PeerProgress> progress);
+}
