@@ -13,7 +13,7 @@ import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.Gather;
-import io.rankmesh.internal.ask.OutstandingRequests;
+import io.rankmesh.internal.ask.LoadBalancer;
 import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
@@ -38,6 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * A group of actors of the same type and name, one on each rank of a world or slice. Thread-safe.
@@ -75,13 +76,25 @@ public final class ActorMesh<M> {
   /** Sends messages to all actors that have the same name. */
   static final class Sender {
     private final Caster caster;
-    private final OutstandingRequests outstanding;
+    private final LoadBalancer balancer;
     private volatile Consumer<Undeliverable> onReturned;
 
-    Sender(ActorSystem<?> system, int worldSize) {
-      this.outstanding = new OutstandingRequests(worldSize);
+    Sender(WorldClient world, String name) {
+      ActorSystem<?> system = world.controlPlaneClient().system();
+      this.balancer = LoadBalancer.start(world, name);
       this.onReturned = Links.get(system).undelivered()::add;
-      this.caster = Casts.get(system).caster(returned -> onReturned.accept(returned));
+      this.caster = Casts.get(system).caster(this::returned);
+    }
+
+    private void returned(Undeliverable message) {
+      balancer.exclude(IntStream.of(message.destination().owner().owner().rank().value()));
+      onReturned.accept(message);
+    }
+
+    /** Records that this node has started members, which its supervisor may restart. */
+    void onSpawned(Slice members, MeshSupervisor.Handle supervisor) {
+      balancer.include(members.baseRanks());
+      supervisor.onReplaced(replacement -> balancer.include(IntStream.of(replacement.rank())));
     }
   }
 
@@ -151,9 +164,16 @@ public final class ActorMesh<M> {
   /**
    * Returns the member with the fewest outstanding asks. Counts only asks that were sent to a
    * single member through the same {@link World} object.
+   *
+   * <p>Skips members that have failed, whose proc is lost, or that this {@link World} object has
+   * stopped. A member that has stopped in another way is skipped after the first message to it has
+   * failed. If no member is left, returns any, so that an ask fails with the cause.
+   *
+   * <p>The owner uses a restarted member immediately. For other handles, calls of this method check
+   * the skipped members in the background, once per {@code mesh.client.advanced.retry-interval}.
    */
   public ActorMesh<M> leastBusy() {
-    return at(shared.sender().outstanding.least(slice));
+    return at(shared.sender().balancer.leastBusy(slice));
   }
 
   /**
@@ -334,7 +354,7 @@ public final class ActorMesh<M> {
   }
 
   <R, T> CompletableFuture<T> ask(Gather.Request<R, T> request) {
-    return shared.sender().outstanding.during(slice, () -> Gather.ask(world, request));
+    return shared.sender().balancer.ask(request);
   }
 
   Recipients recipients() {
@@ -364,7 +384,8 @@ public final class ActorMesh<M> {
   public CompletableFuture<StopReport> stop() {
     CompletableFuture<StopReport> stopped =
         new ActorCalls(world, name(), shared.owned().flatMap(owned -> owned.spawner().owner()))
-            .stopReport(slice.baseRanks(), world.settings().stopTimeout());
+            .stopReport(slice.baseRanks(), world.settings().stopTimeout())
+            .whenComplete((report, failure) -> shared.sender().balancer.exclude(slice.baseRanks()));
     return shared.owned().isPresent() && slice.equals(shared.whole())
         ? supervisor().stopsBy(stopped)
         : stopped;

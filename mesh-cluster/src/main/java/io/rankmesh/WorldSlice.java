@@ -165,13 +165,10 @@ public sealed class WorldSlice permits World {
   }
 
   <M> ActorMesh<M> mesh(String name, Optional<Owned> owned) {
-    client.watch();
-    ActorMesh.Sender sender = senders.computeIfAbsent(name, this::sender);
+    ActorMesh.Sender sender =
+        senders.computeIfAbsent(name, absent -> new ActorMesh.Sender(client, name));
+    owned.ifPresent(members -> sender.onSpawned(slice, members.supervisor()));
     return new ActorMesh<>(client, new ActorMesh.Shared(name, slice, sender, owned), slice);
-  }
-
-  private ActorMesh.Sender sender(String name) {
-    return new ActorMesh.Sender(client.controlPlaneClient().system(), client.shape().size());
   }
 
   @Override

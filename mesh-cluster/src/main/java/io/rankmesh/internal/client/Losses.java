@@ -1,5 +1,6 @@
 package io.rankmesh.internal.client;
 
+import io.rankmesh.admin.WorldEvent.ActorFailed;
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import java.util.HashSet;
 import java.util.List;
@@ -7,17 +8,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The lost procs of a world and its termination, as its {@link WorldWatch} has reported them.
- * Requests listen here, so that a request costs no message to the watch. Thread-safe.
+ * The lost procs and failed actors of a world and its termination, as its {@link WorldWatch} has
+ * reported them. Requests listen here, so that a request costs no message to the watch.
+ * Thread-safe.
  */
 public final class Losses {
   private final Set<Listener> listeners = new HashSet<>();
   private List<ProcLost> lost = List.of();
+  private List<ActorFailed> failed = List.of();
   private Optional<TerminationCause> termination = Optional.empty();
 
   /** Receives losses, on any thread. Must not block. */
   public interface Listener {
     void onLost(List<ProcLost> procs);
+
+    /** Receives failures of actors, which may have been restarted since. */
+    default void onFailed(List<ActorFailed> actors) {}
 
     void onTerminated(TerminationCause cause);
   }
@@ -28,6 +34,7 @@ public final class Losses {
     if (!lost.isEmpty()) {
       listener.onLost(lost);
     }
+    listener.onFailed(failed);
     termination.ifPresent(listener::onTerminated);
   }
 
@@ -45,6 +52,16 @@ public final class Losses {
     if (!news.isEmpty()) {
       List.copyOf(listeners).forEach(listener -> listener.onLost(news));
     }
+  }
+
+  /**
+   * Records which actors have failed so far.
+   *
+   * @param news the failures since the last call
+   */
+  synchronized void updateFailed(List<ActorFailed> all, List<ActorFailed> news) {
+    failed = all;
+    List.copyOf(listeners).forEach(listener -> listener.onFailed(news));
   }
 
   /** Records that the world has terminated. */

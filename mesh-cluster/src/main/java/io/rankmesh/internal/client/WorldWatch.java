@@ -169,13 +169,17 @@ public final class WorldWatch {
 
   /** Updates the losses first, because a listener may ask a rank that has been replaced. */
   private void publish(List<? extends WorldEvent.Change> news) {
-    List<WorldEvent.ProcLost> newLosses =
-        news.stream()
-            .filter(WorldEvent.ProcLost.class::isInstance)
-            .map(WorldEvent.ProcLost.class::cast)
-            .toList();
+    List<WorldEvent.ProcLost> newLosses = only(WorldEvent.ProcLost.class, news);
+    List<WorldEvent.ActorFailed> newFailures = only(WorldEvent.ActorFailed.class, news);
+    if (!newFailures.isEmpty()) {
+      handle.losses().updateFailed(subscription.view().failures(world.id()), newFailures);
+    }
     handle.losses().update(reportedLosses(), newLosses);
     listeners.values().forEach(listen -> listen.publish(news));
+  }
+
+  private static <T> List<T> only(Class<T> type, List<?> changes) {
+    return changes.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
   private Behavior<Command> onForget(Forget forget) {
