@@ -14,11 +14,13 @@ import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -56,9 +58,10 @@ public final class NamedActor {
     return runningProcs()
         .thenCompose(
             procs ->
-                actorCalls()
+                new ActorCalls(world, name, Optional.of(UUID.randomUUID().toString()))
                     .spawn(
                         ActorCalls.agents(world, ranksOf(procs)),
+                        Slice.all(world.shape()),
                         type,
                         world.controlPlaneClient().codec().encodeJson(params),
                         Optional.empty()))

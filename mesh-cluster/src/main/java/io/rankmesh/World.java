@@ -9,7 +9,6 @@ import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldResize;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
-import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,10 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class World extends WorldSlice {
   World(WorldClient client) {
     super(client, new ConcurrentHashMap<>(), Slice.all(client.shape()));
-  }
-
-  public WorldId id() {
-    return client().id();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.rankmesh;
 
+import akka.actor.typed.ActorSystem;
 import io.rankmesh.ActorMesh.Owned;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -12,6 +13,7 @@ import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +45,29 @@ public sealed class WorldSlice permits World {
 
   WorldClient client() {
     return client;
+  }
+
+  /** Returns the name of the world. */
+  public WorldId id() {
+    return client.id();
+  }
+
+  /** Returns the ActorSystem through which this application uses the world. */
+  public ActorSystem<?> system() {
+    return client.controlPlaneClient().system();
+  }
+
+  /**
+   * Returns true if the world was created with {@link WorldSpec#respawn} or {@link
+   * WorldSpec#restartAll}.
+   */
+  public boolean restartsLostRanks() {
+    return client.restartsLostRanks();
+  }
+
+  /** Returns the selected ranks, as a slice of the shape of the whole world. */
+  public Slice slice() {
+    return slice;
   }
 
   /** Returns the dimensions and their sizes. */
@@ -122,9 +147,9 @@ public sealed class WorldSlice permits World {
     }
     Optional<String> owner = Optional.of(UUID.randomUUID().toString());
     MemberSpawner spawner =
-        new MemberSpawner(client, name, type.qualifiedName(), payload, ownership, owner);
+        new MemberSpawner(client, slice, name, type.qualifiedName(), payload, ownership, owner);
     return spawner
-        .spawn(slice.baseRanks().toArray())
+        .spawn()
         .thenApply(supervisor -> mesh(name, Optional.of(new Owned(spawner, supervisor))));
   }
 

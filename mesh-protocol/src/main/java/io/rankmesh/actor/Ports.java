@@ -7,6 +7,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Sends and receives messages by name, for an actor or a client. Thread-safe; no method blocks.
@@ -88,6 +89,21 @@ public interface Ports {
 
   /** Closes a port of this actor. Messages sent to a closed port are returned to their senders. */
   void close(PortId port);
+
+  /**
+   * Opens a channel to the other members of this actor's mesh. It is closed when the actor
+   * terminates.
+   *
+   * @param name the same on all members; an actor can use each name once
+   * @param messages a message of another class closes the channel
+   * @param receiver called on the delivering thread: a thread of the link, or that of a sender on
+   *     this node. Messages that were waiting are passed to it during this call. It is called in
+   *     order for each sender, but concurrently for different ones. It must not block; its
+   *     exceptions are logged.
+   * @throws IllegalStateException if this actor has already opened a channel of this name, even one
+   *     that is now closed, or if these are the ports of a client
+   */
+  <M> Channel<M> channel(String name, Class<M> messages, Consumer<M> receiver);
 
   /**
    * Sets the actor that receives returned messages, replacing an earlier one. Without a receiver,

@@ -4,6 +4,7 @@ import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Point;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Slice;
 import java.util.Optional;
 
 /**
@@ -11,13 +12,20 @@ import java.util.Optional;
  *
  * @param actor the id of the new actor, such as {@code train[3].trainer[0]}
  * @param shape the shape of its world
+ * @param members the ranks of the world on which the actor mesh was spawned. Like the shape, they
+ *     are those at the start of this actor, and do not follow a later resize.
  * @param startNumber identifies the incarnation of the actor's rank, and increases with each
  *     restart of that rank. Use it as a fencing token for external storage.
  * @param ports sends messages by name, and opens ports that receive them
  * @param runtime runs blocking code on threads that belong to the actor
  */
 public record SpawnContext(
-    ActorId actor, Shape shape, long startNumber, Ports ports, ActorRuntime runtime) {
+    ActorId actor,
+    Shape shape,
+    Slice members,
+    long startNumber,
+    Ports ports,
+    ActorRuntime runtime) {
   /** Returns the proc that the actor runs on. */
   public ProcId proc() {
     return actor.owner();

@@ -1,8 +1,11 @@
 package io.rankmesh.actor;
 
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
+import io.rankmesh.topology.ProcId;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The reason why a message was returned to its sender. {@code toString} returns readable text. */
 public sealed interface UndeliverableReason {
@@ -49,11 +52,35 @@ public sealed interface UndeliverableReason {
     }
   }
 
+  /**
+   * The proc of the destination has terminated, or was lost with its host.
+   *
+   * @param cause one line that continues a sentence about the proc: {@code was killed by signal 9}
+   */
+  record ProcLost(ProcId proc, String cause) implements UndeliverableReason {
+    @Override
+    public String toString() {
+      return "proc " + proc + " " + cause;
+    }
+  }
+
   /** The sender's ActorSystem terminated before it had sent the message. */
   record SenderTerminated() implements UndeliverableReason {
     @Override
     public String toString() {
       return "its sender terminated first; wait for the outcome with deliver";
+    }
+  }
+
+  /**
+   * The {@link Channel} of a member is closed, or will never be opened.
+   *
+   * @param cause continues a sentence about the actor, such as {@code has failed: ...}
+   */
+  record ChannelClosed(ActorId actor, String cause) implements UndeliverableReason {
+    @Override
+    public String toString() {
+      return actor + " " + cause;
     }
   }
 
@@ -105,8 +132,23 @@ public sealed interface UndeliverableReason {
   /**
    * The link failed while the message was in flight. The message may have been delivered before
    * that, but is never delivered afterwards.
+   *
+   * @param loss why the link failed, if the proc of the destination is known to be lost
    */
-  record Unknown() implements UndeliverableReason {
+  record Unknown(Optional<ProcLost> loss) implements UndeliverableReason {
+    /** Creates the reason for a link that has failed without a known loss. */
+    public Unknown() {
+      this(Optional.empty());
+    }
+
+    /** Returns the reason for a message that may have been delivered before this happened. */
+    public static Unknown after(UndeliverableReason why) {
+      if (why instanceof Unknown unknown) {
+        return unknown;
+      }
+      return new Unknown(why instanceof ProcLost loss ? Optional.of(loss) : Optional.empty());
+    }
+
     @Override
     public boolean isCertain() {
       return false;
@@ -114,7 +156,8 @@ public sealed interface UndeliverableReason {
 
     @Override
     public String toString() {
-      return "the link failed while it was in flight; it may have been delivered";
+      return loss.map(lost -> lost + " while the message").orElse("the link failed while it")
+          + " was in flight; it may have been delivered";
     }
   }
 }

@@ -18,6 +18,8 @@ import java.util.Optional;
  * @param procs the procs that have joined, in rank order
  * @param pending the ranks that have not joined, in rank order
  * @param problems the failures since the world was last LIVE, with the probable cause first
+ * @param restartsLostRanks whether the world was created with {@code respawn} or {@code
+ *     restartAll}; empty if that is not known, as in a state that was derived from events
  */
 public record WorldSnapshot(
     WorldId world,
@@ -27,11 +29,25 @@ public record WorldSnapshot(
     List<HostInfo> hosts,
     List<ProcInfo> procs,
     List<PendingRanks> pending,
-    WorldProblems problems) {
+    WorldProblems problems,
+    Optional<Boolean> restartsLostRanks) {
   public WorldSnapshot {
     hosts = List.copyOf(hosts);
     procs = List.copyOf(procs);
     pending = List.copyOf(pending);
+  }
+
+  /** Creates the state of a world whose recovery policy is not known. */
+  public WorldSnapshot(
+      WorldId world,
+      Shape shape,
+      WorldStatus status,
+      Labels labels,
+      List<HostInfo> hosts,
+      List<ProcInfo> procs,
+      List<PendingRanks> pending,
+      WorldProblems problems) {
+    this(world, shape, status, labels, hosts, procs, pending, problems, Optional.empty());
   }
 
   /** Creates the state of a world without failures. */
@@ -49,12 +65,22 @@ public record WorldSnapshot(
   /** Returns a part of the same world, with these hosts and ranks and without its problems. */
   public WorldSnapshot with(
       List<HostInfo> otherHosts, List<ProcInfo> otherProcs, List<PendingRanks> otherPending) {
-    return new WorldSnapshot(world, shape, status, labels, otherHosts, otherProcs, otherPending);
+    return new WorldSnapshot(
+        world,
+        shape,
+        status,
+        labels,
+        otherHosts,
+        otherProcs,
+        otherPending,
+        WorldProblems.none(),
+        restartsLostRanks);
   }
 
   /** Returns the same world with other problems. */
   public WorldSnapshot with(WorldProblems otherProblems) {
-    return new WorldSnapshot(world, shape, status, labels, hosts, procs, pending, otherProblems);
+    return new WorldSnapshot(
+        world, shape, status, labels, hosts, procs, pending, otherProblems, restartsLostRanks);
   }
 
   /**

@@ -552,6 +552,7 @@ class OrdinaryValuesTest {
             CODEC.encode(1),
             Shape.of(1),
             Optional.empty(),
+            Optional.empty(),
             Labels.of("trace-id", "7"),
             Optional.empty(),
             Application.someone());

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.rankmesh.actor.CastPoint;
+import io.rankmesh.actor.Channel;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.topology.ActorId;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TestRankTest {
@@ -33,6 +36,21 @@ class TestRankTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> rank.cast("gpu=1", () -> {}))
         .withMessage("test[6].actor[0] is at host=1,gpu=2 and does not receive a cast to gpu=1");
+  }
+
+  @Test
+  void playsTheOtherMembersOfAChannel() {
+    List<String> received = new ArrayList<>();
+    Channel<String> channel = context.ports().channel("sums", String.class, received::add);
+
+    channel.deliver(7, "out");
+    channel.deliver(6, "own");
+    rank.receive("sums", "in");
+
+    assertThat(rank.delivered("sums"))
+        .containsExactly(new TestRank.Delivered(7, "out"), new TestRank.Delivered(6, "own"));
+    assertThat(received).containsExactly("own", "in");
+    assertThat(context.members().size()).isEqualTo(8);
   }
 
   @Test

@@ -5,11 +5,14 @@ import akka.serialization.ByteBufferSerializer;
 import akka.serialization.SerializerWithStringManifest;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
+import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
+import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
@@ -23,10 +26,12 @@ import io.rankmesh.internal.link.core.Parcel.Head;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.ProcId;
 import java.io.NotSerializableException;
 import java.nio.BufferOverflowException;
 import java.nio.BufferUnderflowException;
@@ -62,12 +67,19 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int HAS_HEADERS = 16;
   private static final int AWAITED = 32;
   private static final int HAS_ATTACHMENTS = 64;
+  private static final int NAMES_CHANNEL = 128;
+
+  // Flags of a progress.
+  private static final int ENDED = 1;
+  private static final int HAS_REASON = 2;
 
   // Reasons of a reject.
   private static final int NO_SUCH_NAME = 0;
   private static final int STALE_INCARNATION = 1;
   private static final int CANNOT_DESERIALIZE = 2;
   private static final int TOO_LARGE = 3;
+  private static final int CHANNEL_CLOSED = 4;
+  private static final int PROC_LOST = 5;
 
   /** Maximum total length of the errors in an ack, so that the ack fits into a frame. */
   private static final int ERROR_CHARACTERS = 32 * 1024;
@@ -171,11 +183,13 @@ public final class LinkSerializer extends SerializerWithStringManifest
 
   private static void write(Head head, int flags, WireBuffer out) {
     Optional<Target> destination = head.newDestination();
+    Optional<ChannelId> channel = destination.flatMap(Target::channel);
     Optional<PayloadType> type = head.newType();
     Map<String, String> headers = head.headers().entries();
     out.octet(
         flags
             + (destination.isPresent() ? NAMES_DESTINATION : 0)
+            + (channel.isPresent() ? NAMES_CHANNEL : 0)
             + (type.isPresent() ? NAMES_TYPE : 0)
             + (headers.isEmpty() ? 0 : HAS_HEADERS)
             + (head.awaited() ? AWAITED : 0));
@@ -184,6 +198,11 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.text(destination.get().port().toString());
       out.number(destination.get().incarnation());
       out.text(destination.get().lane());
+    }
+    if (channel.isPresent()) {
+      out.text(channel.get().owner());
+      out.text(channel.get().name());
+      out.fixed(channel.get().uid());
     }
     out.number(head.type());
     if (type.isPresent()) {
@@ -233,7 +252,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     int destination = in.integer();
     Optional<Target> target = Optional.empty();
     if ((flags & NAMES_DESTINATION) != 0) {
-      target = Optional.of(new Target(PortId.parse(in.text()), in.number(), in.text()));
+      target =
+          Optional.of(
+              new Target(PortId.parse(in.text()), in.number(), in.text(), readChannel(flags, in)));
     }
     int type = in.integer();
     Optional<PayloadType> payloadType = Optional.empty();
@@ -242,6 +263,12 @@ public final class LinkSerializer extends SerializerWithStringManifest
     }
     Labels headers = (flags & HAS_HEADERS) != 0 ? readHeaders(in) : Labels.none();
     return new Head(destination, target, type, payloadType, headers, (flags & AWAITED) != 0);
+  }
+
+  private static Optional<ChannelId> readChannel(int flags, WireBuffer in) {
+    return (flags & NAMES_CHANNEL) != 0
+        ? Optional.of(new ChannelId(in.text(), in.text(), in.fixed()))
+        : Optional.empty();
   }
 
   private static Labels readHeaders(WireBuffer in) {
@@ -263,7 +290,11 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.octet(ack.lease().ordinal());
     out.number(ack.credit());
     out.list(ack.grants(), out::number);
-    int errorMax = Math.min(ERROR_MAX, ERROR_CHARACTERS / Math.max(1, ack.rejects().size()));
+    int errors = ack.rejects().size();
+    for (Progress progress : ack.progress()) {
+      errors += progress.reason().isPresent() ? 1 : 0;
+    }
+    int errorMax = Math.min(ERROR_MAX, ERROR_CHARACTERS / Math.max(1, errors));
     out.list(
         ack.rejects(),
         reject -> {
@@ -276,7 +307,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
         progress -> {
           out.number(progress.destination());
           out.number(progress.begun());
-          out.octet(progress.ended() ? 1 : 0);
+          out.octet(
+              (progress.ended() ? ENDED : 0) + (progress.reason().isPresent() ? HAS_REASON : 0));
+          progress.reason().ifPresent(reason -> write(reason, errorMax, out));
         });
   }
 
@@ -291,11 +324,19 @@ public final class LinkSerializer extends SerializerWithStringManifest
     long credit = in.number();
     List<Long> grants = in.list(in::number);
     List<Reject> rejects = in.list(() -> new Reject(in.integer(), in.number(), readReason(in)));
-    List<Progress> progress =
-        in.list(() -> new Progress(in.integer(), in.number(), in.octet() != 0));
+    List<Progress> progress = in.list(() -> readProgress(in));
     return new AckMessage(
         new LinkAck(
             from, epoch, number, time, accepted, lostIn, lease, credit, grants, rejects, progress));
+  }
+
+  private static Progress readProgress(WireBuffer in) {
+    int destination = in.integer();
+    long begun = in.number();
+    int flags = in.octet();
+    Optional<UndeliverableReason> reason =
+        (flags & HAS_REASON) != 0 ? Optional.of(readReason(in)) : Optional.empty();
+    return new Progress(destination, begun, (flags & ENDED) != 0, reason);
   }
 
   private static LeaseState readLease(WireBuffer in) {
@@ -322,6 +363,14 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.octet(TOO_LARGE);
       out.number(size.sizeBytes());
       out.number(size.heapBytes());
+    } else if (reason instanceof ChannelClosed closed) {
+      out.octet(CHANNEL_CLOSED);
+      out.text(closed.actor().toString());
+      out.text(cut(closed.cause(), errorMax));
+    } else if (reason instanceof ProcLost lost) {
+      out.octet(PROC_LOST);
+      out.text(lost.proc().toString());
+      out.text(cut(lost.cause(), errorMax));
     } else {
       throw new IllegalArgumentException("receivers do not report this reason: " + reason);
     }
@@ -340,6 +389,12 @@ public final class LinkSerializer extends SerializerWithStringManifest
     }
     if (kind == TOO_LARGE) {
       return new TooLarge(in.number(), in.number());
+    }
+    if (kind == CHANNEL_CLOSED) {
+      return new ChannelClosed(ActorId.parse(in.text()), in.text());
+    }
+    if (kind == PROC_LOST) {
+      return new ProcLost(ProcId.parse(in.text()), in.text());
     }
     throw new IllegalArgumentException("unsupported reason kind: " + kind);
   }

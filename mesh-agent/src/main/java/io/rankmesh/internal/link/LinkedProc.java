@@ -1,8 +1,10 @@
 package io.rankmesh.internal.link;
 
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
@@ -16,6 +18,11 @@ public interface LinkedProc {
 
   /** Returns the port, if this proc has it. The ports of actors are {@link LocalReceiver}s. */
   Optional<InboundPort> find(PortId port);
+
+  /** Returns the port at which an actor receives the messages of a channel. */
+  default InboundPort channel(ActorId actor, ChannelId sender) {
+    return InboundPort.missing(missing(actor.inbox()));
+  }
 
   /** Returns why the port does not exist: the shortest part of its name that is missing. */
   UndeliverableReason missing(PortId port);

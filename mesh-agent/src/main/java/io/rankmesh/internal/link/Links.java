@@ -340,9 +340,14 @@ public final class Links implements Extension {
       return InboundPort.missing(new NoSuchName(port.owner().owner()));
     }
     long wanted = target.incarnation();
-    return wanted == Target.ANY_INCARNATION || wanted == proc.incarnation().start()
-        ? proc.find(port).orElseGet(() -> InboundPort.missing(proc.missing(port)))
-        : InboundPort.missing(new StaleIncarnation(proc.incarnation()));
+    if (wanted != Target.ANY_INCARNATION && wanted != proc.incarnation().start()) {
+      return InboundPort.missing(new StaleIncarnation(proc.incarnation()));
+    }
+    return target
+        .channel()
+        .map(sender -> proc.channel(port.owner(), sender))
+        .or(() -> proc.find(port))
+        .orElseGet(() -> InboundPort.missing(proc.missing(port)));
   }
 
   private Link start(String address) {

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * The futures of the messages whose senders wait for the outcome. They are completed on an
+ * The futures of the messages whose senders wait for the outcome. {@link #complete} uses an
  * executor, so that the senders' continuations never run on a link's thread or under a lock.
  * Thread-safe.
  */
@@ -51,6 +51,12 @@ public final class PendingOutcomes {
             outcome.completeExceptionally(new UndeliverableException(returned));
           }
         });
+  }
+
+  /** Completes a future of {@link #add} successfully, and runs its continuations on this thread. */
+  public void completeHere(CompletableFuture<Done> outcome) {
+    pending.remove(outcome);
+    outcome.complete(Done.getInstance());
   }
 
   /** Fails all futures, on a thread that outlives the ActorSystem. */

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
+import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
+import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
@@ -26,6 +29,7 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
+import io.rankmesh.topology.ProcId;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -42,6 +46,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LinkSerializerTest {
   private static final String ACK_TO = "akka://mesh@127.0.0.1:25520/system/mesh-links-b#-17";
   private static final Target TARGET = new Target(PortId.parse("train[3].trainer[0][7]"), 42);
+  private static final Target CHANNEL =
+      Target.ofChannel(TARGET.port().owner(), 42, new ChannelId("token", "job", -7));
   private static final Target ANY = new Target(TARGET.port(), Target.ANY_INCARNATION);
 
   private static final Labels HEADERS = Labels.of("", "caf\u00e9").with("a", "");
@@ -102,6 +108,7 @@ class LinkSerializerTest {
                     new Whole(AWAITED, bytes(1), List.of(bytes(0), bytes(7))),
                     new Announcement(AWAITED, 1L << 40, 3),
                     new Parcel.Blocked(4),
+                    sample(3, Optional.of(CHANNEL), 2, Optional.empty(), bytes(1)),
                     new Fragment(7, Integer.MAX_VALUE, ByteBuffer.wrap(bytes(50), 10, 20)),
                     sample(2, Optional.of(TARGET), 2, Optional.empty(), bytes(100_000)))),
             ACK_TO));
@@ -117,11 +124,13 @@ class LinkSerializerTest {
             new Reject(9, 5, new StaleIncarnation(new Incarnation(Long.MAX_VALUE, Long.MIN_VALUE))),
             new Reject(Integer.MAX_VALUE, 4, new TooLarge(1L << 31, 1L << 30)),
             new Reject(9, 6, new CannotDeserialize("")),
+            new Reject(9, 8, new ChannelClosed(TARGET.port().owner(), "has stopped")),
             new Reject(9, 7, new CannotDeserialize("expected a caf\u00e9")));
     List<Progress> progress =
         List.of(
             new Progress(0, 0, false),
             new Progress(Integer.MAX_VALUE, Long.MAX_VALUE, true),
+            new Progress(6, 1, true, Optional.of(new ProcLost(ProcId.parse("w[1]"), "was killed"))),
             new Progress(5, 3, true));
     long max = Long.MAX_VALUE;
     long min = Long.MIN_VALUE;
@@ -228,11 +237,11 @@ class LinkSerializerTest {
     byte[] bytes = serializer.toBinary(ack(List.of(new Reject(9, 1, why))));
     int kind = bytes.length - "here".length() - 1 - 1 - 1; // before its text, its length; progress
     assertThat(bytes[kind]).isEqualTo((byte) 2);
-    bytes[kind] = 4;
+    bytes[kind] = 99;
 
     assertThatExceptionOfType(NotSerializableException.class)
         .isThrownBy(() -> serializer.fromBinary(bytes, "A2"))
-        .withMessageContaining("unsupported reason kind: 4");
+        .withMessageContaining("unsupported reason kind: 99");
   }
 
   @Test

@@ -19,8 +19,10 @@ import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.StopActorResult;
+import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,16 +60,29 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
   /**
    * Spawns the actor on all agents or on none. If one spawn fails, the other actors are stopped.
    *
+   * @param members all ranks of the actor mesh
    * @param expiresAfter lease of the actor; empty if it runs until it is stopped
    */
   public CompletableFuture<List<GspawnResult.Success>> spawn(
-      Recipients agents, String type, Payload params, Optional<Duration> expiresAfter) {
+      Recipients agents,
+      Slice members,
+      String type,
+      Payload params,
+      Optional<Duration> expiresAfter) {
     AskMessages<ProcMessage, GspawnResult> spawn =
         new AskMessages.OfAll<>(
             GspawnResult.class,
             replyTo ->
                 new MeshAgentMessage.Gspawn(
-                    type, name, params, world.shape(), expiresAfter, owner, replyTo));
+                    type,
+                    name,
+                    params,
+                    world.shape(),
+                    Optional.of(members).filter(slice -> !slice.isAll()),
+                    expiresAfter,
+                    CurrentHeaders.get(),
+                    owner,
+                    replyTo));
     return ask(agents.inLaneOf(name), spawn, world.settings().spawnTimeout())
         .thenCompose(this::allOrNone);
   }

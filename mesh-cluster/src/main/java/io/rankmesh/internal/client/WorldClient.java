@@ -24,6 +24,7 @@ public final class WorldClient {
   private final ControlPlaneClient controlPlane;
   private final WorldId id;
   private final Shape shape;
+  private final boolean restartsLostRanks;
   private volatile Placement placement; // many threads read, the watch updates
   private Optional<WorldWatch.Handle> watch = Optional.empty();
 
@@ -31,6 +32,7 @@ public final class WorldClient {
     this.controlPlane = controlPlane;
     this.id = snapshot.world();
     this.shape = snapshot.shape();
+    this.restartsLostRanks = snapshot.restartsLostRanks().orElse(false);
     String self = controlPlane.system().address().toString();
     this.placement = new Placement(snapshot, self, controlPlane.settings().castWidth());
   }
@@ -49,6 +51,10 @@ public final class WorldClient {
 
   public Shape shape() {
     return shape;
+  }
+
+  public boolean restartsLostRanks() {
+    return restartsLostRanks;
   }
 
   /** Returns where the procs run. The object stays the same until a rank has moved. */

@@ -19,6 +19,7 @@ import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
+import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,25 +31,28 @@ import java.util.stream.IntStream;
 /**
  * Spawns the members of one actor mesh and their supervisor, and restarts failed members.
  *
+ * @param slice the ranks of the actor mesh
  * @param name name of the actor on each rank
  * @param ownership the failure policy, the lease and the owner of the actor mesh
  * @param owner token that distinguishes these actors from later ones of the same name
  */
 public record MemberSpawner(
     WorldClient world,
+    Slice slice,
     String name,
     String type,
     Payload params,
     Ownership ownership,
     Optional<String> owner) {
 
-  /** Returns the same spawner for another view of the world. */
+  /** Returns the same spawner for all ranks of another view of the world. */
   public MemberSpawner in(WorldClient view) {
-    return new MemberSpawner(view, name, type, params, ownership, owner);
+    return new MemberSpawner(view, Slice.all(view.shape()), name, type, params, ownership, owner);
   }
 
-  /** Spawns the actor on all of these ranks or on none, then its supervisor. */
-  public CompletableFuture<MeshSupervisor.Handle> spawn(int[] ranks) {
+  /** Spawns the actor on all ranks or on none, then its supervisor. */
+  public CompletableFuture<MeshSupervisor.Handle> spawn() {
+    int[] ranks = slice.baseRanks().toArray();
     return world
         .currentPlacement()
         .thenCompose(known -> start(IntStream.of(ranks)))
@@ -63,7 +67,7 @@ public record MemberSpawner(
    * or on none.
    */
   public CompletableFuture<Done> resize(MeshSupervisor.Handle supervisor) {
-    int[] ranks = IntStream.range(0, world.shape().size()).toArray();
+    int[] ranks = slice.baseRanks().toArray();
     CompletableFuture<Done> resized = world.controlPlaneClient().pending();
     return world
         .currentPlacement()
@@ -90,6 +94,7 @@ public record MemberSpawner(
         calls()
             .spawn(
                 ActorCalls.agents(placement, IntStream.of(chosen)),
+                slice,
                 type,
                 params,
                 Optional.of(firstLease));

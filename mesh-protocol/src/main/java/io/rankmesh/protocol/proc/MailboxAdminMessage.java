@@ -1,11 +1,13 @@
 package io.rankmesh.protocol.proc;
 
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.OfEpoch;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -26,8 +28,15 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    * to their senders. This is the other reply to {@code SystemMessage.Resolve}.
    *
    * @param missing the world if it does not exist, otherwise the proc
+   * @param loss present if the proc has existed, and is lost
    */
-  record NoSuchProc(Epoch epoch, ProcId proc, MeshName missing) implements MailboxAdminMessage {}
+  record NoSuchProc(Epoch epoch, ProcId proc, MeshName missing, Optional<ProcLost> loss)
+      implements MailboxAdminMessage {
+    /** Creates the reply for a proc that is unknown. */
+    public NoSuchProc(Epoch epoch, ProcId proc, MeshName missing) {
+      this(epoch, proc, missing, Optional.empty());
+    }
+  }
 
   /**
    * Removes the addresses below a name: of a world that was evicted or has stopped, or of a proc
@@ -39,7 +48,14 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
    *     closed immediately.
    * @param removed Akka uids of nodes that are lost with their host. Links to these nodes are
    *     closed when their lease has expired.
+   * @param loss present if the prefix is a proc that is lost
    */
-  record Unbind(Epoch epoch, MeshName prefix, Set<Long> ended, Set<Long> removed)
-      implements MailboxAdminMessage {}
+  record Unbind(
+      Epoch epoch, MeshName prefix, Set<Long> ended, Set<Long> removed, Optional<ProcLost> loss)
+      implements MailboxAdminMessage {
+    /** Creates the message for a world, or for a proc whose fate is unknown. */
+    public Unbind(Epoch epoch, MeshName prefix, Set<Long> ended, Set<Long> removed) {
+      this(epoch, prefix, ended, removed, Optional.empty());
+    }
+  }
 }

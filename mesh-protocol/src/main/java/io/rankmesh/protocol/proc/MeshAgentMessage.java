@@ -10,6 +10,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * @param actorName name of the new actor, {@code [A-Za-z_][A-Za-z0-9_-]*}
    * @param params serialized parameters of the type
    * @param shape shape of the world, from which the actor derives its coordinates
+   * @param members ranks of the actor mesh; empty for all ranks of the world
    * @param expiresAfter lifetime of the actor unless {@link KeepAlive} extends it, measured on the
    *     receiver's clock from the start of the actor. Empty when the actor runs until it is
    *     stopped.
@@ -66,6 +68,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       String actorName,
       Payload params,
       Shape shape,
+      Optional<Slice> members,
       Optional<Duration> expiresAfter,
       Labels headers,
       Optional<String> owner,
@@ -75,7 +78,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       expiresAfter.ifPresent(MeshAgentMessage::requireNotNegative);
     }
 
-    /** Creates a request with the headers of the message that the thread handles. */
+    /** Creates a request for a mesh on all ranks, with the headers of the current message. */
     public Gspawn(
         String actorType,
         String actorName,
@@ -84,7 +87,16 @@ public sealed interface MeshAgentMessage extends ProcMessage {
         Optional<Duration> expiresAfter,
         Optional<String> owner,
         ActorRef<GspawnResult> replyTo) {
-      this(actorType, actorName, params, shape, expiresAfter, CurrentHeaders.get(), owner, replyTo);
+      this(
+          actorType,
+          actorName,
+          params,
+          shape,
+          Optional.empty(),
+          expiresAfter,
+          CurrentHeaders.get(),
+          owner,
+          replyTo);
     }
   }
 

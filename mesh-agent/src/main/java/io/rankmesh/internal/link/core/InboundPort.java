@@ -20,6 +20,11 @@ public interface InboundPort {
     return false;
   }
 
+  /** Returns the reason for the waiting messages, if it is not just that the actor is gone. */
+  default Optional<UndeliverableReason> whyClosed() {
+    return Optional.empty();
+  }
+
   /** Returns a port that does not exist, and therefore returns each message with the reason. */
   static InboundPort missing(UndeliverableReason why) {
     return payload -> Arrival.rejected(why);

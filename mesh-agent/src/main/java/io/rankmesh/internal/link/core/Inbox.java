@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The receiver's state of a destination in one epoch. An actor must call {@link #begin} before it
@@ -144,7 +145,7 @@ public final class Inbox {
       takenAtEnd = taken;
       reportedIn = ackNumber;
     }
-    return new LinkAck.Progress(number, reported, over);
+    return new LinkAck.Progress(number, reported, over, over ? port.whyClosed() : Optional.empty());
   }
 
   /**

@@ -260,6 +260,11 @@ final class Lanes {
     if (head.newDestination().isPresent()) {
       Target target = head.newDestination().get();
       bytes += target.port().toString().length() + target.lane().length() + NAME_BYTES;
+      bytes +=
+          target
+              .channel()
+              .map(id -> id.owner().length() + id.name().length() + NAME_BYTES)
+              .orElse(0);
     }
     if (head.newType().isPresent()) {
       bytes += head.newType().get().manifest().length() + NAME_BYTES;

@@ -2,6 +2,7 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An acknowledgement, which reports the progress of a receiver.
@@ -59,8 +60,15 @@ public record LinkAck(
    * The number of messages to a destination that have begun since its number was first used.
    *
    * @param ended whether the destination is gone, so that no other message to it will begin
+   * @param reason why it is gone, if its port has a reason
    */
-  public record Progress(int destination, long begun, boolean ended) {}
+  public record Progress(
+      int destination, long begun, boolean ended, Optional<UndeliverableReason> reason) {
+    /** Creates a progress without a reason. */
+    public Progress(int destination, long begun, boolean ended) {
+      this(destination, begun, ended, Optional.empty());
+    }
+  }
 
   /** Returns the reply to a frame that was meant for a previous node at this address. */
   public static LinkAck notMe(long self, Frame frame, long now) {

@@ -165,7 +165,8 @@ final class SendBuffer {
     }
     if (progress.ended()) {
       destination.retire();
-      NoSuchName why = new NoSuchName(destination.target.port().owner());
+      UndeliverableReason why =
+          progress.reason().orElse(new NoSuchName(destination.target.port().owner()));
       while (!destination.waiting.isEmpty()) {
         outcomes.returnToSender(release(destination.waiting.remove()), why);
       }

@@ -24,7 +24,7 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
-import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Slice;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,10 +49,10 @@ record ActorRequests(
     Instant startedAt = setup.now();
     String type = ActorTypes.simpleName(spawn.actorType());
     Origin origin = new Origin(type, spawn.owner(), configuration.rank(), false);
+    Slice members = spawn.members().orElseGet(() -> Slice.all(spawn.shape()));
     CurrentHeaders.with(
             spawn.headers(),
-            () ->
-                start(spawn.actorName(), origin, spawn.actorType(), spawn.params(), spawn.shape()))
+            () -> start(spawn.actorName(), origin, spawn.actorType(), spawn.params(), members))
         .whenComplete(
             (reference, failure) ->
                 spawn
@@ -138,7 +138,7 @@ record ActorRequests(
       String why = "cannot spawn new actors on mesh with supervision events";
       ledger.refused(name.value(), origin, why, setup.now());
     } else {
-      start(name.value(), origin, spec.actorType(), spec.params(), spec.shape())
+      start(name.value(), origin, spec.actorType(), spec.params(), Slice.all(spec.shape()))
           .whenComplete(
               (reference, failure) -> {
                 if (failure != null) { // otherwise, the ledger contains the actor
@@ -164,7 +164,7 @@ record ActorRequests(
 
   /** Starts an actor of a type that this proc knows. */
   private CompletableFuture<ActorRef<Object>> start(
-      String name, Origin origin, String typeName, Payload params, Shape shape) {
+      String name, Origin origin, String typeName, Payload params, Slice members) {
     if (!configuration.isComplete()) {
       return actors.refused(name, "the proc is not configured yet");
     }
@@ -174,11 +174,11 @@ record ActorRequests(
     } catch (IllegalArgumentException e) {
       return actors.refused(name, e.getMessage());
     }
-    return start(name, origin, type, params, shape);
+    return start(name, origin, type, params, members);
   }
 
   private <M> CompletableFuture<ActorRef<Object>> start(
-      String name, Origin origin, ActorType<M, ?> type, Payload params, Shape shape) {
+      String name, Origin origin, ActorType<M, ?> type, Payload params, Slice members) {
     Labels headers = CurrentHeaders.get();
     // Akka keeps the function below as long as the actor lives, so it must let go of the payload.
     AtomicReference<Payload> unread = new AtomicReference<>(params);
@@ -189,7 +189,8 @@ record ActorRequests(
         (ports, runtime) -> {
           Object decoded = decode(unread.getAndSet(null), type);
           SpawnContext context =
-              new SpawnContext(ports.id(), shape, setup.incarnation().start(), ports, runtime);
+              new SpawnContext(
+                  ports.id(), members.base(), members, setup.incarnation().start(), ports, runtime);
           return CurrentHeaders.startWith(headers, () -> type.create(context, decoded));
         });
   }

@@ -274,6 +274,7 @@ public final class ProcAgent {
     if (!supervisor.hasJoined()) {
       messaging.router().configure(setup.controlPlane(), Map.of());
     }
+    messaging.channels().resolveAgain();
     supervisor.joined();
     context.getLog().debug("{}: joined", setup.proc());
     return Behaviors.same();

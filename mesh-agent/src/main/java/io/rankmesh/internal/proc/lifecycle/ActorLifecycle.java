@@ -17,6 +17,7 @@ import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
+import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
@@ -33,7 +34,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
@@ -72,6 +72,7 @@ public final class ActorLifecycle {
       ActorGuard<?> guard,
       GuardedRuntime runtime,
       Class<?> messages,
+      MemberChannels channels,
       CompletableFuture<ActorRef<Object>> begun,
       AtomicReference<Optional<String>> refusal,
       List<StopRequest> stops) {}
@@ -154,15 +155,17 @@ public final class ActorLifecycle {
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
     Runnable whenBegun = () -> onBegan(actor, begun);
     AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
-    Function<Ports, Behavior<M>> factory =
-        ports -> create(() -> behavior.apply(ports, runtime), refusal);
+    MemberChannels channels = messaging.channels().onSpawned(actor, origin.owner());
+    Ports ports = new ActorPorts(actor, messaging, guard::cast, Optional.of(channels));
+    Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(
-            Behaviors.intercept(() -> guard, begin(actor, guard, messages, factory, whenBegun)),
+            Behaviors.intercept(() -> guard, begin(actor, messages, factory, whenBegun)),
             name,
             DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
     context.watch(ref);
-    Child child = new Child(ref, guard, runtime, messages, begun, refusal, new ArrayList<>());
+    Child child =
+        new Child(ref, guard, runtime, messages, channels, begun, refusal, new ArrayList<>());
     children.put(actor, child);
     Resume onTimeout = new Resume(() -> onStartTimeout(actor, child));
     timers.startSingleTimer(actor, onTimeout, setup.settings().startActorTimeout());
@@ -185,16 +188,12 @@ public final class ActorLifecycle {
   }
 
   private <M> Behavior<M> begin(
-      ActorId actor,
-      ActorGuard<M> guard,
-      Class<M> messages,
-      Function<Ports, Behavior<M>> behavior,
-      Runnable whenBegun) {
+      ActorId actor, Class<M> messages, Supplier<Behavior<M>> behavior, Runnable whenBegun) {
     ActorRef<Command> agent = context.getSelf();
     return Behaviors.setup(
         child -> {
           messaging.openInbox(actor, messages, child.getSelf()); // before the actor can send
-          Behavior<M> created = behavior.apply(new ActorPorts(actor, messaging, guard::cast));
+          Behavior<M> created = behavior.get();
           Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
           if (Behavior.isAlive(begun)) {
             agent.tell(new Resume(whenBegun));
@@ -341,6 +340,7 @@ public final class ActorLifecycle {
     messaging.closeAll(
         actor,
         cause instanceof Cause.Failed failed ? Optional.of(failed.error()) : Optional.empty());
+    messaging.channels().onTerminated(child.channels(), cause);
     String notStarted = child.refusal().get().orElse("did not start: " + why(cause));
     String why = hasBegun ? why(cause) : text(actor.name(), notStarted);
     boolean isExpected = cause instanceof Cause.Stopped && !why(cause).equals(ORPHANED);

@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc.messaging;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.CastPoint;
+import io.rankmesh.actor.Channel;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.protocol.routing.CurrentHeaders;
@@ -12,6 +13,7 @@ import io.rankmesh.topology.PortId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The ports of one actor or client. */
@@ -19,17 +21,24 @@ public class ActorPorts implements Ports {
   private final ActorId id;
   private final ProcMessaging proc;
   private final Supplier<Optional<CastPoint>> cast;
+  private final Optional<MemberChannels> channels;
   private final AtomicLong nextPort = new AtomicLong(PortId.INBOX + 1);
 
   /**
    * Creates the ports.
    *
    * @param cast returns how the current message was cast
+   * @param channels empty for a client
    */
-  public ActorPorts(ActorId id, ProcMessaging proc, Supplier<Optional<CastPoint>> cast) {
+  public ActorPorts(
+      ActorId id,
+      ProcMessaging proc,
+      Supplier<Optional<CastPoint>> cast,
+      Optional<MemberChannels> channels) {
     this.id = id;
     this.proc = proc;
     this.cast = cast;
+    this.channels = channels;
   }
 
   @Override
@@ -69,6 +78,14 @@ public class ActorPorts implements Ports {
     if (port.owner().equals(id)) {
       proc.close(port);
     }
+  }
+
+  @Override
+  public <M> Channel<M> channel(String name, Class<M> messages, Consumer<M> receiver) {
+    return channels
+        .orElseThrow(
+            () -> new IllegalStateException(id + ": is a client; only actors can open channels"))
+        .open(name, messages, receiver);
   }
 
   @Override

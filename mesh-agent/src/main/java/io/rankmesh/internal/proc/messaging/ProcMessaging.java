@@ -8,6 +8,7 @@ import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.ProcClient;
@@ -53,6 +54,7 @@ public final class ProcMessaging implements LinkedProc {
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
+  private final Channels channels;
 
   public ProcMessaging(
       ActorSystem<?> system,
@@ -64,6 +66,7 @@ public final class ProcMessaging implements LinkedProc {
     this.links = Links.get(system);
     this.commands = commands;
     this.router = new Router(system, setup, agent, this);
+    this.channels = new Channels(system, setup, router);
     Casts.get(system);
     ActorId name = setup.proc().actor(ActorLedger.AGENT, 0);
     owners.add(name);
@@ -74,6 +77,10 @@ public final class ProcMessaging implements LinkedProc {
 
   public Router router() {
     return router;
+  }
+
+  public Channels channels() {
+    return channels;
   }
 
   public ProcClient newClient(ActorId client, ActorRef<Undeliverable> returned) {
@@ -92,6 +99,7 @@ public final class ProcMessaging implements LinkedProc {
       unbind.ended().forEach(links::ended);
       unbind.removed().forEach(links::removed);
     }
+    channels.on(message); // after the router, which reopens the link to a new node
   }
 
   /** Opens the port on which an actor receives the messages of its type. */
@@ -142,6 +150,7 @@ public final class ProcMessaging implements LinkedProc {
   /** Returns buffered messages and closes all ports when the proc terminates. */
   public void close() {
     router.close();
+    channels.close();
     links.remove(this);
     owners.clear();
     ports.keySet().forEach(this::close);
@@ -160,6 +169,11 @@ public final class ProcMessaging implements LinkedProc {
   @Override
   public Optional<InboundPort> find(PortId port) {
     return Optional.ofNullable(ports.get(port));
+  }
+
+  @Override
+  public InboundPort channel(ActorId actor, ChannelId sender) {
+    return channels.port(actor, sender);
   }
 
   @Override
@@ -199,7 +213,7 @@ public final class ProcMessaging implements LinkedProc {
 
   private final class Client extends ActorPorts implements ProcClient {
     Client(ActorId id) {
-      super(id, ProcMessaging.this, Optional::empty);
+      super(id, ProcMessaging.this, Optional::empty, Optional.empty());
     }
 
     @Override

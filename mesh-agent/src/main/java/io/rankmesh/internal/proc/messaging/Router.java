@@ -70,9 +70,9 @@ public final class Router {
   private boolean closed;
 
   /** The route to a proc: the link to its node, and the incarnation of the proc. */
-  private static final class Route {
-    private final Link link;
-    private final long incarnation;
+  static final class Route {
+    final Link link;
+    final long incarnation;
     private final AtomicBoolean isReported = new AtomicBoolean();
     private Target lastTarget; // written by any thread
 
@@ -169,9 +169,16 @@ public final class Router {
    * @param here the proc of the destination; null if it is not on this node
    */
   private MessageBody body(Object message, LinkedProc here) {
-    return here == null
-        ? MessageBody.serialized(message.getClass(), codec.encode(message), reader)
-        : MessageBody.of(message);
+    return here == null ? serialize(message) : MessageBody.of(message);
+  }
+
+  MessageBody serialize(Object message) {
+    return MessageBody.serialized(message.getClass(), codec.encode(message), reader);
+  }
+
+  /** Returns the last known route to a proc on another node. */
+  Optional<Route> knownRoute(ProcId to) {
+    return Optional.ofNullable(routes.get(to));
   }
 
   private void route(SentMessage message, LinkedProc here) {
@@ -343,6 +350,11 @@ public final class Router {
   }
 
   private void ask() {
-    outbox.toAsk().forEach(to -> system.tell(new Resolve(proc, to, agent)));
+    outbox.toAsk().forEach(this::resolve);
+  }
+
+  /** Requests the address of a proc, and notifications of its changes. The agent receives both. */
+  void resolve(ProcId to) {
+    system().tell(new Resolve(proc, to, agent));
   }
 }

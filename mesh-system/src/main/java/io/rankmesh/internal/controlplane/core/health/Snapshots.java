@@ -52,7 +52,8 @@ public record Snapshots(MeshState state) {
         hosts,
         procs,
         pending(world, slots),
-        Causes.problems(world));
+        Causes.problems(world),
+        Optional.of(world.respawns()));
   }
 
   private ProcInfo info(JoinRequest proc, Labels labels) {
