@@ -36,6 +36,7 @@
     <module>mesh-system</module>
     <module>mesh-cluster</module>
     <module>mesh-testkit</module>
+    <module>mesh-compute</module>
     <module>mesh-http</module>
     <module>mesh-bootstrap</module>
     <module>examples</module>

@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.rankmesh</groupId>
-      <artifactId>mesh-cluster</artifactId>
+      <artifactId>mesh-compute</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

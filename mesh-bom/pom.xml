@@ -70,6 +70,11 @@
       </dependency>
       <dependency>
         <groupId>io.rankmesh</groupId>
+        <artifactId>mesh-compute</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rankmesh</groupId>
         <artifactId>mesh-http</artifactId>
         <version>${project.version}</version>
       </dependency>

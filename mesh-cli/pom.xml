@@ -34,6 +34,12 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
+    <!-- So that the ranks of every host can run jobs. -->
+    <dependency>
+      <groupId>io.rankmesh</groupId>
+      <artifactId>mesh-compute</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- For the option discover. -->
     <dependency>
       <groupId>io.rankmesh</groupId>

@@ -69,6 +69,8 @@ class ArchitectureTest {
             ROOT + "internal.discovery..",
             ROOT + "internal.downing.."
           },
+          "compute",
+          packages("compute"),
           "http",
           packages("http..", "metrics..", "report..", "internal.feed.."),
           "cli",
@@ -151,6 +153,7 @@ class ArchitectureTest {
         .that()
         .resideInAnyPackage(
             "io.rankmesh.cli..",
+            "io.rankmesh.compute",
             "io.rankmesh.examples..",
             "io.rankmesh.http..",
             "io.rankmesh.metrics..",
@@ -192,10 +195,11 @@ class ArchitectureTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "protocol -> agent system cluster http cli examples",
-        "agent -> system cluster http cli examples",
-        "system -> agent cluster http cli examples",
-        "cluster -> http cli examples",
+        "protocol -> agent system cluster compute http cli examples",
+        "agent -> system cluster compute http cli examples",
+        "system -> agent cluster compute http cli examples",
+        "cluster -> compute http cli examples",
+        "compute -> http cli examples",
         "http -> cli examples",
         "cli -> examples",
         "examples -> http cli"
@@ -224,6 +228,7 @@ class ArchitectureTest {
             ROOT + "actor",
             ROOT + "topology",
             ROOT + "admin",
+            ROOT + "compute",
             ROOT + "rootcause",
             ROOT + "stacks");
     List<String> others =

@@ -1,0 +1,14 @@
+package io.rankmesh.compute;
+
+/** A checkpoint can't be written or restored. The message names the file and the remedy. */
+public final class CheckpointException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  CheckpointException(String message) {
+    super(message);
+  }
+
+  CheckpointException(String message, Throwable cause) {
+    super(message, cause);
+  }
+}

@@ -1,0 +1,89 @@
+package io.rankmesh.compute;
+
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.ValueCodec;
+import io.rankmesh.compute.CheckpointDirectory.Claim;
+import io.rankmesh.compute.CheckpointDirectory.Part;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * One rank's part in the checkpoints of one attempt of a job. Each rank writes its own file, and
+ * the first rank commits them.
+ */
+final class Checkpoints {
+  private static final int ROOT = 0;
+
+  private final Communicator ranks;
+  private final ValueCodec codec;
+  private final CheckpointDirectory directory;
+  private final String staging;
+  private long number; // of the last committed checkpoint, or 0
+  private Optional<Part> own;
+
+  /** What the first rank has found in the directory, for one rank. */
+  private record Start(String staging, long number, Optional<Part> part)
+      implements MeshSerializable {}
+
+  private Checkpoints(
+      Communicator ranks, ValueCodec codec, CheckpointDirectory directory, Start start) {
+    this.ranks = ranks;
+    this.codec = codec;
+    this.directory = directory;
+    this.staging = start.staging();
+    this.number = start.number();
+    this.own = start.part();
+  }
+
+  /** Takes over a directory. A collective. */
+  static Checkpoints open(Communicator ranks, ValueCodec codec, Path path) {
+    CheckpointDirectory directory = new CheckpointDirectory(path);
+    ranks.synchronize("the start of the job"); // no rank is still in an earlier attempt
+    List<Start> starts =
+        ranks.index() == ROOT ? starts(directory.claim(ranks.size()), ranks.size()) : List.of();
+    Start start = ranks.scatter(starts, ROOT);
+    directory.requireShared(start.staging());
+    return new Checkpoints(ranks, codec, directory, start);
+  }
+
+  private static List<Start> starts(Claim claim, int size) {
+    return IntStream.range(0, size)
+        .mapToObj(
+            index ->
+                new Start(
+                    claim.staging(), claim.number(), claim.parts().map(parts -> parts.get(index))))
+        .toList();
+  }
+
+  <T> Optional<T> restore(Class<T> type) {
+    return own.map(part -> directory.read(number, ranks.index(), part))
+        .map(bytes -> deserialize(bytes, type));
+  }
+
+  private <T> T deserialize(byte[] bytes, Class<T> type) {
+    try {
+      return codec.deserialize(bytes, type);
+    } catch (IllegalArgumentException e) {
+      throw new CheckpointException(
+          "%s is intact, but can't be restored: %s. Use the program that wrote it, or another directory"
+              .formatted(directory.file(number, ranks.index()), e.getMessage()),
+          e);
+    }
+  }
+
+  void write(Object state) {
+    byte[] bytes = codec.serialize(state);
+    long next = number + 1;
+    ranks.synchronize("checkpoint()");
+    Part part = directory.write(staging, next, ranks.index(), bytes);
+    List<Part> parts = ranks.gather(part, ROOT);
+    if (ranks.index() == ROOT) {
+      directory.commit(staging, next, parts);
+    }
+    ranks.synchronize("the commit of checkpoint()");
+    number = next;
+    own = Optional.of(part);
+  }
+}

@@ -1,0 +1,59 @@
+package io.rankmesh.compute;
+
+import static java.util.Objects.requireNonNull;
+
+import io.rankmesh.actor.ValueCodec;
+import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
+
+/**
+ * A value as a primitive array: the value itself, or else its serialized bytes. On the wire, a
+ * header with the type and length precedes the elements.
+ */
+record Encoded(Primitive type, Object array, boolean isSerialized) {
+  private static final int HEADER_BYTES = 2 + Integer.BYTES;
+
+  /** Throws IllegalArgumentException if the value can't be serialized. */
+  static Encoded of(Object value, ValueCodec codec) {
+    return Primitive.ofArray(requireNonNull(value, "null can't be sent; use Optional.empty()"))
+        .map(type -> new Encoded(type, value, false))
+        .orElseGet(() -> new Encoded(Primitive.BYTE, codec.serialize(value), true));
+  }
+
+  /** Reads a header, and allocates the array. */
+  static Encoded readHeader(ByteBuffer in) {
+    Primitive type = Primitive.ofOrdinal(in.get());
+    boolean isSerialized = in.get() != 0;
+    return new Encoded(type, type.newArray(in.getInt()), isSerialized);
+  }
+
+  /** Reads a {@link #body}, without changing the position of the buffer. */
+  static Object read(ByteBuffer body, ValueCodec codec) {
+    ByteBuffer in = body.duplicate();
+    Encoded encoded = readHeader(in);
+    encoded.type.unpack(in, encoded.array, 0, encoded.length());
+    return encoded.value(codec);
+  }
+
+  Object value(ValueCodec codec) {
+    return isSerialized ? codec.deserialize((byte[]) array, Object.class) : array;
+  }
+
+  int length() {
+    return Array.getLength(array);
+  }
+
+  Body header() {
+    return new Body(
+        HEADER_BYTES,
+        out -> out.put((byte) type.ordinal()).put((byte) (isSerialized ? 1 : 0)).putInt(length()));
+  }
+
+  Body elements() {
+    return Body.of(type, array, 0, length());
+  }
+
+  Body body() {
+    return header().followedBy(elements());
+  }
+}

@@ -1,0 +1,398 @@
+package io.rankmesh.compute;
+
+import akka.Done;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.actor.Channel;
+import io.rankmesh.actor.PeerProgress;
+import io.rankmesh.actor.PeerWait;
+import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.actor.ValueCodec;
+import io.rankmesh.compute.Matching.Wait;
+import io.rankmesh.compute.Packet.Content;
+import io.rankmesh.compute.Packet.Stream;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Blocking sends and receives of one rank over a {@link Channel}. After the first {@link Fault},
+ * they throw {@link RankException}. Thread-safe.
+ *
+ * <p>The channel calls a receiver in the same JVM on the sender's thread, so nothing is sent while
+ * the lock is held.
+ */
+final class Endpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
+
+  /** The interval between probes doubles from the first to the longest. No wait times out. */
+  private static final long FIRST_PROBE_NANOS = Duration.ofMillis(100).toNanos();
+
+  private static final long LONGEST_PROBE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** The first probe that looks for a deadlock; after that, those whose number is a power of 2. */
+  private static final int FIRST_CHASE = 4;
+
+  /** With these, the packets in flight stay within the limits of a link in size and in number. */
+  private static final long BACKLOG_BYTES = 8 << 20;
+
+  private static final int PACKET_BYTES = 4 << 10;
+
+  private final ProcId self;
+  private final String name;
+  private final ValueCodec codec;
+  private final Executor executor;
+  private final Lock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  private final Condition drained = lock.newCondition();
+  private final Matching matching;
+  private final Map<String, Long> entered = new HashMap<>(); // collectives, by group
+  private final CompletableFuture<Channel<Packet>> channel = new CompletableFuture<>();
+  private final CompletableFuture<Done> closed = new CompletableFuture<>();
+  private long backlogBytes;
+
+  private Endpoint(
+      ActorSystem<?> system, SpawnContext spawn, String name, boolean isSingleThreaded) {
+    this.self = spawn.proc();
+    this.name = spawn.meshName() + "/" + name;
+    this.codec = ValueCodec.of(system);
+    this.executor = system.executionContext();
+    this.matching = new Matching(self, isSingleThreaded, this::signal);
+  }
+
+  /**
+   * Opens the endpoint of an actor. It is closed when the actor terminates.
+   *
+   * @param name equal on all ranks, and used only once by the actor
+   * @param isSingleThreaded whether only one thread sends and receives
+   */
+  static Endpoint open(
+      ActorSystem<?> system, SpawnContext spawn, String name, boolean isSingleThreaded) {
+    Endpoint endpoint = new Endpoint(system, spawn, name, isSingleThreaded);
+    Channel<Packet> channel = spawn.ports().channel(name, Packet.class, endpoint::onPacket);
+    endpoint.channel.complete(channel);
+    Runnable withdraw = spawn.runtime().reportProgress(endpoint::progress);
+    channel.whenClosed().thenRun(withdraw).thenRun(endpoint::onClosed);
+    return endpoint;
+  }
+
+  ProcId proc() {
+    return self;
+  }
+
+  ValueCodec codec() {
+    return codec;
+  }
+
+  /** Counts a collective, and returns its number in its group, from 1. */
+  long enter(Call call) {
+    return locked(
+        () -> {
+          throwIfFailed(call);
+          return entered.merge(call.group().id(), 1L, Long::sum);
+        });
+  }
+
+  /**
+   * Sends a packet to an index of the call's group. Blocks while too much is in flight.
+   *
+   * @param isChecked whether the packet carries the text of the call
+   * @return completes when the packet has reached the peer's endpoint
+   */
+  CompletableFuture<Done> send(Call call, int index, boolean isChecked, Body body) {
+    int rank = call.group().rank(index);
+    Stream stream = new Stream(self.rank().value(), call.group().id(), call.tag());
+    Packet packet = Packet.of(stream, isChecked ? call.text() : "", body);
+    long cost = body.size() + PACKET_BYTES;
+    update(
+        () -> {
+          if (!call.isCollective()) {
+            await(call, new int[] {rank}, () -> matching.hasCredit(rank));
+          }
+          awaitBacklog(call, BACKLOG_BYTES);
+          matching.onSent(rank, call.tag(), body.size());
+          backlogBytes += cost;
+        });
+    try {
+      return channel
+          .join()
+          .deliver(rank, packet)
+          .whenComplete((done, returned) -> onOutcome(rank, cost, Optional.ofNullable(returned)));
+    } catch (IllegalArgumentException e) {
+      fail(Fault.threw(self, e)); // the packet is counted, and the peer may wait for it
+      throw e;
+    }
+  }
+
+  private void onOutcome(int rank, long cost, Optional<Throwable> returned) {
+    update(
+        () -> {
+          backlogBytes -= cost;
+          drained.signalAll();
+        });
+    returned.ifPresent(e -> fail(Fault.lost(self.world().proc(rank), reason(e))));
+  }
+
+  private static String reason(Throwable returned) {
+    Throwable cause = returned instanceof CompletionException ? returned.getCause() : returned;
+    return cause instanceof UndeliverableException undeliverable
+        ? undeliverable.returned().get(0).reason().toString()
+        : cause.toString();
+  }
+
+  /** Blocks until the next packet from an index of the call's group has arrived. */
+  Content receive(Call call, int index) {
+    Stream stream = new Stream(call.group().rank(index), call.group().id(), call.tag());
+    return locked(
+        () -> {
+          await(call, new int[] {stream.source()}, () -> matching.mailbox().has(stream));
+          return matching.take(stream);
+        });
+  }
+
+  /** Blocks until a packet from any member of the call's group has arrived. */
+  Content receiveAny(Call call) {
+    Group group = call.group();
+    int[] sources = group.size() == 1 ? new int[] {0} : group.others();
+    Supplier<Optional<Stream>> oldest = () -> matching.mailbox().oldest(group.id(), call.tag());
+    return locked(
+        () -> {
+          int[] ranks = IntStream.of(sources).map(group::rank).toArray();
+          await(call, ranks, () -> oldest.get().isPresent());
+          return matching.take(oldest.get().orElseThrow());
+        });
+  }
+
+  private void await(Call call, int[] peers, BooleanSupplier isOver) {
+    throwIfFailed(call);
+    if (isOver.getAsBoolean()) {
+      return;
+    }
+    Wait wait = matching.begin(call, peers, isOver);
+    try {
+      long intervalNanos = FIRST_PROBE_NANOS;
+      long remainingNanos = intervalNanos;
+      int probes = 0;
+      while (!matching.isOver(wait)) {
+        throwIfFailed(call);
+        if (remainingNanos <= 0) {
+          probes++;
+          matching.probe(wait, probes >= FIRST_CHASE && Integer.bitCount(probes) == 1);
+          intervalNanos = Math.min(2 * intervalNanos, LONGEST_PROBE_NANOS);
+          remainingNanos = intervalNanos;
+        }
+        remainingNanos = changed.awaitNanos(remainingNanos);
+      }
+    } catch (InterruptedException e) {
+      onInterrupted(call);
+    } finally {
+      matching.end(wait);
+    }
+    throwIfFailed(call);
+  }
+
+  /** Blocks until the packets in flight take at most this many bytes. */
+  void flush(Call call, long bytes) {
+    update(() -> awaitBacklog(call, bytes));
+  }
+
+  /** Needs no probes, because the channel reports an outcome for each packet. */
+  private void awaitBacklog(Call call, long bytes) {
+    try {
+      while (backlogBytes > bytes && matching.fault().isEmpty()) {
+        drained.await();
+      }
+    } catch (InterruptedException e) {
+      onInterrupted(call);
+    }
+    throwIfFailed(call);
+  }
+
+  private void onInterrupted(Call call) {
+    Thread.currentThread().interrupt();
+    matching.fail(Fault.of(self, "was interrupted in " + call));
+  }
+
+  private void throwIfFailed(Call call) {
+    if (matching.fault().isPresent()) {
+      wakeAll();
+      throw failure(call);
+    }
+  }
+
+  /** Returns the exception for a call on an endpoint that has failed. */
+  RankException failure(Call call) {
+    Fault fault = fault().orElseThrow();
+    return new RankException("%s failed on %s: %s".formatted(call, self, fault.text()), fault);
+  }
+
+  /** Fails this endpoint and those of its peers. Returns the exception for the caller. */
+  RankException fail(Call call, Fault fault) {
+    fail(fault);
+    return failure(call);
+  }
+
+  /** Fails this endpoint and those of its peers, unless it has failed already. */
+  void fail(Fault fault) {
+    change(() -> matching.fail(fault));
+  }
+
+  Optional<Fault> fault() {
+    return locked(matching::fault);
+  }
+
+  /** Tells the peers that this rank will send and receive nothing more. */
+  void leave() {
+    update(matching::leave);
+  }
+
+  void close() {
+    channel.join().close();
+  }
+
+  /** Completes when the endpoint is closed, and so has failed. */
+  CompletableFuture<Done> whenClosed() {
+    return closed;
+  }
+
+  private void onClosed() {
+    change(
+        () -> {
+          warnAboutUnreceived();
+          matching.failAlone(Fault.of(self, "was stopped"));
+        });
+    closed.complete(Done.getInstance());
+  }
+
+  private void warnAboutUnreceived() {
+    Map<Integer, List<Integer>> sourcesByTag =
+        matching.mailbox().clear().stream()
+            .filter(stream -> stream.tag() != Packet.COLLECTIVE)
+            .collect(
+                Collectors.groupingBy(
+                    Stream::tag, Collectors.mapping(Stream::source, Collectors.toList())));
+    sourcesByTag.forEach(
+        (tag, sources) ->
+            LOG.warn(
+                "{} has not received all messages with tag {} from {}[{}]; each send needs a receive",
+                self,
+                tag,
+                self.world(),
+                RankSet.of(sources)));
+  }
+
+  /** Runs on the thread of a link or of a sender. */
+  private void onPacket(Packet packet) {
+    Content content = packet.read();
+    if (content.stream().tag() == Packet.SIGNAL) {
+      executor.execute(() -> onSignal(content));
+    } else {
+      update(
+          () -> {
+            matching.onArrived(content);
+            changed.signalAll();
+          });
+    }
+  }
+
+  private void onSignal(Content content) {
+    byte[] bytes = new byte[content.body().remaining()];
+    content.body().get(bytes);
+    Signal signal = codec.deserialize(bytes, Signal.class);
+    change(() -> matching.onSignal(content.stream().source(), signal));
+  }
+
+  private void signal(int rank, Signal signal) {
+    channel.thenAcceptAsync(open -> sendSignal(open, rank, signal), executor);
+  }
+
+  /** Only a probe needs an outcome: a peer that misses another signal is no longer waiting. */
+  private void sendSignal(Channel<Packet> open, int rank, Signal signal) {
+    Stream stream = new Stream(self.rank().value(), "", Packet.SIGNAL);
+    Body body = Body.of(ByteBuffer.wrap(codec.serialize(signal)));
+    CompletableFuture<Done> outcome = open.deliver(rank, Packet.of(stream, "", body));
+    if (signal instanceof Signal.Probe) {
+      outcome.whenComplete(
+          (done, returned) ->
+              change(
+                  () ->
+                      matching.onProbed(
+                          rank, Optional.ofNullable(returned).map(Endpoint::reason))));
+    }
+  }
+
+  private PeerProgress progress() {
+    return locked(
+        () -> {
+          Map<String, Long> counts = new HashMap<>();
+          entered.forEach((group, count) -> counts.put(name + group, count));
+          return new PeerProgress(
+              counts,
+              matching.waits().stream()
+                  .filter(wait -> wait.peers().length == 1)
+                  .map(this::describe)
+                  .toList());
+        });
+  }
+
+  private PeerWait describe(Wait wait) {
+    Call call = wait.call();
+    String group = call.group().id();
+    return call.isCollective()
+        ? new PeerWait.Collective(
+            name + group,
+            entered.get(group),
+            call.toString(),
+            RankSet.of(call.group().members().baseRanks()))
+        : new PeerWait.Message(call.toString(), wait.peers()[0]);
+  }
+
+  private void wakeAll() {
+    changed.signalAll();
+    drained.signalAll();
+  }
+
+  /** Changes the state in a way that may end any wait. */
+  private void change(Runnable change) {
+    update(
+        () -> {
+          change.run();
+          wakeAll();
+        });
+  }
+
+  private void update(Runnable update) {
+    lock.lock();
+    try {
+      update.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private <T> T locked(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

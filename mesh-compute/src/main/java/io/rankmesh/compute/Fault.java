@@ -1,0 +1,34 @@
+package io.rankmesh.compute;
+
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.topology.ProcId;
+import java.util.Optional;
+
+/**
+ * The reason why ranks can't continue together.
+ *
+ * @param rank the rank at fault, in its world
+ * @param isLoss whether a process or connection was lost, so that another attempt may succeed
+ * @param text starts with the name of that rank
+ */
+record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thrown)
+    implements MeshSerializable {
+  static Fault threw(ProcId proc, Throwable exception) {
+    Thrown thrown = Thrown.of(exception);
+    return new Fault(
+        proc.rank().value(), false, proc + " threw " + thrown.summary(), Optional.of(thrown));
+  }
+
+  static Fault lost(ProcId proc, String cause) {
+    return new Fault(proc.rank().value(), true, proc + " is lost: " + cause, Optional.empty());
+  }
+
+  /** Returns a fault of the program; {@code what} follows the name of the rank. */
+  static Fault of(ProcId proc, String what) {
+    return new Fault(proc.rank().value(), false, proc + " " + what, Optional.empty());
+  }
+
+  RankException toException() {
+    return new RankException(text, this);
+  }
+}

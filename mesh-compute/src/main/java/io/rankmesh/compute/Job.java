@@ -1,0 +1,266 @@
+package io.rankmesh.compute;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.Gathered;
+import io.rankmesh.MemberFailure;
+import io.rankmesh.MeshException;
+import io.rankmesh.MeshFailure;
+import io.rankmesh.Reply;
+import io.rankmesh.compute.JobMember.Outcome;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Drives a job on its caller's node: starts attempts on the {@link JobMember}s, collects their
+ * outcomes, and stops them at the end. {@link JobState} decides.
+ */
+final class Job {
+  /** How long a failure waits for the other ranks to end, and for the cause of a loss. */
+  private static final Duration GRACE = JobMember.INTERRUPT_AFTER.multipliedBy(2);
+
+  /** A request for an outcome is repeated after this time, so a job can take any time. */
+  private static final Duration POLL = Duration.ofMinutes(10);
+
+  private static final Duration REMINDER = Duration.ofSeconds(30);
+
+  sealed interface Command {}
+
+  private record Replied(int attempt, int index, Reply<Outcome> reply) implements Command {}
+
+  private record MemberLost(MemberFailure failure) implements Command {}
+
+  private record MemberRestarted(int rank) implements Command {}
+
+  private record GraceExpired(int attempt) implements Command {}
+
+  private record Remind() implements Command {}
+
+  private record MembersTerminated() implements Command {}
+
+  /** The job can't continue, or its caller has completed the future. */
+  private record Stop(RuntimeException cause) implements Command {}
+
+  private record Stopped() implements Command {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final WorldId world;
+  private final ActorMesh<JobMember.Command> members;
+  private final CompletableFuture<MeshFailure> meshFailure;
+  private final JobState state;
+  private final CompletableFuture<List<byte[]>> result;
+
+  private Job(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      WorldId world,
+      ActorMesh<JobMember.Command> members,
+      boolean recovers,
+      CompletableFuture<List<byte[]>> result) {
+    context.setLoggerName(Job.class);
+    this.context = context;
+    this.timers = timers;
+    this.world = world;
+    this.members = members;
+    this.meshFailure = members.whenFailed();
+    this.state = new JobState(members.size(), recovers);
+    this.result = result;
+  }
+
+  /**
+   * Creates the behavior.
+   *
+   * @param result receives the serialized result of each rank; the job stops if it is cancelled
+   */
+  static Behavior<Command> create(
+      WorldId world,
+      ActorMesh<JobMember.Command> members,
+      boolean recovers,
+      CompletableFuture<List<byte[]>> result) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new Job(context, timers, world, members, recovers, result).start()));
+  }
+
+  private Behavior<Command> start() {
+    ActorRef<Command> self = context.getSelf();
+    members.onFailure(failure -> self.tell(new MemberLost(failure)));
+    members.onReplaced(replacement -> self.tell(new MemberRestarted(replacement.rank())));
+    members.onReturned(abort -> {}); // for a lost member; its peers also fail without it
+    context.watchWith(members.lifecycleRef(), new MembersTerminated());
+    result.whenComplete(
+        (results, failure) -> {
+          if (result.isCancelled()) {
+            self.tell(new Stop(new MeshException(members + ": the job was cancelled")));
+          }
+        });
+    if (!result.isCancelled()) {
+      askAll();
+    }
+    return Behaviors.receive(Command.class)
+        .onMessage(Replied.class, this::onReplied)
+        .onMessage(MemberLost.class, lost -> onMemberLost(lost.failure()))
+        .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.rank()))
+        .onMessage(GraceExpired.class, expired -> onGraceExpired(expired.attempt()))
+        .onMessage(Remind.class, remind -> onRemind())
+        .onMessage(MembersTerminated.class, terminated -> onMembersTerminated())
+        .onMessage(Stop.class, stop -> fail(stop.cause()))
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private void askAll() {
+    IntStream.range(0, members.size()).forEach(this::ask);
+  }
+
+  private void ask(int index) {
+    int attempt = state.attempt();
+    CompletableFuture<Gathered<Outcome>> reply =
+        members
+            .at(index)
+            .ask(Outcome.class, replyTo -> new JobMember.Run(attempt, replyTo))
+            .within(POLL)
+            .gather();
+    context.pipeToSelf(
+        reply,
+        (gathered, failure) ->
+            failure == null
+                ? new Replied(attempt, index, gathered.replies().get(0))
+                : new Stop(new MeshException(members + ": " + failure.getMessage(), failure)));
+  }
+
+  private Behavior<Command> onReplied(Replied replied) {
+    int index = replied.index();
+    if (replied.reply() instanceof Reply.Value<Outcome> value) {
+      state.onOutcome(replied.attempt(), index, value.value());
+    } else if (replied.reply() instanceof Reply.Failure<Outcome> failure
+        && state.awaits(replied.attempt(), index)) {
+      faultOf(index, failure)
+          .ifPresentOrElse(
+              fault -> state.onOutcome(replied.attempt(), index, new JobMember.Failed(fault)),
+              () -> ask(index));
+    }
+    return advance();
+  }
+
+  /** Returns empty if the function is still running. */
+  private Optional<Fault> faultOf(int index, Reply.Failure<Outcome> failure) {
+    ProcId proc = world.proc(members.slice().baseRank(index));
+    return switch (failure.kind()) {
+      case NO_REPLY -> Optional.empty();
+      case INVALID_REPLY, WORLD_TERMINATED ->
+          Optional.of(Fault.of(proc, "has no result: " + failure.cause()));
+      case UNDELIVERABLE, ACTOR_TERMINATED, PROC_LOST, REPLY_LOST ->
+          Optional.of(Fault.lost(proc, failure.cause()));
+    };
+  }
+
+  private Behavior<Command> onMemberLost(MemberFailure failure) {
+    Fault fault = Fault.lost(failure.actor().owner(), failure.cause());
+    state.onMemberLost(members.slice().rankOf(failure.rank()), fault);
+    return advance();
+  }
+
+  private Behavior<Command> onMemberRestarted(int rank) {
+    state.onMemberRestarted(members.slice().rankOf(rank));
+    return advance();
+  }
+
+  private Behavior<Command> onGraceExpired(int attempt) {
+    state.onGraceExpired(attempt);
+    return advance();
+  }
+
+  private Behavior<Command> advance() {
+    while (state.advance()) {
+      timers.cancelAll();
+      switch (state.phase()) {
+        case RUNNING -> askAll();
+        case ABORTING -> {
+          members.cast(new JobMember.Abort(state.attempt(), state.fault()));
+          timers.startSingleTimer(new GraceExpired(state.attempt()), GRACE);
+        }
+        case RECOVERING -> {
+          context
+              .getLog()
+              .warn("{}; the job will resume from its last checkpoint", state.fault().text());
+          timers.startTimerWithFixedDelay(new Remind(), REMINDER);
+        }
+        case SUCCEEDED -> {
+          return succeed();
+        }
+        case FAILED -> {
+          return fail(state.fault().toException());
+        }
+      }
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onRemind() {
+    RankSet down = RankSet.of(IntStream.of(state.down()).map(members.slice()::baseRank));
+    context
+        .getLog()
+        .warn(
+            "the job is waiting for {}[{}] to be restarted; see `mesh world show {}`",
+            world,
+            down,
+            world);
+    return Behaviors.same();
+  }
+
+  /** The world has terminated, or a member has failed too often. */
+  private Behavior<Command> onMembersTerminated() {
+    boolean hasFailed = meshFailure.isDone() && !meshFailure.isCompletedExceptionally();
+    String why = hasFailed ? meshFailure.join().getMessage() : "world " + world + " was stopped";
+    return fail(
+        state.phase() == JobState.Phase.RUNNING
+            ? new MeshException(members + ": the job can't continue: " + why)
+            : new RankException(
+                state.fault().text() + "\nThe job can't continue: " + why, state.fault()));
+  }
+
+  /** Waits for the members, so that the caller may stop the world without a race. */
+  private Behavior<Command> succeed() {
+    context.pipeToSelf(members.stop(), (report, failure) -> new Stopped());
+    return Behaviors.receive(Command.class)
+        .onMessage(Stopped.class, stopped -> Behaviors.stopped())
+        .onAnyMessage(late -> Behaviors.same())
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              result.complete(state.results());
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  /** Does not wait for the members, because one may be unreachable. */
+  private Behavior<Command> fail(RuntimeException cause) {
+    context.pipeToSelf(members.stop(), (report, failure) -> new Stopped());
+    result.completeExceptionally(cause);
+    return Behaviors.receive(Command.class)
+        .onMessage(Stopped.class, stopped -> Behaviors.stopped())
+        .onAnyMessage(late -> Behaviors.same())
+        .build();
+  }
+
+  private Behavior<Command> onPostStop() {
+    result.completeExceptionally(
+        new MeshException(members + ": the ActorSystem of the job's caller was terminated"));
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,151 @@
+package io.rankmesh.compute;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Future;
+
+/** Runs the function of a job on one rank, one attempt at a time, each with its own endpoint. */
+final class JobMember {
+  static final ActorType<Command, Params> TYPE =
+      ActorType.of("compute-job", Command.class, Params.class, JobMember::create);
+
+  /** Time in which the function of an aborted attempt may notice that before it is interrupted. */
+  static final Duration INTERRUPT_AFTER = Duration.ofSeconds(1);
+
+  /**
+   * {@code function} is a {@link RankFunction} if it has a result, else a {@link RankProcedure}.
+   */
+  record Params(Closure function, boolean hasResult, Optional<String> checkpoints)
+      implements MeshSerializable {}
+
+  sealed interface Command extends MeshSerializable {}
+
+  /**
+   * Starts an attempt once the previous one has ended, and replies when it has ended too. If the
+   * {@link Job} repeats it, only the last one gets the reply.
+   */
+  record Run(int attempt, ActorRef<Outcome> replyTo) implements Command {}
+
+  /** Fails the communication of an attempt, and then interrupts its function. No reply. */
+  record Abort(int attempt, Fault fault) implements Command {}
+
+  private record Interrupt() implements Command {}
+
+  private record Ended(Outcome outcome) implements Command {}
+
+  /** How an attempt has ended on one rank. */
+  sealed interface Outcome extends MeshSerializable {}
+
+  /** {@code result} is serialized, and empty for a procedure. */
+  record Returned(byte[] result) implements Outcome {}
+
+  /** {@code fault} is the first one that the rank has learned of, which may be another rank's. */
+  record Failed(Fault fault) implements Outcome {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final SpawnContext spawn;
+  private final Params params;
+
+  private JobMember(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SpawnContext spawn,
+      Params params) {
+    this.context = context;
+    this.timers = timers;
+    this.spawn = spawn;
+    this.params = params;
+  }
+
+  private static Behavior<Command> create(SpawnContext spawn, Params params) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(timers -> new JobMember(context, timers, spawn, params).idle()));
+  }
+
+  private Behavior<Command> idle() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Run.class, this::start)
+        .onAnyMessage(stale -> Behaviors.same())
+        .build();
+  }
+
+  private Behavior<Command> start(Run run) {
+    Attempt attempt = new Attempt(context.getSystem(), spawn, params, run.attempt());
+    ActorRef<Command> self = context.getSelf();
+    Future<?> thread =
+        spawn.runtime().runBlocking("its function", () -> self.tell(new Ended(attempt.run())));
+    return running(attempt, thread, run);
+  }
+
+  /** {@code latest} is the last request, which may be for a later attempt. */
+  private Behavior<Command> running(Attempt attempt, Future<?> thread, Run latest) {
+    return Behaviors.receive(Command.class)
+        .onMessage(Run.class, run -> onRunDuring(attempt, thread, latest, run))
+        .onMessage(Abort.class, abort -> onAbort(attempt, abort))
+        .onMessage(Interrupt.class, interrupt -> onInterrupt(attempt, thread))
+        .onMessage(Ended.class, ended -> onEnded(attempt, ended.outcome(), latest))
+        .build();
+  }
+
+  /** A later attempt aborts this one, whose {@link Abort} may have come before it started. */
+  private Behavior<Command> onRunDuring(Attempt attempt, Future<?> thread, Run latest, Run run) {
+    if (run.attempt() > attempt.number()) {
+      abort(attempt, Fault.of(spawn.proc(), "is resuming from the last checkpoint"));
+    }
+    return running(attempt, thread, run.attempt() < latest.attempt() ? latest : run);
+  }
+
+  private Behavior<Command> onAbort(Attempt attempt, Abort abort) {
+    if (abort.attempt() == attempt.number()) {
+      abort(attempt, abort.fault());
+    }
+    return Behaviors.same();
+  }
+
+  private void abort(Attempt attempt, Fault fault) {
+    attempt.abort(fault);
+    timers.startTimerWithFixedDelay(new Interrupt(), INTERRUPT_AFTER);
+  }
+
+  /** A task that is cancelled before it has begun would never report its end. */
+  private Behavior<Command> onInterrupt(Attempt attempt, Future<?> thread) {
+    if (attempt.hasBegun()) {
+      thread.cancel(true);
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onEnded(Attempt attempt, Outcome outcome, Run latest) {
+    timers.cancelAll();
+    return onRunAfter(attempt, outcome, latest);
+  }
+
+  /** The endpoint stays open, to tell peers that wait for this rank why it will not come. */
+  private Behavior<Command> ended(Attempt attempt, Outcome outcome) {
+    return Behaviors.receive(Command.class)
+        .onMessage(Run.class, run -> onRunAfter(attempt, outcome, run))
+        .onAnyMessage(stale -> Behaviors.same())
+        .build();
+  }
+
+  private Behavior<Command> onRunAfter(Attempt attempt, Outcome outcome, Run run) {
+    if (run.attempt() > attempt.number()) {
+      attempt.close();
+      return start(run);
+    }
+    if (run.attempt() == attempt.number()) {
+      run.replyTo().tell(outcome);
+    }
+    return ended(attempt, outcome);
+  }
+}

@@ -1,0 +1,148 @@
+package io.rankmesh.compute;
+
+import io.rankmesh.compute.JobMember.Outcome;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The decisions of a {@link Job}. Members are identified by their index. Not thread-safe.
+ *
+ * <pre>
+ * RUNNING -- all have returned --------------------------------> SUCCEEDED
+ *    | first fault
+ * ABORTING -- all have ended, or the grace period has passed --> FAILED
+ *    | the same, if the fault is a loss and the job recovers
+ * RECOVERING -- all members are running -----------------------> RUNNING, with the next attempt
+ * </pre>
+ */
+final class JobState {
+  /** Number of attempts in a row that may fail because of connections, with no member lost. */
+  private static final int MAX_UNCONFIRMED_LOSSES = 3;
+
+  enum Phase {
+    RUNNING,
+    ABORTING,
+    RECOVERING,
+    SUCCEEDED,
+    FAILED
+  }
+
+  private final int size;
+  private final boolean recovers;
+  private final byte[][] results;
+  private final BitSet ended = new BitSet();
+  private final BitSet down = new BitSet();
+  private Phase phase = Phase.RUNNING;
+  private int attempt = 1;
+  private Optional<Fault> fault = Optional.empty();
+  private boolean hasLostMember; // in this attempt
+  private boolean isGraceOver;
+  private int unconfirmedLosses;
+
+  /**
+   * Creates the state of a job whose first attempt is running.
+   *
+   * @param recovers whether lost members are restarted, and the function may run again
+   */
+  JobState(int size, boolean recovers) {
+    this.size = size;
+    this.recovers = recovers;
+    this.results = new byte[size][];
+  }
+
+  Phase phase() {
+    return phase;
+  }
+
+  int attempt() {
+    return attempt;
+  }
+
+  /** Returns the root cause, once the attempt has one. */
+  Fault fault() {
+    return fault.orElseThrow();
+  }
+
+  List<byte[]> results() {
+    return Arrays.asList(results);
+  }
+
+  /** Returns the members that are waiting to be restarted. */
+  int[] down() {
+    return down.stream().toArray();
+  }
+
+  /** Returns whether the outcome of a member in the given attempt is still of interest. */
+  boolean awaits(int ofAttempt, int index) {
+    return ofAttempt == attempt
+        && !ended.get(index)
+        && (phase == Phase.RUNNING || phase == Phase.ABORTING);
+  }
+
+  void onOutcome(int ofAttempt, int index, Outcome outcome) {
+    if (!awaits(ofAttempt, index)) {
+      return;
+    }
+    ended.set(index);
+    if (outcome instanceof JobMember.Returned returned) {
+      results[index] = returned.result();
+    } else if (outcome instanceof JobMember.Failed failed) {
+      fault = fault.or(() -> Optional.of(failed.fault()));
+    }
+  }
+
+  /** The supervisor's report of a loss has the best cause, so it replaces those of the peers. */
+  void onMemberLost(int index, Fault loss) {
+    down.set(index);
+    ended.set(index);
+    fault = fault.filter(first -> hasLostMember || !first.isLoss()).or(() -> Optional.of(loss));
+    hasLostMember = true;
+  }
+
+  void onMemberRestarted(int index) {
+    down.clear(index);
+  }
+
+  void onGraceExpired(int ofAttempt) {
+    isGraceOver |= ofAttempt == attempt;
+  }
+
+  /** Enters the next phase, if it is due. Returns whether it was. */
+  boolean advance() {
+    Phase next = next();
+    if (next == phase) {
+      return false;
+    }
+    phase = next;
+    if (next == Phase.RUNNING) {
+      unconfirmedLosses = hasLostMember ? 0 : unconfirmedLosses + 1;
+      attempt++;
+      fault = Optional.empty();
+      hasLostMember = false;
+      isGraceOver = false;
+      ended.clear();
+      Arrays.fill(results, null);
+    }
+    return true;
+  }
+
+  private Phase next() {
+    boolean haveAllEnded = ended.cardinality() == size;
+    return switch (phase) {
+      case RUNNING -> fault.isPresent() ? Phase.ABORTING : haveAllEnded ? Phase.SUCCEEDED : phase;
+      case ABORTING -> {
+        boolean isCauseKnown = hasLostMember || !fault().isLoss();
+        yield isGraceOver || haveAllEnded && isCauseKnown ? afterAbort() : phase;
+      }
+      case RECOVERING -> down.isEmpty() ? Phase.RUNNING : phase;
+      case SUCCEEDED, FAILED -> phase;
+    };
+  }
+
+  private Phase afterAbort() {
+    boolean mayRetry = hasLostMember || unconfirmedLosses < MAX_UNCONFIRMED_LOSSES;
+    return recovers && fault().isLoss() && mayRetry ? Phase.RECOVERING : Phase.FAILED;
+  }
+}

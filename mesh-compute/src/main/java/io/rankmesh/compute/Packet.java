@@ -1,0 +1,62 @@
+package io.rankmesh.compute;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+
+/**
+ * A message between two {@linkplain Endpoint endpoints}, in its serialized form. It shares no
+ * memory with the sender's data, so a rank in the same JVM can receive the object itself.
+ */
+record Packet(byte[] bytes) {
+  /** The tag of the messages of collectives. Those of users are not negative. */
+  static final int COLLECTIVE = -1;
+
+  /** The tag of a serialized {@link Signal}. */
+  static final int SIGNAL = -2;
+
+  /**
+   * Identifies a sequence of messages that are received in order.
+   *
+   * @param source rank of the sender in its world
+   * @param group identifies the {@link Group}
+   */
+  record Stream(int source, String group, int tag) {}
+
+  /**
+   * A received packet.
+   *
+   * @param call the collective that its sender is in, if the receiver is to check it; else empty
+   */
+  record Content(Stream stream, String call, ByteBuffer body) {}
+
+  static Packet of(Stream stream, String call, Body body) {
+    byte[] group = stream.group().getBytes(UTF_8);
+    byte[] text = call.getBytes(UTF_8);
+    Body header =
+        new Body(
+            4L * Integer.BYTES + group.length + text.length,
+            out -> {
+              out.putInt(stream.source()).putInt(stream.tag());
+              out.putInt(group.length).put(group);
+              out.putInt(text.length).put(text);
+            });
+    return new Packet(header.followedBy(body).toBuffer().array());
+  }
+
+  Content read() {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    int source = in.getInt();
+    int tag = in.getInt();
+    String group = text(in);
+    String call = text(in);
+    return new Content(new Stream(source, group, tag), call, in.slice());
+  }
+
+  private String text(ByteBuffer in) {
+    int length = in.getInt();
+    String text = new String(bytes, in.position(), length, UTF_8);
+    in.position(in.position() + length);
+    return text;
+  }
+}

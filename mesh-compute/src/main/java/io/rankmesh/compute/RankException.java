@@ -1,0 +1,22 @@
+package io.rankmesh.compute;
+
+/**
+ * The failure of a job or a communicator: a rank has thrown an exception, was lost, has returned
+ * while others were waiting for it, or has made a call that does not match theirs. The message
+ * names the rank and the reason. If the rank threw, the cause is a {@link RemoteException}.
+ */
+public final class RankException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final int rank;
+
+  RankException(String message, Fault fault) {
+    super(message, fault.thrown().map(Thrown::toException).orElse(null));
+    this.rank = fault.rank();
+  }
+
+  /** Returns the rank at fault, as numbered in its world. */
+  public int rank() {
+    return rank;
+  }
+}

@@ -1,0 +1,27 @@
+package io.rankmesh.compute;
+
+/**
+ * Stands for an exception that was thrown on a rank. It has the stack trace and the causes of the
+ * original, and its message is the original's class and message.
+ */
+public final class RemoteException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final String className;
+
+  RemoteException(String className, String text, RemoteException cause) {
+    super(text, cause);
+    this.className = className;
+  }
+
+  /** Returns the name of the original's class, such as {@code java.io.IOException}. */
+  public String className() {
+    return className;
+  }
+
+  /** Returns the text of the original, so that a printed stack trace looks like its own. */
+  @Override
+  public String toString() {
+    return getMessage();
+  }
+}

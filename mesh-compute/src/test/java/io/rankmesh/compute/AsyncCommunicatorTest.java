@@ -1,0 +1,138 @@
+package io.rankmesh.compute;
+
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.Ownership;
+import io.rankmesh.World;
+import io.rankmesh.WorldSlice;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.testkit.MeshTest;
+import io.rankmesh.testkit.TestMesh;
+import io.rankmesh.topology.Selection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@MeshTest(hosts = 2)
+class AsyncCommunicatorTest {
+  static final ActorType<Command, String> TYPE =
+      ActorType.of("peer", Command.class, String.class, AsyncCommunicatorTest::create);
+
+  private static World world;
+
+  sealed interface Command extends MeshSerializable {}
+
+  record Sum(ActorRef<String> replyTo) implements Command {}
+
+  record Everything(ActorRef<String> replyTo) implements Command {}
+
+  record Crash() implements Command {}
+
+  private record Summed(Integer sum, Throwable failure, ActorRef<String> replyTo)
+      implements Command {}
+
+  private static Behavior<Command> create(SpawnContext spawn, String unused) {
+    return Behaviors.setup(context -> running(context, spawn));
+  }
+
+  private static Behavior<Command> running(ActorContext<Command> context, SpawnContext spawn) {
+    AsyncCommunicator peers = AsyncCommunicator.open(context.getSystem(), spawn, "sums");
+    return Behaviors.receiveMessage(
+        command -> {
+          if (command instanceof Sum request) {
+            context.pipeToSelf(
+                peers.allReduce(spawn.rank(), Op.SUM),
+                (sum, failure) -> new Summed(sum, failure, request.replyTo()));
+          } else if (command instanceof Summed done) {
+            done.replyTo().tell("" + (done.failure() == null ? done.sum() : done.failure()));
+          } else if (command instanceof Everything request) {
+            everything(peers).thenAccept(request.replyTo()::tell);
+          } else {
+            throw new IllegalStateException("broken");
+          }
+          return Behaviors.same();
+        });
+  }
+
+  /** Starts all operations before any has completed, and each receive before its send. */
+  private static CompletableFuture<String> everything(AsyncCommunicator peers) {
+    int own = peers.index();
+    int other = 1 - own;
+    List<CompletableFuture<?>> all =
+        List.of(
+            peers.receive(String.class, other, 0),
+            peers.receiveAny(String.class, 1),
+            peers.send("a" + own, other, 0),
+            peers.send("b" + own, other, 1),
+            peers.barrier(),
+            peers.broadcast("c" + own, 1),
+            peers.allReduce("d" + own, String::concat),
+            peers.reduce(own + 1, Op.SUM, 0),
+            peers.reduce("e" + own, String::concat, 1),
+            peers.reduceScatter(new int[] {1, 2}, Op.SUM).thenApply(block -> block[0]),
+            peers.reduceScatter(new int[3], new int[] {1, 2}, Op.SUM).thenApply(b -> b.length),
+            peers.reduceScatter(List.of("f", "g"), String::concat),
+            peers.gather(own, 0),
+            peers.along("slot").allGather(own),
+            peers.scatter(List.of("h", "i"), 0),
+            peers.allToAll(List.of("j" + own, "k" + own)));
+    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> all.stream().map(CompletableFuture::join).toList().toString())
+        .exceptionally(Throwable::toString);
+  }
+
+  @BeforeAll
+  static void createWorld(TestMesh mesh) {
+    world = mesh.world(WorldSpec.named("w").shape("slot=4").procsPerHost(2));
+  }
+
+  private static ActorMesh<Command> spawn(WorldSlice ranks, String name) {
+    ActorMesh<Command> actors = get(ranks.spawn(name, TYPE, "", Ownership.continueOnFailure()));
+    actors.onFailure(expected -> {});
+    return actors;
+  }
+
+  private static List<String> sums(ActorMesh<Command> actors) {
+    return get(actors.ask(String.class, Sum::new).gather()).valuesOrThrow().values();
+  }
+
+  @Test
+  @DisplayName("CO-8: the actors of a slice get all operations as futures")
+  void offersAllOperations() {
+    ActorMesh<Command> actors = spawn(world.slice("slot", Selection.range(1, 3)), "all");
+
+    assertThat(sums(actors)).containsExactly("3", "3");
+    assertThat(get(actors.ask(String.class, Everything::new).gather()).valuesOrThrow().values())
+        .containsExactly(
+            "[a1, Message[source=1, value=b1], Done, Done, Done, c1, d0d1, Optional[3],"
+                + " Optional.empty, 2, 1, ff, [0, 1], [0, 1], h, [j0, j1]]",
+            "[a0, Message[source=0, value=b0], Done, Done, Done, c1, d0d1, Optional.empty,"
+                + " Optional[e0e1], 4, 2, gg, [], [0, 1], i, [k0, k1]]");
+  }
+
+  @Test
+  @DisplayName(
+      "CO-6, CO-8: an actor that fails instead of entering fails the others, with its cause")
+  void failsWithTheCauseOfAFailedActor() {
+    ActorMesh<Command> actors = spawn(world, "crashing");
+    var replies =
+        Stream.of(0, 1, 2).map(rank -> actors.at(rank).ask(String.class, Sum::new).one()).toList();
+
+    actors.at(3).cast(new Crash());
+
+    assertThat(replies)
+        .allSatisfy(reply -> assertThat(get(reply)).contains("RankException", "w[3]", "broken"));
+  }
+}

@@ -1,0 +1,242 @@
+package io.rankmesh.compute;
+
+import static io.rankmesh.compute.Failures.failureOf;
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.testkit.MeshTest;
+import io.rankmesh.testkit.TestMesh;
+import io.rankmesh.topology.ValueMesh;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.IntSupplier;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@MeshTest
+class ComputeTest {
+  /** What the ranks, which run in this JVM, have seen. */
+  private static final Queue<String> SEEN = new ConcurrentLinkedQueue<>();
+
+  private static World world;
+
+  private int field = 3;
+
+  record Scale(int factor) implements RankFunction<Integer> {
+    @Override
+    public Integer apply(RankContext rank) {
+      return factor * rank.index();
+    }
+  }
+
+  record Holder(RankFunction<Integer> lambda) implements MeshSerializable {}
+
+  @BeforeAll
+  static void createWorld(TestMesh mesh) {
+    world = mesh.world(WorldSpec.named("w").shape("row=2,column=2").procsPerHost(4));
+  }
+
+  @BeforeEach
+  void forget() {
+    SEEN.clear();
+  }
+
+  @Test
+  @DisplayName("CO-1: a lambda, a record and a method reference run on a world or a slice")
+  void runsOnEveryRank() {
+    int factor = 10;
+    CompletableFuture<ValueMesh<Integer>> job =
+        Compute.on(world).run(rank -> factor * rank.index());
+    List<Integer> results = get(job).values(); // [0, 10, 20, 30]
+
+    assertThat(results).containsExactly(0, 10, 20, 30);
+    assertThat(get(Compute.on(world).run(new Scale(2))).values()).containsExactly(0, 2, 4, 6);
+    Compute column = Compute.on(world.slice("column", 1));
+    assertThat(get(column.run(RankContext::index)).values()).containsExactly(0, 1);
+    assertThat(get(column.run(rank -> "" + rank.proc())).values()).containsExactly("w[1]", "w[3]");
+  }
+
+  @Test
+  void runsTheExamplesOfTheGuide() {
+    get(
+        Compute.on(world)
+            .execute(
+                rank -> {
+                  double[] part = {rank.index(), 1};
+                  double[] whole = Blocks.concat(rank.allGather(part)); // the parts of all ranks
+                  rank.allReduce(part, Op.SUM); // in place
+                  long total = rank.allReduce(1L, Op.SUM);
+                  String names = rank.allReduce("r" + rank.index(), (a, b) -> a + "," + b);
+                  String setting = rank.broadcast(rank.index() == 0 ? "fast" : null, 0);
+
+                  Communicator row = rank.along("column"); // the ranks that differ only in column
+                  int rowSum = row.allReduce(rank.index(), Op.SUM);
+
+                  int next = (rank.index() + 1) % rank.size();
+                  int previous = (rank.index() + rank.size() - 1) % rank.size();
+                  rank.send(part, next);
+                  double[] halo = rank.receive(double[].class, previous);
+
+                  assertThat(whole).containsExactly(0, 1, 1, 1, 2, 1, 3, 1);
+                  assertThat(halo).containsExactly(6, 4);
+                  assertThat(List.<Object>of(total, names, setting, rowSum))
+                      .containsExactly(4L, "r0,r1,r2,r3", "fast", rank.index() < 2 ? 1 : 5);
+                }));
+  }
+
+  @Test
+  @DisplayName("CO-1: each rank has its own copy of captured values, including null and lambdas")
+  void copiesCapturedValues() {
+    List<Integer> list = new ArrayList<>(List.of(7));
+    String nothing = null;
+    RankFunction<Integer> inner = rank -> rank.allReduce(1, Op.SUM);
+
+    ValueMesh<String> results =
+        get(
+            Compute.on(world)
+                .run(
+                    rank -> {
+                      list.add(inner.apply(rank));
+                      return list + " " + nothing;
+                    }));
+
+    assertThat(results.values()).containsOnly("[7, 4] null");
+    assertThat(list).containsExactly(7);
+  }
+
+  @Test
+  @DisplayName("CO-1: a captured value that can't be sent is refused at the call, with its type")
+  void refusesWhatCannotBeSent() {
+    Compute compute = Compute.on(world);
+    Thread thread = Thread.currentThread();
+    IntSupplier plain = () -> 1;
+    Holder holder = new Holder(rank -> 1);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> compute.run(rank -> thread.getName()))
+        .withMessageContainingAll("captures a value that can't be sent", "java.lang.Thread");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> compute.run(rank -> field))
+        .withMessageContainingAll(ComputeTest.class.getName(), "enclosing object");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> compute.run(rank -> plain.getAsInt()))
+        .withMessageContaining("java.util.function.IntSupplier");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> compute.run(rank -> holder.lambda().apply(rank)))
+        .withMessageContaining("Holder");
+  }
+
+  private static void barrierOrRecord(RankContext rank) {
+    try {
+      SEEN.add("waiting");
+      rank.barrier();
+    } catch (RankException e) {
+      SEEN.add(e.rank() + ": " + e.getMessage());
+    }
+  }
+
+  private static void readInput() {
+    throw new UncheckedIOException("no input", new IOException("disk"));
+  }
+
+  @Test
+  @DisplayName("CO-2, CO-6: an exception reaches the caller and the other ranks, even if caught")
+  void reportsAnException() {
+    RankException failure =
+        failureOf(
+            Compute.on(world)
+                .execute(
+                    rank -> {
+                      if (rank.index() == 2) {
+                        readInput();
+                      }
+                      barrierOrRecord(rank);
+                    }));
+
+    String cause = "w[2] threw java.io.UncheckedIOException: no input";
+    assertThat(failure).hasMessage(cause).hasRootCauseMessage("java.io.IOException: disk");
+    assertThat(failure.rank()).isEqualTo(2);
+    RemoteException remote = (RemoteException) failure.getCause();
+    assertThat(remote.className()).isEqualTo("java.io.UncheckedIOException");
+    assertThat(remote.getStackTrace()[0].getMethodName()).isEqualTo("readInput");
+    Waiting.until("all have failed", () -> SEEN.size() == 6);
+    assertThat(SEEN).contains("2: barrier() failed on w[0]: " + cause);
+  }
+
+  @Test
+  @DisplayName("CO-6: a killed rank fails the collectives of the others, with its name")
+  void reportsALostRank(TestMesh mesh) {
+    World doomed = mesh.world(WorldSpec.named("doomed").shape("slot=3"));
+    CompletableFuture<?> job =
+        Compute.on(doomed)
+            .execute(
+                rank -> {
+                  if (rank.index() == 1) {
+                    new CountDownLatch(1).await();
+                  }
+                  barrierOrRecord(rank);
+                });
+    Waiting.until("two are waiting", () -> SEEN.size() == 2);
+
+    mesh.kill(doomed, 1);
+
+    assertThat(failureOf(job)).hasMessageStartingWith("doomed[1] ");
+    Waiting.until("both have failed", () -> SEEN.size() == 4);
+    assertThat(SEEN).filteredOn(seen -> seen.startsWith("1: barrier() failed")).hasSize(2);
+  }
+
+  @Test
+  @DisplayName("CO-2: a result that is null or can't be sent, and an Error, fail the job")
+  void reportsInvalidResults() {
+    Compute one = Compute.on(world.at(3));
+
+    assertThat(failureOf(one.run(rank -> null))).hasMessageContainingAll("w[3]", "Compute.execute");
+    assertThat(failureOf(one.run(rank -> new Object()))).hasMessageContaining("java.lang.Object");
+    assertThat(failureOf(one.run(rank -> new long[Integer.MAX_VALUE])))
+        .hasMessageStartingWith("w[3] threw java.lang.OutOfMemoryError");
+  }
+
+  @Test
+  @DisplayName("CO-3: cancelling stops the ranks that sleep and those that communicate")
+  void stopsWhenCancelled() {
+    CompletableFuture<?> job =
+        Compute.on(world)
+            .execute(
+                rank -> {
+                  SEEN.add("running");
+                  try {
+                    if (rank.index() == 0) {
+                      new CountDownLatch(1).await();
+                    }
+                    rank.barrier();
+                  } finally {
+                    SEEN.add("ended");
+                  }
+                });
+    Waiting.until("all are running", () -> SEEN.size() == 4);
+
+    job.cancel(true);
+
+    Waiting.until("all have ended", () -> SEEN.size() == 8);
+  }
+
+  @Test
+  void refusesCallsFromOtherThreads() {
+    var job = Compute.on(world.at(0)).execute(r -> CompletableFuture.runAsync(r::barrier).join());
+
+    assertThat(failureOf(job)).hasMessageContaining("only the thread that runs the function");
+  }
+}
