@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.rankmesh</groupId>
+      <artifactId>mesh-compute</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rankmesh</groupId>
       <artifactId>mesh-system</artifactId>
     </dependency>
     <dependency>

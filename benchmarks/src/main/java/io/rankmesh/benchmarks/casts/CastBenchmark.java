@@ -4,13 +4,12 @@ import com.sun.management.OperatingSystemMXBean;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.benchmarks.Loopback;
 import io.rankmesh.benchmarks.casts.Fanout.Targets;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -171,14 +170,7 @@ public final class CastBenchmark implements Callable<Integer> {
     static Figures now() throws IOException {
       OperatingSystemMXBean system =
           (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-      String loopback =
-          Files.readAllLines(Path.of("/proc/net/dev")).stream()
-              .map(String::strip)
-              .filter(line -> line.startsWith("lo:"))
-              .findFirst()
-              .orElse("lo: 0 0 0 0 0 0 0 0 0");
-      long sent = Long.parseLong(loopback.substring(3).strip().split(" +")[8]);
-      return new Figures(System.nanoTime(), system.getProcessCpuTime(), sent, 0);
+      return new Figures(System.nanoTime(), system.getProcessCpuTime(), Loopback.bytes(), 0);
     }
 
     Figures since(Figures start, long done) {

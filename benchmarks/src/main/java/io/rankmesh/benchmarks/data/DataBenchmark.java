@@ -5,13 +5,12 @@ import io.rankmesh.Ask;
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.benchmarks.Loopback;
 import io.rankmesh.benchmarks.data.Worker.Consume;
 import io.rankmesh.benchmarks.data.Worker.Echo;
 import io.rankmesh.benchmarks.data.Worker.Message;
 import io.rankmesh.topology.Selection;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -147,12 +146,12 @@ public final class DataBenchmark implements Callable<Integer> {
       throws IOException {
     AtomicLong returned = new AtomicLong();
     workers.onReturned(undeliverable -> returned.incrementAndGet());
-    long before = loopbackBytes();
+    long before = Loopback.bytes();
     for (int cast = 0; cast < casts; cast++) {
       workers.cast(message);
     }
     awaitAllOutcomes(workers);
-    double traffic = (double) (loopbackBytes() - before) / message.bytes().length;
+    double traffic = (double) (Loopback.bytes() - before) / message.bytes().length;
     long sent = (long) casts * workers.size();
     row(title + ": returned", "%d of %d", returned.get(), sent);
     row(
@@ -174,16 +173,6 @@ public final class DataBenchmark implements Callable<Integer> {
       }
       LockSupport.parkNanos(RETRY.toNanos());
     }
-  }
-
-  /** Returns the bytes that the loopback interface has carried, including TCP/IP headers. */
-  private static long loopbackBytes() throws IOException {
-    return Files.readAllLines(Path.of("/proc/net/dev")).stream()
-        .map(line -> line.strip().split("[: ]+"))
-        .filter(fields -> fields[0].equals("lo"))
-        .map(fields -> Long.parseLong(fields[1]))
-        .findFirst()
-        .orElseThrow();
   }
 
   /** Tries heaps in steps of a quarter of the message. */

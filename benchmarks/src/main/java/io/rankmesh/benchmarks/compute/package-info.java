@@ -1,0 +1,2 @@
+/** Measures the collectives and the task map of {@code mesh-compute}. */
+package io.rankmesh.benchmarks.compute;
