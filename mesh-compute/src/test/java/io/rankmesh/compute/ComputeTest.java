@@ -136,7 +136,7 @@ class ComputeTest {
         .withMessageContaining("java.util.function.IntSupplier");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> compute.run(rank -> holder.lambda().apply(rank)))
-        .withMessageContaining("Holder");
+        .withMessageContainingAll("Holder", "a lambda of type " + RankFunction.class.getName());
   }
 
   private static void barrierOrRecord(RankContext rank) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Chooses how a class is sent where a type is declared. The sender chooses a name, and both sides
@@ -66,6 +67,11 @@ final class Variants {
       throw new IllegalArgumentException(
           "it has a %s in place of a %s; give the field, its getter and its parameter one type"
               .formatted(actual.getTypeName(), base.getTypeName()));
+    }
+    if (actual.isHidden() && types.foreignSerializer(actual).isEmpty()) {
+      throw new IllegalArgumentException(
+          "a lambda of type %s can't be sent as a value; use a record that implements it"
+              .formatted(Stream.of(actual.getInterfaces()).findFirst().orElse(actual).getName()));
     }
     if (Throwable.class.isAssignableFrom(actual) && !types.isBound(actual)) {
       if (types.foreignSerializer(actual).isEmpty() || declared.isFinal()) {
