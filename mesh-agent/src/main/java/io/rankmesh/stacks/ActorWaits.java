@@ -9,39 +9,42 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The wait-for graph of a world: which actors wait for a reply or a lock from which others. If
- * {@code train[3]} waits for {@code train[7]}, which waits for {@code train[12]}, the last one
- * holds up both. A busy actor does not count as waiting, even if it has outstanding asks.
+ * The wait-for graph of a world: which actors wait for a reply, a lock or a {@linkplain PeerWaits
+ * peer}. If {@code train[3]} waits for {@code train[7]}, which waits for {@code train[12]}, the
+ * last one holds up both. A busy actor does not count as waiting, even if it has outstanding asks.
  */
 public final class ActorWaits {
-  /** Asks younger than this are normal work. */
-  private static final Duration LONG = Duration.ofSeconds(1);
+  /** Shorter waits are normal work. */
+  static final Duration LONG = Duration.ofSeconds(1);
 
   private final WorldId world;
-  private final SortedMap<ActorId, Set<ActorId>> awaited = new TreeMap<>();
+  private final PeerWaits peers;
+  private final Map<ActorId, Set<ActorId>> debtors = new HashMap<>(); // of replies and locks
+  private final Map<ActorId, Set<ActorId>> awaited = new HashMap<>(); // debtors and peers
 
   public static ActorWaits of(WorldStacks stacks) {
-    return new ActorWaits(stacks.world(), stacks.activities(), stacks.asks());
+    return new ActorWaits(stacks);
   }
 
-  ActorWaits(WorldId world, Collection<RankActivity> activities, Collection<AskProgress> asks) {
-    this.world = world;
-    for (AskProgress ask : asks) {
+  private ActorWaits(WorldStacks stacks) {
+    this.world = stacks.world();
+    this.peers = new PeerWaits(stacks);
+    for (AskProgress ask : stacks.asks()) {
       if (ask.isOpen() && ask.age().compareTo(LONG) >= 0) {
         ask.caller()
             .filter(caller -> caller.world().equals(world))
@@ -52,63 +55,90 @@ public final class ActorWaits {
                         .forEach(debtor -> add(caller, debtor)));
       }
     }
-    for (RankActivity one : activities) {
-      if (one.activity() instanceof Activity.Actor actor) {
-        switch (actor.state()) {
-          case BUSY -> actors(one).forEach(awaited::remove);
-          case BLOCKED -> actors(one).forEach(self -> waitForLock(self, actor.lockedBy()));
-          case IDLE, WORKING -> actors(one).forEach(self -> remove(self, self)); // it can reply
-          case WAITING -> {}
-        }
+    awaited.putAll(peers.awaited());
+    stacks.activities().stream() // a busy thread outweighs the other threads of its actor
+        .sorted(Comparator.comparing(ActorWaits::isBusy))
+        .forEach(this::applyState);
+    debtors.forEach((actor, its) -> awaited.merge(actor, its, ActorWaits::union));
+  }
+
+  private static boolean isBusy(RankActivity one) {
+    return one.activity() instanceof Activity.Actor actor && actor.state() == Activity.State.BUSY;
+  }
+
+  private void applyState(RankActivity one) {
+    if (one.activity() instanceof Activity.Actor actor) {
+      boolean canReply = actor.task().isPresent();
+      switch (actor.state()) {
+        case BUSY -> peers.actors(one).forEach(this::clear);
+        case BLOCKED -> peers.actors(one).forEach(self -> waitForLock(self, actor.lockedBy()));
+        case IDLE, WORKING -> peers.actors(one).forEach(this::replyToItself);
+        case WAITING -> peers.actors(one).filter(self -> canReply).forEach(this::replyToItself);
       }
     }
   }
 
-  /** An actor that waits for a lock cannot receive replies. */
-  private void waitForLock(ActorId actor, Optional<ActorId> holder) {
+  private void clear(ActorId actor) {
+    debtors.remove(actor);
     awaited.remove(actor);
-    holder.filter(its -> its.world().equals(world)).ifPresent(its -> add(actor, its));
+  }
+
+  /** An actor that waits for a lock cannot receive replies. The holder may be its own task. */
+  private void waitForLock(ActorId actor, Optional<ActorId> holder) {
+    clear(actor);
+    holder
+        .filter(its -> its.world().equals(world) && !its.equals(actor))
+        .ifPresent(its -> add(actor, its));
   }
 
   private void add(ActorId caller, ActorId debtor) {
-    awaited.computeIfAbsent(caller, none -> new TreeSet<>()).add(debtor);
+    debtors.computeIfAbsent(caller, none -> new HashSet<>()).add(debtor);
   }
 
-  private void remove(ActorId caller, ActorId debtor) {
-    awaited.computeIfPresent(
-        caller, (same, debtors) -> debtors.remove(debtor) && debtors.isEmpty() ? null : debtors);
+  private void replyToItself(ActorId actor) {
+    debtors.computeIfPresent(actor, (same, its) -> its.remove(actor) && its.isEmpty() ? null : its);
+  }
+
+  static Set<ActorId> union(Set<ActorId> some, Set<ActorId> others) {
+    return Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet());
+  }
+
+  /** Groups actors that share the set of those they wait for, as the members of a collective do. */
+  static Map<Set<ActorId>, List<ActorId>> byAwaited(
+      Stream<ActorId> actors, Map<ActorId, Set<ActorId>> awaited) {
+    return actors.collect(
+        Collectors.groupingBy(awaited::get, IdentityHashMap::new, Collectors.toList()));
   }
 
   private ActorId actor(String name, int rank) {
     return world.proc(rank).actor(name, 0);
   }
 
-  private Stream<ActorId> actors(RankActivity one) {
-    return one.activity() instanceof Activity.Actor actor
-        ? one.ranks().stream().mapToObj(rank -> actor(actor.name(), rank))
-        : Stream.of();
+  /** Returns the waits in collectives and for messages. */
+  public PeerWaits peers() {
+    return peers;
   }
 
-  /**
-   * Separates the ranks that wait for others from those with the same activity that wait for
-   * nobody.
-   */
+  /** Separates ranks with the same activity by whether they wait, and what for. */
   Stream<RankActivity> separate(RankActivity one) {
-    if (awaited.isEmpty() || !(one.activity() instanceof Activity.Actor actor)) {
+    if (awaited.isEmpty() && peers.isEmpty()) {
       return Stream.of(one);
     }
-    Map<Boolean, List<Integer>> byWait =
+    Activity activity = one.activity();
+    Map<Object, List<Integer>> byRole =
         one.ranks().stream()
             .boxed()
             .collect(
-                Collectors.partitioningBy(rank -> awaited.containsKey(actor(actor.name(), rank))));
-    return byWait.values().stream()
-        .filter(ranks -> !ranks.isEmpty())
+                Collectors.groupingBy(
+                    rank -> List.of(isWaiting(activity, rank), peers.role(activity, rank)),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    return byRole.values().stream()
         .map(
             ranks ->
                 new RankActivity(
                     RankSet.of(ranks),
-                    actor,
+                    activity,
                     one.shortest(),
                     one.longest(),
                     one.minMessages(),
@@ -118,37 +148,42 @@ public final class ActorWaits {
   /** Returns whether each actor of this entry waits for another one. */
   boolean isWaiting(RankActivity one) {
     return !awaited.isEmpty()
-        && one.activity() instanceof Activity.Actor
-        && actors(one).allMatch(awaited::containsKey);
+        && one.ranks().stream().allMatch(rank -> isWaiting(one.activity(), rank));
+  }
+
+  private boolean isWaiting(Activity activity, int rank) {
+    return activity instanceof Activity.Actor actor
+        && awaited.containsKey(actor(actor.name(), rank));
   }
 
   /**
-   * Returns the actors that the actors of this entry wait for; empty if any of them is not waiting.
+   * Returns the actors whose replies or locks the actors of this entry wait for; empty if any of
+   * them waits for neither.
    */
   public Set<ActorId> awaitedBy(RankActivity one) {
-    return isWaiting(one)
-        ? actors(one)
-            .flatMap(actor -> awaited.get(actor).stream())
+    return peers.actors(one).allMatch(debtors::containsKey)
+        ? peers
+            .actors(one)
+            .flatMap(actor -> debtors.get(actor).stream())
             .collect(Collectors.toCollection(TreeSet::new))
         : Set.of();
   }
 
   /** Returns the actors that wait for these, directly or transitively. */
   public Set<ActorId> heldUpBy(RankActivity one) {
-    Set<ActorId> holders = actors(one).collect(Collectors.toCollection(HashSet::new));
-    Set<ActorId> heldUp = new TreeSet<>();
-    boolean isLonger;
+    Set<ActorId> holders = peers.actors(one).collect(Collectors.toCollection(HashSet::new));
+    Map<Set<ActorId>, List<ActorId>> others = byAwaited(awaited.keySet().stream(), awaited);
+    List<Set<ActorId>> reached;
     do {
-      isLonger = false;
-      for (Map.Entry<ActorId, Set<ActorId>> wait : awaited.entrySet()) {
-        if (!heldUp.contains(wait.getKey()) && !Collections.disjoint(holders, wait.getValue())) {
-          holders.add(wait.getKey());
-          isLonger |= heldUp.add(wait.getKey());
-        }
-      }
-    } while (isLonger);
-    actors(one).forEach(heldUp::remove); // in a deadlock, an actor holds up itself
-    return heldUp;
+      reached = others.keySet().stream().filter(its -> overlap(its, holders)).toList();
+      reached.forEach(its -> holders.addAll(others.remove(its)));
+    } while (!reached.isEmpty());
+    peers.actors(one).forEach(holders::remove);
+    return new TreeSet<>(holders);
+  }
+
+  private static boolean overlap(Set<ActorId> some, Set<ActorId> others) {
+    return some.stream().anyMatch(others::contains);
   }
 
   /**
@@ -156,17 +191,20 @@ public final class ActorWaits {
    * first. Returns an empty list if there is no deadlock.
    */
   public List<ActorId> deadlock() {
-    Set<ActorId> stuck = new TreeSet<>(awaited.keySet());
-    boolean isSmaller;
+    Set<ActorId> stuck = new HashSet<>(awaited.keySet());
+    Map<Set<ActorId>, List<ActorId>> waits = byAwaited(stuck.stream(), awaited);
+    List<Set<ActorId>> outside;
     do { // removing actors that only wait for others outside the set leaves the cycles
-      isSmaller = stuck.removeIf(actor -> Collections.disjoint(awaited.get(actor), stuck));
-    } while (isSmaller);
+      outside = waits.keySet().stream().filter(its -> !overlap(its, stuck)).toList();
+      outside.forEach(its -> waits.remove(its).forEach(stuck::remove));
+    } while (!outside.isEmpty());
     Set<ActorId> path = new LinkedHashSet<>();
-    ActorId next = stuck.stream().findFirst().orElse(null);
-    while (next != null && path.add(next)) {
-      next = awaited.get(next).stream().filter(stuck::contains).findFirst().orElseThrow();
+    Optional<ActorId> next = stuck.stream().min(Comparator.naturalOrder());
+    while (next.isPresent() && path.add(next.get())) {
+      next =
+          awaited.get(next.get()).stream().filter(stuck::contains).min(Comparator.naturalOrder());
     }
     List<ActorId> all = new ArrayList<>(path);
-    return next == null ? List.of() : all.subList(all.indexOf(next), all.size());
+    return next.map(first -> all.subList(all.indexOf(first), all.size())).orElse(List.of());
   }
 }

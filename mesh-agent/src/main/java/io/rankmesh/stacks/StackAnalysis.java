@@ -1,6 +1,7 @@
 package io.rankmesh.stacks;
 
 import io.rankmesh.admin.Activity;
+import io.rankmesh.admin.ActorProgress;
 import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,21 +44,26 @@ public final class StackAnalysis {
 
   /** Merges reports about different ranks of a world. */
   public static WorldStacks merge(WorldId world, List<WorldStacks> parts) {
-    List<RankActivity> activities =
-        mergedBy(
-            parts.stream().flatMap(part -> part.activities().stream()),
-            StackAnalysis::key,
-            StackAnalysis::combine);
+    List<RankActivity> reported =
+        parts.stream().flatMap(part -> part.activities().stream()).toList();
+    List<ActorProgress> progress =
+        parts.stream().flatMap(part -> part.progress().stream()).toList();
     List<AskProgress> asks =
         mergedBy(
             parts.stream().flatMap(part -> part.asks().stream()),
             AskProgress::id,
             AskProgress::merge);
-    ActorWaits waits = new ActorWaits(world, activities, asks);
+    ActorWaits waits = ActorWaits.of(new WorldStacks(world, reported, asks, progress));
+    List<RankActivity> activities =
+        mergedBy(
+            Stream.concat(reported.stream(), waits.peers().missingFrom(reported)),
+            StackAnalysis::key,
+            StackAnalysis::combine);
     return new WorldStacks(
         world,
         sorted(activities.stream().flatMap(waits::separate).toList(), waits),
-        asks.stream().sorted(Comparator.comparing(AskProgress::age).reversed()).toList());
+        asks.stream().sorted(Comparator.comparing(AskProgress::age).reversed()).toList(),
+        progress);
   }
 
   private static <T> List<T> mergedBy(
@@ -77,11 +84,19 @@ public final class StackAnalysis {
         .sorted(
             Comparator.<RankActivity, Boolean>comparing(one -> !isIn(deadlock, one))
                 .thenComparing(
-                    one -> isCommon(one, all) && !(one.activity() instanceof Activity.UserThread))
-                .thenComparing(one -> order(one, waits.isWaiting(one)))
+                    one ->
+                        isCommon(one, all)
+                            && !(one.activity() instanceof Activity.UserThread)
+                            && !holdsUpPeers(one, waits))
+                .thenComparing(one -> order(one, waits))
                 .thenComparing(one -> one.ranks().size())
                 .thenComparing(RankActivity::longest, Comparator.reverseOrder()))
         .toList();
+  }
+
+  /** Returns whether peers wait for these ranks, which wait for nobody. */
+  private static boolean holdsUpPeers(RankActivity one, ActorWaits waits) {
+    return !waits.peers().awaitedFor(one).isZero() && !waits.isWaiting(one);
   }
 
   private static boolean isIn(List<ActorId> deadlock, RankActivity one) {
@@ -103,23 +118,47 @@ public final class StackAnalysis {
 
   /**
    * Returns the activities of a minority of ranks that may hold up the others, because they have
-   * lasted 10 s or longer or have a long queue. Ranks that only wait for another rank are omitted.
+   * lasted 10 s or longer or have a long queue, and those of ranks that peers have been waiting for
+   * as long. Ranks that only wait for another rank are omitted.
    */
   public static List<RankActivity> outliers(WorldStacks stacks) {
     int all = ranks(stacks.activities());
     ActorWaits waits = ActorWaits.of(stacks);
     List<ActorId> deadlock = waits.deadlock();
     return stacks.activities().stream()
-        .filter(one -> !isCommon(one, all) && needsAttention(one, LONG))
+        .filter(
+            one ->
+                waits.peers().awaitedFor(one).compareTo(LONG) >= 0
+                    || !isCommon(one, all)
+                        && needsAttention(one, LONG)
+                        && !isCommonTask(one, stacks))
         .filter(one -> isIn(deadlock, one) || !waits.isWaiting(one))
         .toList();
+  }
+
+  /** Tasks are meant to run long. Their ranks differ in their frames even while all is well. */
+  private static boolean isCommonTask(RankActivity one, WorldStacks stacks) {
+    if (!(one.activity() instanceof Activity.Actor actor)
+        || actor.task().filter(task -> !task.isCancelled()).isEmpty()) {
+      return false;
+    }
+    Predicate<Activity.Actor> isMember = other -> other.name().equals(actor.name());
+    Predicate<Activity.Actor> hasTask = other -> other.task().isPresent();
+    return 2 * ranks(stacks, isMember.and(hasTask)) > ranks(stacks, isMember);
+  }
+
+  private static int ranks(WorldStacks stacks, Predicate<Activity.Actor> condition) {
+    return ranks(
+        stacks.activities().stream()
+            .filter(one -> one.activity() instanceof Activity.Actor actor && condition.test(actor))
+            .toList());
   }
 
   /** Returns a merged report with only its latest asks, of which a busy sender has very many. */
   public static WorldStacks withLatestAsks(WorldStacks stacks) {
     List<AskProgress> latest =
         stacks.asks().subList(Math.max(0, stacks.asks().size() - MAX_ASKS), stacks.asks().size());
-    return new WorldStacks(stacks.world(), stacks.activities(), latest);
+    return new WorldStacks(stacks.world(), stacks.activities(), latest, stacks.progress());
   }
 
   /** Returns the rank that is the last to reply to at least half of the asks, if any. */
@@ -180,34 +219,33 @@ public final class StackAnalysis {
     return List.of(kind, one.hasLongQueue() ? Integer.toString(one.maxMessages()).length() : 0);
   }
 
-  /**
-   * Returns how likely these ranks hold up others; the most likely ones have the lowest number.
-   *
-   * @param isWaiting whether all of them wait for a reply or a lock of another actor
-   */
-  private static int order(RankActivity one, boolean isWaiting) {
+  /** Returns how likely these ranks hold up others; the most likely ones have the lowest number. */
+  private static int order(RankActivity one, ActorWaits waits) {
     Activity activity = one.activity();
     if (activity.isBlockingOthers()) {
       return isBlocked(activity) ? 1 : 0; // 1: a deadlock, or the middle of a chain
     }
-    if (isWaiting) {
-      return 9;
+    if (holdsUpPeers(one, waits)) {
+      return 2;
+    }
+    if (waits.isWaiting(one)) {
+      return 10;
     }
     if (activity instanceof Activity.Other other) {
-      return other.needsAttention() ? 2 : 11;
+      return other.needsAttention() ? 3 : 12;
     }
     if (activity instanceof Activity.Program program) {
-      return program.isSuspended() ? 2 : 3;
+      return program.isSuspended() ? 3 : 4;
     }
     if (activity instanceof Activity.UserThread) {
-      return 9;
+      return 10;
     }
     Activity.Actor actor = (Activity.Actor) activity;
     return switch (actor.state()) {
-      case BUSY -> 4;
-      case WAITING -> 7;
-      case BLOCKED -> 8;
-      case WORKING, IDLE -> one.hasLongQueue() ? 5 : actor.pendingAsk().isPresent() ? 6 : 10;
+      case BUSY -> 5;
+      case WAITING -> 8;
+      case BLOCKED -> 9;
+      case WORKING, IDLE -> one.hasLongQueue() ? 6 : actor.pendingAsk().isPresent() ? 7 : 11;
     };
   }
 

@@ -36,6 +36,7 @@ class StackAnalysisTest {
         lockedBy.map(holder -> "java.lang.Object held by " + holder),
         lockedBy,
         blocksOthers,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -214,7 +215,8 @@ class StackAnalysisTest {
             Optional.empty(),
             Optional.empty(),
             false,
-            Optional.of("Fetch"));
+            Optional.of("Fetch"),
+            Optional.empty());
     RankActivity both = on(3, 5, owesAReply, 9);
 
     WorldStacks merged =

@@ -185,7 +185,7 @@ final class Endpoint {
     if (isOver.getAsBoolean()) {
       return;
     }
-    Wait wait = matching.begin(call, peers, isOver);
+    Wait wait = matching.begin(call, peers, isOver, System.nanoTime());
     try {
       long intervalNanos = FIRST_PROBE_NANOS;
       long remainingNanos = intervalNanos;
@@ -355,13 +355,15 @@ final class Endpoint {
   private PeerWait describe(Wait wait) {
     Call call = wait.call();
     String group = call.group().id();
+    Duration age = Duration.ofNanos(System.nanoTime() - wait.sinceNanos());
     return call.isCollective()
         ? new PeerWait.Collective(
             name + group,
             entered.get(group),
             call.toString(),
-            RankSet.of(call.group().members().baseRanks()))
-        : new PeerWait.Message(call.toString(), wait.peers()[0]);
+            RankSet.of(call.group().members().baseRanks()),
+            age)
+        : new PeerWait.Message(call.toString(), wait.peers()[0], age);
   }
 
   private void wakeAll() {

@@ -46,8 +46,9 @@ final class Matching {
    * A blocked call.
    *
    * @param peers the ranks of which any one can end the wait
+   * @param sinceNanos when it began, as a value of {@link System#nanoTime}
    */
-  record Wait(long id, Call call, int[] peers, BooleanSupplier isOver) {}
+  record Wait(long id, Call call, int[] peers, BooleanSupplier isOver, long sinceNanos) {}
 
   private static final class Peer {
     private long sent; // packets that can end a wait: data and credit
@@ -199,8 +200,8 @@ final class Matching {
     peer.loss = peer.loss.or(() -> loss);
   }
 
-  Wait begin(Call call, int[] peers, BooleanSupplier isOver) {
-    Wait wait = new Wait(++lastWaitId, call, peers, isOver);
+  Wait begin(Call call, int[] peers, BooleanSupplier isOver, long nowNanos) {
+    Wait wait = new Wait(++lastWaitId, call, peers, isOver, nowNanos);
     waits.add(wait);
     return wait;
   }

@@ -33,7 +33,8 @@ class MatchingTest {
   private Wait receive(int rank, int source) {
     Matching own = ranks.get(rank);
     Call call = new Call(Group.of(RANKS, rank), "receive", 0);
-    return own.begin(call, new int[] {source}, () -> own.mailbox().has(new Stream(source, "", 0)));
+    return own.begin(
+        call, new int[] {source}, () -> own.mailbox().has(new Stream(source, "", 0)), 0);
   }
 
   private void arrive(int rank, int source) {

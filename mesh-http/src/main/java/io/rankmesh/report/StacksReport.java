@@ -30,11 +30,13 @@ public final class StacksReport {
 
   private final WorldStacks stacks;
   private final ActorWaits waits;
+  private final PeerWaitsText peers;
   private final boolean full;
 
   private StacksReport(WorldStacks stacks, boolean full) {
     this.stacks = stacks;
     this.waits = ActorWaits.of(stacks);
+    this.peers = new PeerWaitsText(waits.peers(), full);
     this.full = full;
   }
 
@@ -114,8 +116,11 @@ public final class StacksReport {
   private String dependencies(RankActivity group, Activity.Actor actor) {
     return awaitedReplies(group, actor)
         .map(others -> "\n    waits for a reply from " + others)
-        .or(() -> optionalNames(waits.heldUpBy(group)).map(others -> "\n    holds up " + others))
-        .orElse("");
+        .orElseGet(() -> heldUp(group));
+  }
+
+  private String heldUp(RankActivity group) {
+    return optionalNames(waits.heldUpBy(group)).map("\n    holds up "::concat).orElse("");
   }
 
   private Optional<String> awaitedReplies(RankActivity group, Activity.Actor actor) {
@@ -151,7 +156,10 @@ public final class StacksReport {
       String line = program.lastLine().isEmpty() ? "" : "\n    last output: " + program.lastLine();
       return ": " + program.command() + " " + program.activity() + line;
     }
-    return ": " + ((Activity.Other) group.activity()).what();
+    return ": "
+        + ((Activity.Other) group.activity()).what()
+        + peers.notEntered(group).map(", has not entered "::concat).orElse("")
+        + heldUp(group);
   }
 
   /** A few ranks that differ from the rest and may hold them up, described in one line. */
@@ -199,17 +207,29 @@ public final class StacksReport {
     boolean isIdle = actor.state() == State.IDLE || actor.state() == State.WORKING;
     List<String> parts = new ArrayList<>();
     if (!isIdle) {
-      String what = message.isEmpty() ? " during startup" : " with " + message;
+      String what =
+          peers
+              .callAndRanks(group)
+              .map(" in "::concat)
+              .or(() -> actor.task().map(task -> " with " + task.name()))
+              .orElse(message.isEmpty() ? " during startup" : " with " + message);
       parts.add(doing(actor.state()) + " for " + time + what);
     }
+    boolean isExplained = peers.call(group).or(() -> peers.notEntered(group)).isPresent();
     actor
         .pendingAsk()
+        .filter(ask -> !isExplained)
         .ifPresent(ask -> parts.add("has not replied to " + ask + (isIdle ? " for " + time : "")));
     if (isIdle) {
       String last = message.isEmpty() ? "" : ", last message " + message;
       boolean hasTime = actor.pendingAsk().isEmpty() && actor.state() == State.IDLE;
-      parts.add(doing(actor.state()) + last + (hasTime ? " " + time + " ago" : ""));
+      String task = actor.task().map(its -> " on " + its.name()).orElse("");
+      parts.add(doing(actor.state()) + task + last + (hasTime ? " " + time + " ago" : ""));
     }
+    if (isCancelled(actor)) {
+      parts.add("still running after it was cancelled");
+    }
+    peers.notEntered(group).ifPresent(collective -> parts.add("has not entered " + collective));
     if (group.hasLongQueue()) {
       parts.add(range(group.minMessages(), group.maxMessages()) + " messages in its mailbox");
     } else if (actor.state() == State.IDLE && group.minMessages() > 0) {
@@ -219,6 +239,10 @@ public final class StacksReport {
         + waiting(actor.waitsFor(), actor.blocksOthers())
         + dependencies(group, actor)
         + frames(actor.frames());
+  }
+
+  private static boolean isCancelled(Activity.Actor actor) {
+    return actor.task().filter(Activity.Task::isCancelled).isPresent();
   }
 
   private static String doing(State state) {
@@ -262,11 +286,27 @@ public final class StacksReport {
 
   private List<String> asks() {
     List<AskProgress> missing =
-        stacks.asks().stream().filter(ask -> !ask.missing().isEmpty()).toList();
+        stacks.asks().stream()
+            .filter(ask -> !ask.missing().isEmpty())
+            .filter(ask -> full || !isTaskOfOneRank(ask))
+            .toList();
     return missing.stream()
         .skip(full ? 0 : Math.max(0, missing.size() - ASKS))
         .map(this::text)
         .toList();
+  }
+
+  /** A job has one such ask for each rank. They add nothing to the entries of the tasks. */
+  private boolean isTaskOfOneRank(AskProgress ask) {
+    return ask.isOpen()
+        && ask.asked() == 1
+        && stacks.activities().stream()
+            .anyMatch(
+                group ->
+                    group.activity() instanceof Activity.Actor actor
+                        && actor.task().isPresent()
+                        && actor.name().equals(ask.actor())
+                        && ask.missing().stream().allMatch(group.ranks()::contains));
   }
 
   private String text(AskProgress ask) {
@@ -310,6 +350,11 @@ public final class StacksReport {
       json.with("actor", actor.name())
           .with("state", actor.state())
           .with("message", actor.message())
+          .with("task", actor.task().map(Activity.Task::name))
+          .with("cancelled", isCancelled(actor))
+          .with("waitsIn", peers.call(group))
+          .with("awaitsRanks", peers.awaitedRanks(group).map(RankSet::toString))
+          .with("notEntered", peers.notEntered(group))
           .with("pendingAsk", actor.pendingAsk())
           .with("awaitsReplyFrom", awaitedReplies(group, actor))
           .with("holdsUp", optionalNames(waits.heldUpBy(group)))
@@ -331,7 +376,10 @@ public final class StacksReport {
           .with("activity", program.activity())
           .with("lastLine", program.lastLine());
     } else if (group.activity() instanceof Activity.Other other) {
-      json.with("activity", other.what()).with("needsAttention", other.needsAttention());
+      json.with("activity", other.what())
+          .with("needsAttention", other.needsAttention())
+          .with("notEntered", peers.notEntered(group))
+          .with("holdsUp", optionalNames(waits.heldUpBy(group)));
     }
     return json;
   }

@@ -44,6 +44,7 @@ class OverviewReportTest {
             Optional.empty(),
             Optional.empty(),
             false,
+            Optional.empty(),
             Optional.empty());
     Duration time = Duration.ofSeconds(seconds);
     return new RankActivity(RankSet.range(rank, rank + 1), actor, time, time, 0, 0);

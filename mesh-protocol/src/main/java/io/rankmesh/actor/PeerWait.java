@@ -1,6 +1,7 @@
 package io.rankmesh.actor;
 
 import io.rankmesh.topology.RankSet;
+import java.time.Duration;
 
 /**
  * A call in which an actor waits for other members of its actor mesh. Ranks are those of the world.
@@ -9,6 +10,9 @@ public sealed interface PeerWait {
   /** Returns the call as people read it, such as {@code allReduce(float[1000], SUM)}. */
   String call();
 
+  /** Returns how long the call has been waiting. Less than a second is normal work. */
+  Duration age();
+
   /**
    * An operation that all members of a group must enter.
    *
@@ -16,7 +20,8 @@ public sealed interface PeerWait {
    * @param number position among the collectives of the group, from 1
    * @param members the ranks of the group
    */
-  record Collective(String group, long number, String call, RankSet members) implements PeerWait {
+  record Collective(String group, long number, String call, RankSet members, Duration age)
+      implements PeerWait {
     public Collective {
       if (number < 1) {
         throw new IllegalArgumentException(
@@ -30,7 +35,7 @@ public sealed interface PeerWait {
    *
    * @param peer the rank that it waits for
    */
-  record Message(String call, int peer) implements PeerWait {
+  record Message(String call, int peer, Duration age) implements PeerWait {
     public Message {
       if (peer < 0) {
         throw new IllegalArgumentException(call + ": " + peer + " is not a rank");

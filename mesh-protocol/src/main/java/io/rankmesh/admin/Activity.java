@@ -13,7 +13,7 @@ public sealed interface Activity {
      * longer.
      */
     BUSY,
-    /** Waiting for another thread or actor, for example on a future or a latch. */
+    /** Waiting for another thread or actor, for example on a future or in a collective. */
     WAITING,
     /** Waiting for a lock that another thread holds. */
     BLOCKED,
@@ -24,14 +24,16 @@ public sealed interface Activity {
   }
 
   /**
-   * An actor.
+   * The handlers of an actor, or one of its blocking tasks.
    *
-   * @param message type of the message that it is handling or handled last; empty before the first
+   * @param message type of the message that it is handling or handled last; empty before the first,
+   *     and for a task
    * @param frames innermost frame, then those of the user's code; empty for an idle actor
    * @param waitsFor the lock or condition that its thread waits for, and who holds the lock
    * @param lockedBy the actor that holds this lock, if known for certain
    * @param blocksOthers whether it holds a lock that other threads wait for
    * @param pendingAsk type of a request that it has not replied to
+   * @param task empty for the handlers
    */
   record Actor(
       String name,
@@ -41,12 +43,20 @@ public sealed interface Activity {
       Optional<String> waitsFor,
       Optional<ActorId> lockedBy,
       boolean blocksOthers,
-      Optional<String> pendingAsk)
+      Optional<String> pendingAsk,
+      Optional<Task> task)
       implements Activity {
     public Actor {
       frames = List.copyOf(frames);
     }
   }
+
+  /**
+   * A call of {@link io.rankmesh.actor.ActorRuntime#runBlocking}.
+   *
+   * @param isCancelled whether its code runs although it was cancelled or its actor has terminated
+   */
+  record Task(String name, boolean isCancelled) {}
 
   /** A thread that runs the user's code outside the actors of a mesh. */
   record UserThread(

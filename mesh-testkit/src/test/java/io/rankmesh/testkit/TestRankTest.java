@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Channel;
+import io.rankmesh.actor.PeerProgress;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.topology.ActorId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class TestRankTest {
@@ -60,5 +63,25 @@ class TestRankTest {
     context.ports().send(next, "token");
 
     assertThat(rank.sent()).containsExactly(new TestRank.Sent(next.inbox(), "token"));
+  }
+
+  @Test
+  void runsBlockingCodeOnAnotherThread() throws Exception {
+    AtomicReference<Thread> thread = new AtomicReference<>();
+
+    context.runtime().runBlocking("loading", () -> thread.set(Thread.currentThread())).get();
+
+    assertThat(thread.get()).isNotNull().isNotSameAs(Thread.currentThread());
+  }
+
+  @Test
+  void showsProgressUntilItIsWithdrawn() {
+    PeerProgress progress = new PeerProgress(Map.of("all", 3L), List.of());
+
+    Runnable withdraw = context.runtime().reportProgress(() -> progress);
+    assertThat(rank.progress()).containsExactly(progress);
+
+    withdraw.run();
+    assertThat(rank.progress()).isEmpty();
   }
 }

@@ -48,7 +48,7 @@ export function stacksReport({activities, asks, deadlock}, at) {
 function describe(group) {
   const {kind, actor, thread, state, message, pendingAsk, waitsFor, longestMs, maxMessages} =
     group;
-  const {awaitsReplyFrom, holdsUp} = group;
+  const {awaitsReplyFrom, holdsUp, task, cancelled, waitsIn, awaitsRanks, notEntered} = group;
   if (kind === 'PROGRAM') {
     return (
       `${group.command} ${group.activity}` +
@@ -56,13 +56,18 @@ function describe(group) {
     );
   }
   if (!state) {
-    return group.activity;
+    return group.activity + (notEntered ? ', has not entered ' + notEntered : '');
   }
   const isIdle = state === 'IDLE' || state === 'WORKING';
   return [
     `${actor ?? thread}: ${state.toLowerCase()}` +
       (actor && !isIdle ? ' for ' + duration(longestMs) : ''),
-    message && (isIdle ? 'last message ' : 'with ') + message,
+    waitsIn && 'in ' + waitsIn,
+    awaitsRanks && (/\D/.test(awaitsRanks) ? 'for ranks ' : 'for rank ') + awaitsRanks,
+    !waitsIn && message && (isIdle ? 'last message ' : 'with ') + message,
+    !waitsIn && task && 'with ' + task,
+    cancelled && 'still running after it was cancelled',
+    notEntered && 'has not entered ' + notEntered,
     pendingAsk && 'has not replied to ' + pendingAsk,
     waitsFor && 'waits for ' + waitsFor,
     awaitsReplyFrom && 'waits for a reply from ' + awaitsReplyFrom,

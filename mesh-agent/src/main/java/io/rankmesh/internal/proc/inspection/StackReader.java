@@ -3,8 +3,10 @@ package io.rankmesh.internal.proc.inspection;
 import akka.actor.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import io.rankmesh.actor.PeerProgress;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.Activity.State;
+import io.rankmesh.admin.ActorProgress;
 import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
@@ -14,6 +16,7 @@ import io.rankmesh.internal.proc.lifecycle.ActorCells;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
+import io.rankmesh.internal.proc.lifecycle.BlockingTasks;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.internal.proc.lifecycle.UserCode;
@@ -31,6 +34,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -51,10 +55,11 @@ public final class StackReader {
 
   private final WorldId world;
   private final List<Seen> actors = new ArrayList<>(); // of the requested ranks
+  private final Map<ActorId, List<SeenTask>> tasks = new HashMap<>(); // of the requested ranks
   private final RankSet ranks; // those in this JVM
   private final List<AskProgress> asks;
   private final Map<Long, ThreadInfo> threads = new HashMap<>();
-  private final Map<Long, GuardedActor> actorOn = new HashMap<>(); // by thread, of all worlds
+  private final Map<Long, Observation> actorOn = new HashMap<>(); // by thread, of all worlds
 
   /** Threads with a lock that actors wait for, and when the first of these became busy. */
   private final Map<Long, Long> holders = new HashMap<>();
@@ -67,6 +72,8 @@ public final class StackReader {
   private final long now;
 
   private record Seen(GuardedActor actor, Observation observed, int rank) {}
+
+  private record SeenTask(Activity.Task task, Observation observed) {}
 
   private StackReader(ActorSystem<?> system, WorldId world, RankSet requested) {
     this.world = world;
@@ -89,7 +96,7 @@ public final class StackReader {
           classesOfOthers.add(actor.messages());
         }
         Observation observed = actor.guard().thread().observe();
-        observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), actor));
+        observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), observed));
         Seen seen = new Seen(actor, observed, rank);
         if (isRequested) {
           actors.add(seen);
@@ -99,6 +106,7 @@ public final class StackReader {
       }
     }
     this.ranks = RankSet.of(here);
+    LocalProcs.get(system).blockingTasks().running().forEach(this::observe);
     this.now = System.nanoTime();
     this.asks =
         Casts.get(system).asks(world).stream()
@@ -109,75 +117,122 @@ public final class StackReader {
     }
   }
 
+  private void observe(BlockingTasks.Task task) {
+    Observation observed = task.thread().observe();
+    ActorId actor = task.thread().actor();
+    observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), observed));
+    if (observed.isBusy() && actor.world().equals(world) && ranks.contains(rank(actor))) {
+      Activity.Task described = new Activity.Task(task.name(), task.result().isCancelled());
+      tasks
+          .computeIfAbsent(actor, none -> new ArrayList<>())
+          .add(new SeenTask(described, observed));
+    }
+  }
+
+  private static int rank(ActorId actor) {
+    return actor.owner().rank().value();
+  }
+
   /** Reads what these ranks of a world are doing. Ranks in other JVMs are ignored. */
   public static WorldStacks read(ActorSystem<?> system, WorldId world, RankSet ranks) {
     return new StackReader(system, world, ranks).read();
   }
 
   private WorldStacks read() {
-    for (Seen seen : actors) {
-      if (isStuck(seen)) {
-        long since = seen.observed().since();
-        thread(seen).ifPresent(info -> holders.merge(info.getLockOwnerId(), since, Math::min));
-      }
-    }
+    Stream.concat(
+            actors.stream().map(Seen::observed),
+            tasks.values().stream().flatMap(List::stream).map(SeenTask::observed))
+        .filter(this::isStuck)
+        .forEach(this::noteHolder);
     List<RankActivity> all = new ArrayList<>();
-    actors.forEach(seen -> all.add(activity(seen)));
+    List<ActorProgress> progress = new ArrayList<>();
+    for (Seen seen : actors) {
+      ActorId id = seen.actor().id();
+      List<PeerProgress> reports = seen.actor().runtime().progress();
+      reports.forEach(report -> progress.add(new ActorProgress(id, report)));
+      List<SeenTask> its = Objects.requireNonNullElse(tasks.remove(id), List.of());
+      all.addAll(ActorEntries.of(handlers(seen), its.stream().map(this::task).toList(), reports));
+    }
+    tasks.values().stream().flatMap(List::stream).map(this::task).forEach(all::add); // no actor
     all.addAll(ranksWithoutActors);
     all.addAll(userThreads());
     return StackAnalysis.withLatestAsks(
-        StackAnalysis.merge(world, List.of(new WorldStacks(world, all, asks))));
+        StackAnalysis.merge(world, List.of(new WorldStacks(world, all, asks, progress))));
   }
 
-  private boolean isStuck(Seen seen) {
-    return seen.observed().isBusy() && now - seen.observed().since() >= LONG_NANOS;
+  private void noteHolder(Observation waiting) {
+    thread(waiting)
+        .ifPresent(info -> holders.merge(info.getLockOwnerId(), waiting.since(), Math::min));
   }
 
-  /** Returns the thread of an actor that is still handling the same message as before the dump. */
-  private Optional<ThreadInfo> thread(Seen seen) {
-    Observation observed = seen.observed();
-    return observed.thread().isPresent() && seen.actor().guard().thread().observe().equals(observed)
-        ? Optional.ofNullable(threads.get(observed.thread().get().getId()))
-        : Optional.empty();
+  private boolean isStuck(Observation observed) {
+    return observed.isBusy() && now - observed.since() >= LONG_NANOS;
   }
 
-  private RankActivity activity(Seen seen) {
-    Observation observed = seen.observed();
+  /** Returns the thread of an actor that is still doing the same as before the dump. */
+  private Optional<ThreadInfo> thread(Observation observed) {
+    return observed
+        .thread()
+        .filter(its -> observed.isCurrent())
+        .map(its -> threads.get(its.getId()));
+  }
+
+  private RankActivity handlers(Seen seen) {
     int messages = ActorCells.mailboxSize(Adapter.toClassic(seen.actor().ref()));
+    return activity(seen.observed(), Optional.empty(), messages);
+  }
+
+  private RankActivity task(SeenTask seen) {
+    return activity(seen.observed(), Optional.of(seen.task()), 0);
+  }
+
+  private RankActivity activity(Observation observed, Optional<Activity.Task> task, int messages) {
+    ActorId actor = observed.source().actor();
+    int rank = rank(actor);
     Duration time = Duration.ofNanos(Math.max(0, now - observed.since()));
-    String name = seen.actor().id().name();
     String message = observed.message().map(Class::getSimpleName).orElse("");
-    Optional<AskProgress> owed = owed(name, seen.rank());
+    Optional<AskProgress> owed = owed(actor.name(), rank);
     Optional<String> request = owed.map(AskProgress::message);
     Activity activity;
-    if (isStuck(seen)) {
-      Optional<ThreadInfo> thread = thread(seen);
+    if (isStuck(observed)) {
+      Optional<ThreadInfo> thread = thread(observed);
       activity =
           new Activity.Actor(
-              name,
+              actor.name(),
               thread.map(StackReader::state).orElse(State.BUSY),
               message,
-              thread.map(info -> UserCode.frames(info.getStackTrace())).orElse(List.of()),
+              frames(observed),
               thread.flatMap(this::waitsFor),
               thread.flatMap(this::lockedBy),
               thread.filter(info -> holders.containsKey(info.getThreadId())).isPresent(),
-              request);
+              request,
+              task);
     } else {
       List<String> frames =
-          messages >= RankActivity.LONG_QUEUE || owed.isPresent() ? frames(seen) : List.of();
+          messages >= RankActivity.LONG_QUEUE || owed.isPresent() ? frames(observed) : List.of();
       State state = observed.isBusy() ? State.WORKING : State.IDLE;
       activity =
           new Activity.Actor(
-              name, state, message, frames, Optional.empty(), Optional.empty(), false, request);
+              actor.name(),
+              state,
+              message,
+              frames,
+              Optional.empty(),
+              Optional.empty(),
+              false,
+              request,
+              task);
       time = owed.map(AskProgress::age).orElse(time);
     }
     return new RankActivity(
-        RankSet.range(seen.rank(), seen.rank() + 1), activity, time, time, messages, messages);
+        RankSet.range(rank, rank + 1), activity, time, time, messages, messages);
   }
 
   /** Returns the stack of an actor; empty if it is idle. */
-  private List<String> frames(Seen seen) {
-    return thread(seen).map(thread -> UserCode.frames(thread.getStackTrace())).orElse(List.of());
+  private List<String> frames(Observation observed) {
+    return thread(observed)
+        .map(thread -> UserCode.frames(thread.getStackTrace()))
+        .orElse(List.of());
   }
 
   /**
@@ -213,8 +268,9 @@ public final class StackReader {
     if (lock == null || holder == null) {
       return Optional.empty();
     }
-    GuardedActor actor = actorOn.get(holder.getThreadId());
-    String name = actor == null ? "thread " + holder.getThreadName() : actor.id().toString();
+    Observation actor = actorOn.get(holder.getThreadId());
+    String name =
+        actor == null ? "thread " + holder.getThreadName() : actor.source().actor().toString();
     Optional<String> place = UserCode.firstOf(holder.getStackTrace());
     boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED; // released on return
     boolean mayBeOlder = place.isEmpty() || actor != null && isYoungerThanWaiters(holder, actor);
@@ -243,15 +299,15 @@ public final class StackReader {
                         actor ->
                             thread.getThreadState() == Thread.State.BLOCKED
                                 || !isYoungerThanWaiters(holder, actor)))
-        .map(GuardedActor::id);
+        .map(actor -> actor.source().actor());
   }
 
   /**
    * If so, a lock may be left over from an earlier message on the thread, perhaps of another actor.
    */
-  private boolean isYoungerThanWaiters(ThreadInfo holder, GuardedActor actor) {
+  private boolean isYoungerThanWaiters(ThreadInfo holder, Observation actor) {
     long waiting = holders.getOrDefault(holder.getThreadId(), now);
-    return actor.guard().thread().observe().since() - waiting >= LONG_NANOS;
+    return actor.source().observe().since() - waiting >= LONG_NANOS;
   }
 
   /** Returns the idle actors whose last message was handled on this thread. */
@@ -293,6 +349,7 @@ public final class StackReader {
       boolean isActor = hasFrame(thread, "akka.dispatch.Mailbox");
       boolean isOthers =
           hasFrame(thread, ActorGuard.class.getName())
+              || hasFrame(thread, BlockingTasks.class.getName())
               || hasFrame(thread, MAIN)
               || isActor && children.isEmpty() && othersHaveBusyChildren
               || !isHolder && isOfOtherWorld(thread.getStackTrace());

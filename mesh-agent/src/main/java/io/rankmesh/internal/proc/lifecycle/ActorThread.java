@@ -33,17 +33,24 @@ public final class ActorThread {
   /**
    * What the actor is handling, or last handled.
    *
+   * @param source what was observed
    * @param thread runs the actor's code; empty if the actor is idle or was interrupted
    * @param message class of the message; empty if the actor is starting, and for a blocking task
    * @param since when the handling began, as a value of {@link System#nanoTime}
    * @param threadId the thread that runs the actor's code, or ran it last
    */
   public record Observation(
+      ActorThread source,
       boolean isBusy,
       Optional<Thread> thread,
       Optional<Class<?>> message,
       long since,
-      long threadId) {}
+      long threadId) {
+    /** Returns whether the actor is still doing the same. */
+    public boolean isCurrent() {
+      return equals(source.observe());
+    }
+  }
 
   ActorThread(ActorId actor) {
     this.actor = actor;
@@ -64,7 +71,12 @@ public final class ActorThread {
   public Observation observe() {
     boolean isBusy = inside.get() != null;
     return new Observation(
-        isBusy, Optional.ofNullable(running()), Optional.ofNullable(handling), since, threadId);
+        this,
+        isBusy,
+        Optional.ofNullable(running()),
+        Optional.ofNullable(handling),
+        since,
+        threadId);
   }
 
   /** Describes the current handler of the actor if it has run for a second or longer. */
@@ -75,7 +87,7 @@ public final class ActorThread {
       return Optional.empty();
     }
     StackTraceElement[] stack = observed.thread().get().getStackTrace();
-    if (!observe().equals(observed)) { // the actor has moved on
+    if (!observed.isCurrent()) {
       return Optional.empty();
     }
     return Optional.of(

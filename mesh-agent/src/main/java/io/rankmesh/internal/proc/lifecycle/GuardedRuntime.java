@@ -31,7 +31,7 @@ public final class GuardedRuntime implements ActorRuntime {
   private final List<Supplier<PeerProgress>> reports = new CopyOnWriteArrayList<>();
   private volatile boolean hasEnded;
 
-  GuardedRuntime(ActorId actor, BooleanSupplier mayRun, ActorSystem<?> system) {
+  public GuardedRuntime(ActorId actor, BooleanSupplier mayRun, ActorSystem<?> system) {
     this.actor = actor;
     this.mayRun = mayRun;
     this.system = system;
@@ -98,7 +98,7 @@ public final class GuardedRuntime implements ActorRuntime {
   private void read(Supplier<PeerProgress> report, Consumer<PeerProgress> all) {
     try {
       all.accept(Objects.requireNonNull(report.get(), "progress"));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.warn("{}: can't report its progress", actor, e);
     }
   }
