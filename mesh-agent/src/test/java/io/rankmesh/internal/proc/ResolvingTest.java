@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.actor.Channel;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
+import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.PortId;
@@ -270,6 +275,63 @@ class ResolvingTest {
 
     Undeliverable back = near.returned.receiveMessage();
     assertThat(back.reason()).isEqualTo(new NoSuchName(near.id));
+  }
+
+  @Test
+  @DisplayName("RT-12: a new channel does not use the route to a predecessor")
+  void aChannelConfirmsTheAddress() {
+    near.hears(far);
+    NodeProc successor = there.proc(far.id.toString(), 2);
+    channel(successor);
+
+    channel(near).deliver(1, "1");
+    near.expectAsks(far);
+    near.hears(successor);
+
+    expect("1");
+  }
+
+  @Test
+  @DisplayName("RT-12: a new channel uses the known route while the control plane is silent")
+  void aChannelWorksWithoutTheControlPlane() {
+    try (TestNode repeating = new TestNode("mesh.proc.advanced.retry-interval = 20ms")) {
+      NodeProc sender = repeating.proc(world + "[2]");
+      sender.hears(far);
+      channel(far);
+
+      channel(sender).deliver(1, "1");
+
+      expect("1");
+    }
+  }
+
+  @Test
+  @DisplayName("RT-12: after a takeover, the new control plane is asked about a channel's peers")
+  void aChannelSubscribesAgain() {
+    channel(near).deliver(1, "1");
+    near.expectAsks(far);
+    near.hears(far);
+    Epoch next = new Epoch(2);
+
+    near.agent.tell(new ProcMessage.JoinAgain(next));
+    SystemMessage.Join join = near.system.expectMessageClass(SystemMessage.Join.class);
+    join.replyTo().tell(new JoinReply.Joined(near.id, next));
+
+    near.expectAsks(far);
+  }
+
+  /** Spawns a member that opens a channel while it starts. */
+  private Channel<String> channel(NodeProc proc) {
+    CompletableFuture<Channel<String>> opened = new CompletableFuture<>();
+    proc.local()
+        .spawn(
+            "member",
+            String.class,
+            ports -> {
+              opened.complete(ports.channel("c", String.class, texts.getRef()::tell));
+              return Behaviors.empty();
+            });
+    return Waiting.get(opened);
   }
 
   private static void configure(NodeProc proc, Map<ProcId, ProcAddress> book) {
