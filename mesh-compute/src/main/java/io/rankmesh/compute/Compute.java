@@ -1,7 +1,10 @@
 package io.rankmesh.compute;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.Done;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Props;
 import io.rankmesh.MeshException;
 import io.rankmesh.Ownership;
@@ -11,11 +14,13 @@ import io.rankmesh.actor.ValueCodec;
 import io.rankmesh.topology.ValueMesh;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -112,6 +117,61 @@ public final class Compute {
               return null;
             });
     return forCaller(results, read);
+  }
+
+  /** Maps items as {@link #map(Iterable, TaskFunction, Consumer)} does, without a listener. */
+  public <T, R> CompletableFuture<List<TaskResult<R>>> map(
+      Iterable<T> items, TaskFunction<? super T, R> function) {
+    return map(items, function, progress -> {});
+  }
+
+  /**
+   * Calls a function for each item, on whichever rank is free. A rank runs one task at a time, with
+   * its own copy of the captured values. Cancelling the future interrupts the tasks.
+   *
+   * <p>The tasks of a lost rank are retried on the others. An item fails if it has lost its rank
+   * three times. A task that throws is not retried.
+   *
+   * @param items are serialized only when it is their turn, so do not modify them until the end
+   * @param listener called at most ten times per second, and at the end, before the future
+   *     completes. The calls do not overlap, and may block.
+   * @return one result for each item, in their order. Does not fail: if no rank is left or the
+   *     world is stopped, the unfinished items do.
+   * @throws IllegalArgumentException if the function or a captured value can't be serialized; names
+   *     its type
+   */
+  public <T, R> CompletableFuture<List<TaskResult<R>>> map(
+      Iterable<T> items, TaskFunction<? super T, R> function, Consumer<TaskProgress> listener) {
+    TaskFarm.Work<R> work =
+        new TaskFarm.Work<>(
+            ranks,
+            "map-" + UUID.randomUUID().toString().substring(0, 8),
+            Closure.of(requireNonNull(function, "function"), codec),
+            scheduler(items),
+            requireNonNull(listener, "listener"),
+            new CompletableFuture<>());
+    ranks
+        .system()
+        .systemActorOf(TaskFarm.create(work), "mesh-" + work.name(), DispatcherSelector.blocking());
+    return forCaller(work.results(), results -> results);
+  }
+
+  @SuppressWarnings("unchecked") // the function has returned an R
+  private <R> TaskScheduler<R> scheduler(Iterable<?> items) {
+    List<Object> copy = new ArrayList<>();
+    items.forEach(copy::add);
+    return new TaskScheduler<>(
+        copy.size(),
+        ranks.slice().baseRanks().mapToObj(ranks.id()::proc).toList(),
+        index -> serializeItem(copy.get(index)),
+        result -> (R) codec.deserialize(result, Object.class));
+  }
+
+  private byte[] serializeItem(Object item) {
+    if (item == null) {
+      throw new IllegalArgumentException("null can't be sent; use Optional.empty()");
+    }
+    return codec.serialize(item);
   }
 
   /**

@@ -7,11 +7,13 @@ import io.rankmesh.benchmarks.Loopback;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
 import io.rankmesh.compute.RankContext;
+import io.rankmesh.compute.TaskResult;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "compute",
     description = {
-      "Measures allReduce of floats on JVM procs, and its traffic.",
+      "Measures allReduce of floats on JVM procs, its traffic, and map.",
       "The traffic is that of the loopback interface, so it requires Linux and an idle machine."
     },
     sortOptions = false)
@@ -29,6 +31,7 @@ public final class ComputeBenchmark implements Callable<Integer> {
 
   /** The groups of measurements. */
   private enum Part {
+    MAP,
     ALLREDUCE,
     TRAFFIC
   }
@@ -37,7 +40,7 @@ public final class ComputeBenchmark implements Callable<Integer> {
       names = "--parts",
       paramLabel = "PART",
       split = ",",
-      defaultValue = "ALLREDUCE,TRAFFIC",
+      defaultValue = "MAP,ALLREDUCE,TRAFFIC",
       description = "Measurements to run (default: ${DEFAULT-VALUE}).")
   private List<Part> parts;
 
@@ -65,6 +68,11 @@ public final class ComputeBenchmark implements Callable<Integer> {
           mesh.createWorld(WorldSpec.named("compute").shape("slot=" + ranks).jvm()).join();
       Compute compute = Compute.on(world);
       System.out.println("| measurement | result |\n|---|---:|");
+      if (parts.contains(Part.MAP)) {
+        row("map of 5,000 trivial tasks, cold", "%.0f per second", taskRate(compute, 5000));
+        row("map of 100,000 trivial tasks", "%.0f per second", taskRate(compute, 100_000));
+        row("map of 5,000 trivial tasks, warm", "%.0f per second", taskRate(compute, 5000));
+      }
       if (parts.contains(Part.ALLREDUCE)) {
         row("allReduce of 8 B", "%.2f ms", medianMillis(compute, 2, 30_000));
         row("allReduce of 100 kB", "%.2f ms", medianMillis(compute, 25_000, 3000));
@@ -77,6 +85,18 @@ public final class ComputeBenchmark implements Callable<Integer> {
       world.stop().join();
     }
     return 0;
+  }
+
+  /** Includes the start of the workers. */
+  private static double taskRate(Compute compute, int tasks) {
+    List<Integer> items = IntStream.range(0, tasks).boxed().toList();
+    long start = System.nanoTime();
+    List<TaskResult<Integer>> results = compute.map(items, item -> item).join();
+    long nanos = System.nanoTime() - start;
+    if (!results.stream().map(TaskResult::orThrow).toList().equals(items)) {
+      throw new IllegalStateException("the results are not the items");
+    }
+    return tasks * 1e9 / nanos;
   }
 
   private static double medianMillis(Compute compute, int length, int calls) {

@@ -1,0 +1,31 @@
+package io.rankmesh.compute;
+
+import io.rankmesh.MeshException;
+
+/** The result of one item of a {@link Compute#map}: a value or an error. */
+public sealed interface TaskResult<R> {
+  /** Returns the value, or throws the {@linkplain Failure#error error}. */
+  R orThrow();
+
+  /** The function has returned a value. */
+  record Value<R>(R value) implements TaskResult<R> {
+    @Override
+    public R orThrow() {
+      return value;
+    }
+  }
+
+  /**
+   * The item has no value.
+   *
+   * @param error a {@link RankException} if the function threw, its result could not be sent, or
+   *     the item has lost its rank too often; an IllegalArgumentException if the item is null or
+   *     can't be serialized; a {@link MeshException} if the map ended before the item was finished
+   */
+  record Failure<R>(RuntimeException error) implements TaskResult<R> {
+    @Override
+    public R orThrow() {
+      throw error;
+    }
+  }
+}

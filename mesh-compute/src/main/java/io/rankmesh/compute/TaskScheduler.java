@@ -1,0 +1,217 @@
+package io.rankmesh.compute;
+
+import io.rankmesh.compute.JobMember.Outcome;
+import io.rankmesh.compute.TaskWorker.Report;
+import io.rankmesh.topology.ProcId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Decides which worker runs which items of a map, and collects the results. Items and workers are
+ * identified by their index. Not thread-safe.
+ *
+ * <p>Each worker has at most one request, and each request gets one call of {@link #onReport} or
+ * {@link #onLost}. An item is therefore always in one place: queued, with a worker, or finished.
+ * Batches are sized to take half a time slice at the worker's last rate. A wrong guess costs
+ * little, because the worker hands back the rest.
+ *
+ * <p>Any item of a lost batch may have killed its rank, so each of them is retried alone.
+ */
+final class TaskScheduler<R> {
+  /** An item that kills its rank leaves one of four ranks, and stays within the restart limit. */
+  static final int MAX_ATTEMPTS = 3;
+
+  static final int MAX_BATCH = 1000;
+
+  /** A request for a worker. One without items waits until the worker is idle. */
+  record Request(int worker, List<byte[]> items) {}
+
+  private enum State {
+    IDLE,
+    /** The worker is running a task, or may have been lost. It gets a request without items. */
+    UNCONFIRMED,
+    ASKED,
+    DOWN
+  }
+
+  private static final class Worker {
+    private final ProcId proc;
+    private final Deque<Integer> items = new ArrayDeque<>();
+    private State state = State.DOWN;
+    private int batchSize = 1;
+
+    Worker(ProcId proc) {
+      this.proc = proc;
+    }
+  }
+
+  private final List<Worker> workers;
+  private final IntFunction<byte[]> serializeItem;
+  private final Function<byte[], R> deserializeResult;
+  private final Deque<Integer> queue = new ArrayDeque<>();
+  private final List<TaskResult<R>> results; // null until the item is finished
+  private final int[] losses;
+  private int completed;
+  private int failed;
+
+  /**
+   * Creates a scheduler whose workers are all down. If one of the functions throws
+   * IllegalArgumentException, that item fails.
+   */
+  TaskScheduler(
+      int items,
+      List<ProcId> procs,
+      IntFunction<byte[]> serializeItem,
+      Function<byte[], R> deserializeResult) {
+    this.workers = procs.stream().map(Worker::new).toList();
+    this.serializeItem = serializeItem;
+    this.deserializeResult = deserializeResult;
+    this.results = new ArrayList<>(Collections.nCopies(items, null));
+    this.losses = new int[items];
+    IntStream.range(0, items).forEach(queue::add);
+  }
+
+  TaskProgress progress() {
+    return new TaskProgress(completed, failed, results.size());
+  }
+
+  boolean isFinished() {
+    return completed == results.size();
+  }
+
+  /** Fails the unfinished items. No further event may follow. */
+  void abort(RuntimeException cause) {
+    IntStream.range(0, results.size())
+        .filter(item -> results.get(item) == null)
+        .forEach(item -> finish(item, new TaskResult.Failure<>(cause)));
+  }
+
+  /** Returns the results, once all items are finished. */
+  List<TaskResult<R>> results() {
+    return List.copyOf(results);
+  }
+
+  /** Returns the requests to send now. The idle workers share a short queue equally. */
+  List<Request> dispatch() {
+    List<Request> requests = new ArrayList<>();
+    int idle = (int) workers.stream().filter(worker -> worker.state == State.IDLE).count();
+    for (int index = 0; index < workers.size(); index++) {
+      Worker worker = workers.get(index);
+      List<byte[]> batch = List.of();
+      if (worker.state == State.IDLE) {
+        int share = (queue.size() + idle - 1) / idle;
+        batch = assign(worker, Math.min(worker.batchSize, share));
+        idle--;
+      }
+      if (worker.state == State.UNCONFIRMED || !batch.isEmpty()) {
+        worker.state = State.ASKED;
+        requests.add(new Request(index, batch));
+      }
+    }
+    return requests;
+  }
+
+  private List<byte[]> assign(Worker worker, int maxItems) {
+    List<byte[]> batch = new ArrayList<>();
+    long bytes = 0;
+    while (batch.size() < maxItems && bytes < TaskBatch.MAX_BYTES && mayAddNextItem(worker)) {
+      int item = queue.remove();
+      try {
+        byte[] serialized = serializeItem.apply(item);
+        batch.add(serialized);
+        bytes += serialized.length;
+        worker.items.add(item);
+      } catch (IllegalArgumentException e) {
+        String message = "item " + item + ": " + e.getMessage();
+        finish(item, new TaskResult.Failure<>(new IllegalArgumentException(message, e)));
+      }
+    }
+    return batch;
+  }
+
+  private boolean mayAddNextItem(Worker worker) {
+    return !queue.isEmpty()
+        && (worker.items.isEmpty()
+            || losses[worker.items.element()] == 0 && losses[queue.element()] == 0);
+  }
+
+  /** Records that a worker that was down may be running now. */
+  void onStarted(int index) {
+    workers.get(index).state = State.UNCONFIRMED;
+  }
+
+  /** Ignores what a worker reports about items that it had before it was taken for lost. */
+  void onReport(int index, Report report) {
+    Worker worker = workers.get(index);
+    int finished = Math.min(report.outcomes().size(), worker.items.size());
+    for (Outcome outcome : report.outcomes().subList(0, finished)) {
+      int item = worker.items.remove();
+      finish(item, resultOf(item, outcome, worker.proc));
+    }
+    int largest = worker.items.isEmpty() ? MAX_BATCH : finished;
+    if (finished > 0) {
+      worker.batchSize = (int) Math.min(largest, batchSize(finished, report.elapsed()));
+    }
+    while (worker.items.size() > (report.isBusy() ? 1 : 0)) {
+      queue.addFirst(worker.items.removeLast());
+    }
+    worker.state = report.isBusy() ? State.UNCONFIRMED : State.IDLE;
+  }
+
+  private static long batchSize(int finished, Duration elapsed) {
+    long targetNanos = TaskWorker.TIME_SLICE.toNanos() / 2;
+    return Math.max(1, finished * targetNanos / Math.max(1, elapsed.toNanos()));
+  }
+
+  private TaskResult<R> resultOf(int item, Outcome outcome, ProcId proc) {
+    if (outcome instanceof JobMember.Failed failure) {
+      return failure("item " + item, failure.fault());
+    }
+    try {
+      return new TaskResult.Value<>(
+          deserializeResult.apply(((JobMember.Returned) outcome).result()));
+    } catch (IllegalArgumentException e) {
+      return failure("item " + item, Fault.of(proc, "has no result: " + e.getMessage()));
+    }
+  }
+
+  /**
+   * Retries the items of a worker. Ranks are often lost together, so the idle workers must answer
+   * before an item spends an attempt on them.
+   */
+  void onLost(int index, String cause) {
+    Worker worker = workers.get(index);
+    worker.state = State.DOWN;
+    if (!worker.items.isEmpty()) {
+      workers.stream()
+          .filter(other -> other.state == State.IDLE)
+          .forEach(other -> other.state = State.UNCONFIRMED);
+    }
+    while (!worker.items.isEmpty()) {
+      int item = worker.items.removeLast();
+      if (++losses[item] < MAX_ATTEMPTS) {
+        queue.addFirst(item);
+      } else {
+        String what = "item %d has lost its rank %d times, and may be the cause";
+        finish(item, failure(what.formatted(item, MAX_ATTEMPTS), Fault.lost(worker.proc, cause)));
+      }
+    }
+  }
+
+  private TaskResult<R> failure(String prefix, Fault fault) {
+    return new TaskResult.Failure<>(new RankException(prefix + ": " + fault.text(), fault));
+  }
+
+  private void finish(int item, TaskResult<R> result) {
+    results.set(item, result);
+    completed++;
+    failed += result instanceof TaskResult.Failure ? 1 : 0;
+  }
+}

@@ -1,0 +1,145 @@
+package io.rankmesh.compute;
+
+import static java.util.Objects.requireNonNull;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.actor.ValueCodec;
+import io.rankmesh.compute.JobMember.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs the tasks of a {@link TaskFarm} on one rank, one at a time. */
+final class TaskWorker {
+  static final ActorType<Command, Params> TYPE =
+      ActorType.of("compute-map", Command.class, Params.class, TaskWorker::create);
+
+  /** Time after which the items of a batch that have not started are handed back. */
+  static final Duration TIME_SLICE = Duration.ofMillis(50);
+
+  record Params(Closure function) implements MeshSerializable {}
+
+  sealed interface Command extends MeshSerializable {}
+
+  /**
+   * Runs a batch of serialized items, and replies when it has ended or its time slice is over.
+   * Without items, replies when no task is running. A request with the number of the previous one
+   * has no effect, except that it gets the reply to that one.
+   */
+  record Run(long number, List<byte[]> items, ActorRef<Report> replyTo) implements Command {}
+
+  private record Ended() implements Command {}
+
+  private record TimeSliceExpired() implements Command {}
+
+  /**
+   * The outcomes of the first items of a batch that have not been reported yet.
+   *
+   * @param isBusy whether the next item is running. All others are handed back.
+   * @param elapsed time since the start of the batch
+   */
+  record Report(List<Outcome> outcomes, boolean isBusy, Duration elapsed)
+      implements MeshSerializable {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final SpawnContext spawn;
+  private final ValueCodec codec;
+  private final TaskFunction<Object, ?> function;
+  private TaskBatch batch = new TaskBatch(List.of());
+  private Optional<Run> request = Optional.empty();
+  private Optional<Report> reply = Optional.empty(); // to that request
+
+  @SuppressWarnings("unchecked") // the function gets only the items of its map
+  private TaskWorker(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      SpawnContext spawn,
+      Params params) {
+    this.context = context;
+    this.timers = timers;
+    this.spawn = spawn;
+    this.codec = ValueCodec.of(context.getSystem());
+    ClassLoader loader = context.getSystem().dynamicAccess().classLoader();
+    this.function = (TaskFunction<Object, ?>) params.function().restore(codec, loader);
+  }
+
+  private static Behavior<Command> create(SpawnContext spawn, Params params) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new TaskWorker(context, timers, spawn, params).behavior()));
+  }
+
+  private Behavior<Command> behavior() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Run.class, this::onRun)
+        .onMessage(Ended.class, ended -> replyIfEnded())
+        .onMessage(TimeSliceExpired.class, expired -> reply())
+        .onSignal(PostStop.class, signal -> onPostStop())
+        .build();
+  }
+
+  private Behavior<Command> onRun(Run run) {
+    boolean isRepeated = request.filter(last -> last.number() == run.number()).isPresent();
+    request = Optional.of(run);
+    if (isRepeated) {
+      reply.ifPresent(run.replyTo()::tell);
+      return Behaviors.same();
+    }
+    reply = Optional.empty();
+    return run.items().isEmpty() ? replyIfEnded() : start(run.items());
+  }
+
+  private Behavior<Command> start(List<byte[]> items) {
+    TaskBatch started = new TaskBatch(items);
+    ActorRef<Command> self = context.getSelf();
+    Runnable tasks =
+        () -> {
+          started.run(this::call);
+          self.tell(new Ended());
+        };
+    batch = started;
+    spawn.runtime().runBlocking("its task", tasks);
+    if (items.size() > 1) {
+      timers.startSingleTimer(new TimeSliceExpired(), TIME_SLICE);
+    }
+    return Behaviors.same();
+  }
+
+  /** Runs on the thread of the batch. */
+  private Outcome call(byte[] item) {
+    try {
+      Object result = function.apply(codec.deserialize(item, Object.class));
+      requireNonNull(result, "the function has returned null; return an Optional");
+      return new JobMember.Returned(codec.serialize(result));
+    } catch (Throwable e) {
+      return new JobMember.Failed(Fault.threw(spawn.proc(), e));
+    }
+  }
+
+  private Behavior<Command> replyIfEnded() {
+    return reply.isEmpty() && batch.hasEnded() ? reply() : Behaviors.same();
+  }
+
+  private Behavior<Command> reply() {
+    timers.cancelAll();
+    reply = Optional.of(batch.cut());
+    request.orElseThrow().replyTo().tell(reply.get());
+    return Behaviors.same();
+  }
+
+  /** The interrupt alone would not end the batch, because a task may clear it. */
+  private Behavior<Command> onPostStop() {
+    batch.cut();
+    return Behaviors.same();
+  }
+}

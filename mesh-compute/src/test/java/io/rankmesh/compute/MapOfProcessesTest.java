@@ -1,0 +1,46 @@
+package io.rankmesh.compute;
+
+import static io.rankmesh.compute.MapTest.error;
+import static io.rankmesh.compute.MapTest.items;
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.testkit.MeshTest;
+import io.rankmesh.testkit.TestMesh;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("faults")
+@MeshTest
+class MapOfProcessesTest {
+  private static final int POISON = 1234;
+
+  @Test
+  @DisplayName("CO-23, CO-24: an item that ends its JVM fails alone, and restarted JVMs are used")
+  void failsAnItemThatEndsItsProcess(TestMesh mesh) {
+    World world = mesh.world(WorldSpec.named("poison").shape("slot=2").jvm().respawn());
+
+    List<TaskResult<Integer>> results =
+        new ArrayList<>(get(Compute.on(world).map(items(2000), MapOfProcessesTest::exitAtPoison)));
+
+    assertThat(error(results.remove(POISON)))
+        .isInstanceOf(RankException.class)
+        .hasMessageStartingWith("item 1234 has lost its rank 3 times");
+    assertThat(results)
+        .map(TaskResult::orThrow)
+        .isEqualTo(items(2000).stream().filter(item -> item != POISON).toList());
+    get(world.stop());
+  }
+
+  private static int exitAtPoison(int item) {
+    if (item == POISON) {
+      System.exit(3);
+    }
+    return item;
+  }
+}
