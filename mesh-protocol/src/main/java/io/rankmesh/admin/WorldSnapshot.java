@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param pending the ranks that have not joined, in rank order
  * @param problems the failures since the world was last LIVE, with the probable cause first
  * @param restartsLostRanks whether the world was created with {@code respawn} or {@code
- *     restartAll}; empty if that is not known, as in a state that was derived from events
+ *     restartAll}; false in a state that was derived from events
  */
 public record WorldSnapshot(
     WorldId world,
@@ -30,14 +30,14 @@ public record WorldSnapshot(
     List<ProcInfo> procs,
     List<PendingRanks> pending,
     WorldProblems problems,
-    Optional<Boolean> restartsLostRanks) {
+    boolean restartsLostRanks) {
   public WorldSnapshot {
     hosts = List.copyOf(hosts);
     procs = List.copyOf(procs);
     pending = List.copyOf(pending);
   }
 
-  /** Creates the state of a world whose recovery policy is not known. */
+  /** Creates the state of a world that does not restart lost ranks. */
   public WorldSnapshot(
       WorldId world,
       Shape shape,
@@ -47,7 +47,7 @@ public record WorldSnapshot(
       List<ProcInfo> procs,
       List<PendingRanks> pending,
       WorldProblems problems) {
-    this(world, shape, status, labels, hosts, procs, pending, problems, Optional.empty());
+    this(world, shape, status, labels, hosts, procs, pending, problems, false);
   }
 
   /** Creates the state of a world without failures. */

@@ -32,7 +32,7 @@ public final class WorldClient {
     this.controlPlane = controlPlane;
     this.id = snapshot.world();
     this.shape = snapshot.shape();
-    this.restartsLostRanks = snapshot.restartsLostRanks().orElse(false);
+    this.restartsLostRanks = snapshot.restartsLostRanks();
     String self = controlPlane.system().address().toString();
     this.placement = new Placement(snapshot, self, controlPlane.settings().castWidth());
   }

@@ -53,7 +53,7 @@ public record Snapshots(MeshState state) {
         procs,
         pending(world, slots),
         Causes.problems(world),
-        Optional.of(world.respawns()));
+        world.respawns());
   }
 
   private ProcInfo info(JoinRequest proc, Labels labels) {
