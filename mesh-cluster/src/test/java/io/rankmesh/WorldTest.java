@@ -70,6 +70,20 @@ class WorldTest {
   }
 
   @Test
+  @DisplayName("SH-5, RT-5, SA-16: actors that members spawn on other ranks stop with the world")
+  void membersSpawnActorsOnOtherRanks() {
+    World world = create("chain", "slot=3");
+    ActorMesh<Chain.Grow> first = get(world.at(0).spawn("first", Chain.TYPE, new Chain.Params()));
+
+    assertThat(get(first.ask(Integer.class, replyTo -> new Chain.Grow(7, replyTo)).one()))
+        .isEqualTo(7 % 3);
+
+    ShutdownReport report = get(world.stop());
+    assertThat(report.actorsStopped()).hasSize(1 + 7);
+    assertThat(report.unresponsive()).isEmpty();
+  }
+
+  @Test
   @DisplayName("AM-1, SA-20: the error for a name in use contains what to do next")
   void aNameInUseIsRefused() {
     create("twice", "slot=1");
