@@ -1,49 +1,43 @@
 package io.rankmesh.examples.training;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.compute.Op;
+import io.rankmesh.compute.RankContext;
+import io.rankmesh.compute.RankFunction;
+import java.util.Optional;
 
-/** The actor on each rank. It holds a share of the samples and a copy of the weights. */
-final class Trainer {
-  static final ActorType<Command, Params> TYPE =
-      ActorType.of("trainer", Command.class, Params.class, Trainer::create);
+/**
+ * The function that runs on each rank. After a lost rank, it is called again on all of them.
+ *
+ * @param killAt the step at which the JVM of the last rank dies, in the first attempt
+ */
+record Trainer(int steps, Optional<Integer> killAt) implements RankFunction<Trainer.Outcome> {
+  private static final int STEPS_PER_CHECKPOINT = 100;
 
-  /** Parameters: the total number of samples. */
-  record Params(int samples) implements MeshSerializable {}
+  /** The trained model, the attempt that finished it, and the step at which that one started. */
+  record Outcome(Model model, int attempt, int firstStep) implements MeshSerializable {}
 
-  sealed interface Command extends MeshSerializable {}
+  @Override
+  public Outcome apply(RankContext rank) {
+    Model model = rank.restore(Model.class).orElseGet(Model::initial);
+    int firstStep = model.step();
+    while (model.step() < steps) {
+      killIfDue(rank, model.step());
+      float[] gradient = model.gradient(rank.index(), rank.size());
+      rank.allReduce(gradient, Op.SUM);
+      model = model.update(gradient);
+      if (model.step() % STEPS_PER_CHECKPOINT == 0) {
+        rank.checkpoint(model);
+      }
+    }
+    return new Outcome(model, rank.attempt(), firstStep);
+  }
 
-  /** Requests the gradient of the samples of this rank. */
-  record GetGradient(ActorRef<Gradient> replyTo) implements Command {}
-
-  /** Updates the weights with the gradient of all samples. */
-  record Descend(Gradient total) implements Command {}
-
-  private Trainer() {}
-
-  static Behavior<Command> create(SpawnContext where, Params params) {
-    // This rank learns from the samples [from, to).
-    long samples = params.samples();
-    int from = (int) (samples * where.rank() / where.worldSize());
-    int to = (int) (samples * (where.rank() + 1) / where.worldSize());
-    Logistic model = new Logistic(from, to, params.samples());
-    return Behaviors.receive(Command.class)
-        .onMessage(
-            GetGradient.class,
-            get -> {
-              get.replyTo().tell(model.gradient());
-              return Behaviors.same();
-            })
-        .onMessage(
-            Descend.class,
-            descend -> {
-              model.descend(descend.total());
-              return Behaviors.same();
-            })
-        .build();
+  private void killIfDue(RankContext rank, int step) {
+    if (killAt.equals(Optional.of(step))
+        && rank.attempt() == 1
+        && rank.index() == rank.size() - 1) {
+      Runtime.getRuntime().halt(1); // as in a crash, no shutdown hook runs
+    }
   }
 }

@@ -1,2 +1,2 @@
-/** An example: data-parallel training with {@code allReduce} and slices. */
+/** An example: data-parallel training that resumes from checkpoints. */
 package io.rankmesh.examples.training;

@@ -3,25 +3,56 @@ package io.rankmesh.examples.training;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.rankmesh.World;
+import io.rankmesh.compute.Compute;
+import io.rankmesh.examples.training.Trainer.Outcome;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
-import java.util.List;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @MeshTest
 class TrainingTest {
-  @ParameterizedTest
-  @DisplayName("AM-4: training across ranks has the same loss as training in one place, to 1e-12")
-  @CsvSource({"2, 4, 1000, 30", "3, 1, 100, 10", "1, 1, 50, 5", "2, 3, 4, 3"})
-  void matchesSequentialTraining(int hosts, int gpus, int samples, int steps, TestMesh mesh) {
-    List<Double> losses =
-        Training.train(mesh.world("host=" + hosts + ",gpu=" + gpus), samples, steps);
+  @TempDir private Path directory;
 
-    double sequential = Logistic.sequentialLoss(samples, steps);
-    assertThat(losses).hasSize(hosts);
-    assertThat(losses.stream().mapToDouble(Double::doubleValue).sum())
-        .isCloseTo(sequential, within(1e-12 * sequential));
+  @Test
+  void ranksLearnWhatOneThreadLearns(TestMesh mesh) {
+    Model model = train(mesh.world("slot=3"), "ranks", 50).model();
+
+    assertThat(model.weights()).containsExactly(sequential(50).weights(), within(1e-5f));
+    assertThat(model.loss()).isLessThan(Model.initial().loss() / 2);
+  }
+
+  @Test
+  void aSecondRunResumesAtTheLastCheckpointAndGivesTheSameBits(TestMesh mesh) {
+    World world = mesh.world("slot=3");
+    train(world, "twice", 110);
+
+    Outcome resumed = train(world, "twice", 120);
+
+    assertThat(resumed.firstStep()).isEqualTo(100);
+    assertThat(resumed.model().weights()).isEqualTo(train(world, "once", 120).model().weights());
+  }
+
+  @Test
+  void theReadmeExampleLearnsWhatOneThreadLearns(TestMesh mesh) {
+    assertThat(ReadmeExample.train(mesh.world("slot=2"), directory))
+        .isCloseTo(sequential(1000).loss(), within(1e-6));
+  }
+
+  private Outcome train(World world, String checkpoints, int steps) {
+    Compute compute = Compute.on(world).checkpoints(directory.resolve(checkpoints));
+    return Waiting.get(compute.run(new Trainer(steps, Optional.empty()))).get(0);
+  }
+
+  private static Model sequential(int steps) {
+    Model model = Model.initial();
+    while (model.step() < steps) {
+      model = model.update(model.gradient(0, 1));
+    }
+    return model;
   }
 }

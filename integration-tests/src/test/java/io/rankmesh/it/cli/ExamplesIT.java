@@ -4,43 +4,74 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.it.program.Distribution;
 import io.rankmesh.it.program.Program;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.DisplayName;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of examples/README.md. Each rank is a process. */
 @Tag("faults")
 class ExamplesIT {
-  @ParameterizedTest
-  @DisplayName("AM-4, SH-5, RT-5: the examples compute their results on separate processes")
-  @CsvSource({
-    "WordCount,  RESULT words=\\d+ distinct=\\d+ ranks=4 hosts=2",
-    "Training,   RESULT steps=100 ranks=4 loss=0.*",
-    "PrimeSieve, RESULT primes=25 last=97 ranks=4 stopped=25"
-  })
-  void runsAsTheReadmeDescribes(String mainClass, String result) throws Exception {
-    String command =
-        Files.readAllLines(Path.of("../examples/README.md")).stream()
-            .filter(line -> line.startsWith("$mesh run") && line.contains(mainClass + " $jar"))
-            .findFirst()
-            .orElseThrow();
-    Map<String, String> replacements =
-        Map.of("$jar", Distribution.examples().toString(), "README.md", "../README.md");
-    String[] arguments = command.replace("$mesh run", "run --port=0").split(" ");
-    for (int i = 0; i < arguments.length; i++) {
-      arguments[i] = replacements.getOrDefault(arguments[i], arguments[i]);
-    }
+  @TempDir private Path directory;
 
-    try (Program program = Program.mesh(arguments)) {
-      assertThat(program.awaitExit()).isZero();
-      assertThat(program.left()).isEmpty();
-      assertThat(program.stdout().lines()).last().asString().matches(result);
+  @ParameterizedTest
+  @CsvSource({
+    "WordCount $jar, RESULT words=\\d+ distinct=\\d+ ranks=4 hosts=2",
+    "Ep $jar,        RESULT class=S ranks=4 seconds=\\S+ verified=true",
+    "Cg $jar,        RESULT class=S ranks=4 seconds=\\S+ verified=true"
+  })
+  void computesItsResultOnSeparateProcesses(String command, String result) throws IOException {
+    try (Program program = run(command)) {
+      assertThat(output(program)).last().asString().matches(result);
       assertThat(program.stderr().lines())
           .allMatch(line -> line.matches("mesh run: starting .*|.* is live"));
     }
+  }
+
+  @Test
+  void trainingGivesTheSameBitsWithAKilledRank() throws IOException {
+    String result;
+    try (Program program = run("Training $jar undisturbed")) {
+      List<String> lines = output(program);
+      assertThat(lines).hasSize(2).startsWith("attempt 1 started at step 0");
+      result = lines.get(1);
+    }
+    assertThat(result).startsWith("RESULT steps=1000 ranks=4 loss=0.");
+
+    try (Program program = run("Training $jar killed")) {
+      assertThat(output(program)).endsWith("attempt 2 started at step 500", result);
+    }
+  }
+
+  /** Starts the command that contains a text. */
+  private Program run(String text) throws IOException {
+    String command =
+        Files.readAllLines(Path.of("../examples/README.md")).stream()
+            .filter(line -> line.startsWith("$mesh run") && line.contains(text))
+            .findFirst()
+            .orElseThrow();
+    Map<String, String> replacements =
+        Map.of(
+            "$jar", Distribution.examples().toString(),
+            "README.md", "../README.md",
+            "undisturbed", directory.resolve("undisturbed").toString(),
+            "killed", directory.resolve("killed").toString());
+    return Program.mesh(
+        Stream.of(command.replace("$mesh run", "run --port=0").split(" "))
+            .map(argument -> replacements.getOrDefault(argument, argument))
+            .toArray(String[]::new));
+  }
+
+  private static List<String> output(Program program) {
+    assertThat(program.awaitExit()).isZero();
+    assertThat(program.left()).isEmpty();
+    return program.stdout().lines();
   }
 }

@@ -1,2 +1,0 @@
-/** An example: a chain of actors that spawn each other on the ranks of a world. */
-package io.rankmesh.examples.sieve;
