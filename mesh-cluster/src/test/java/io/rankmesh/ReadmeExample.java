@@ -19,8 +19,4 @@ final class ReadmeExample {
       return replies.valuesOrThrow().values();
     }
   }
-
-  public static void main(String[] arguments) {
-    greet().forEach(reply -> System.out.println(reply.text())); // Hello Ann from row=0,column=0 ...
-  }
 }

@@ -17,7 +17,10 @@ class ReadmeTest {
   @Test
   void examplesEqualTheTestedCode() {
     Documentation.assertJavaIsPartOf(
-        "README.md", source("Greeter.java"), source("ReadmeExample.java"));
+        "README.md",
+        source("Greeter.java"),
+        source("ReadmeExample.java"),
+        Path.of("../examples/src/test/java/io/rankmesh/examples/training/ReadmeExample.java"));
     Documentation.assertJavaIsPartOf(
         "docs/how-to/use-actors.md",
         source("Ring.java"),
