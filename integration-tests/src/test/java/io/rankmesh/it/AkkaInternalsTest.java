@@ -29,12 +29,13 @@ class AkkaInternalsTest {
           "io.rankmesh.internal.proc.lifecycle.ActorCells",
           // The list of serialization bindings.
           "io.rankmesh.protocol.wire.AkkaSerializers",
-          // PriorityMessage, which puts heartbeats on Artery's control stream.
+          // PriorityMessage, which puts a message on Artery's control stream.
           "io.rankmesh.internal.host.HostAgent$Heartbeat",
+          "io.rankmesh.internal.downing.WaitingNode",
           // FunctionRef and a temporary path of a chosen name, for reply references.
           "io.rankmesh.internal.cast.ReplyRefs",
           "io.rankmesh.internal.cast.ReplyRefs$Directory",
-          // The reachability table and the up number of a member.
+          // The reachability table, the up number of a member, tombstones and quarantine.
           "io.rankmesh.internal.downing.ClusterInternals",
           // The address of the node that a PhiAccrualFailureDetector monitors.
           "io.rankmesh.internal.downing.ProbingFailureDetector");

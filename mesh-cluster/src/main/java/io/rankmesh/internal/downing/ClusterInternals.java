@@ -3,13 +3,16 @@ package io.rankmesh.internal.downing;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.Reachability;
+import akka.cluster.UniqueAddress;
+import akka.remote.RemoteActorRefProvider;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import java.util.List;
+import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Adapter for Akka's internal API: the facts that a downing provider needs and that {@code
- * CurrentClusterState} does not expose. Akka's split brain resolver uses the same ones.
+ * Adapter for Akka's internal API: what a downing provider needs and {@link Cluster} does not
+ * expose.
  */
 final class ClusterInternals {
   private ClusterInternals() {}
@@ -27,5 +30,21 @@ final class ClusterInternals {
             record ->
                 new Loss(ClusterView.name(record.observer()), ClusterView.name(record.subject())))
         .toList();
+  }
+
+  /** Returns whether a member with this address was removed. Akka remembers that for a day. */
+  static boolean hasRemoved(Cluster cluster, String address) {
+    return CollectionConverters.asJava(cluster.state().memberTombstones()).stream()
+        .anyMatch(node -> node.address().toString().equals(address));
+  }
+
+  /**
+   * Drops all further messages from a node, and replies to them with a notice that the node
+   * publishes as {@code ThisActorSystemQuarantinedEvent}. Has no effect on a node that is already
+   * quarantined, or that has never been connected to this one.
+   */
+  static void quarantine(Cluster cluster, UniqueAddress node, String reason) {
+    RemoteActorRefProvider provider = (RemoteActorRefProvider) cluster.system().provider();
+    provider.quarantine(node.address(), Option.apply(node.longUid()), reason);
   }
 }

@@ -52,7 +52,7 @@ final class DowningActor extends AbstractActorWithTimers {
     CALL
   }
 
-  /** Reply to {@link WaitingNode}: this control plane node already has other hosts. */
+  /** Reply to {@link WaitingNode}: this control plane node has removed it, or has other hosts. */
   record OtherMesh(String address) implements ProtocolMessage {}
 
   private DowningActor(Duration stableAfter, LeaseSettings settings) {
@@ -79,7 +79,8 @@ final class DowningActor extends AbstractActorWithTimers {
         getSelf(),
         ClusterEvent.initialStateAsEvents(),
         ClusterEvent.UnreachableMember.class,
-        ClusterEvent.MemberUp.class);
+        ClusterEvent.MemberUp.class,
+        ClusterEvent.MemberRemoved.class);
     getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, IDLE);
   }
 
@@ -88,6 +89,7 @@ final class DowningActor extends AbstractActorWithTimers {
     return receiveBuilder()
         .matchEquals(Tick.CHECK, tick -> check())
         .matchEquals(Tick.CALL, tick -> callControlPlane())
+        .match(ClusterEvent.MemberRemoved.class, this::onMemberRemoved)
         .match(
             ClusterEvent.ClusterDomainEvent.class,
             event -> getTimers().startSingleTimer(Tick.CHECK, Tick.CHECK, BUSY))
@@ -151,6 +153,19 @@ final class DowningActor extends AbstractActorWithTimers {
     cluster.down(member.address());
   }
 
+  /**
+   * Akka tells a node only once that it is down, and a paused or cut off node may miss that. A few
+   * seconds after the removal, Akka quarantines the node silently, so that it can't even ask. The
+   * control plane therefore quarantines it first, in the way that notifies it when it returns.
+   */
+  private void onMemberRemoved(ClusterEvent.MemberRemoved removed) {
+    if (ClusterView.isVoter(cluster.selfMember())
+        && removed.previousStatus() == MemberStatus.down()
+        && !removed.member().address().equals(cluster.selfAddress())) {
+      ClusterInternals.quarantine(cluster, removed.member().uniqueAddress(), "it was downed");
+    }
+  }
+
   private void onWait(ClusterView view) {
     getTimers().cancel(Tick.CALL);
     if (waitsFor == Wait.CONTROL_PLANE) {
@@ -176,7 +191,7 @@ final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
-  /** A control plane node that was restarted with an empty store does not know its hosts. */
+  /** The control plane may have removed this node, or been restarted with an empty store. */
   private void callControlPlane() {
     if (!ClusterView.isVoter(cluster.selfMember())) {
       for (Address node : lastVoters) {
@@ -188,12 +203,13 @@ final class DowningActor extends AbstractActorWithTimers {
   }
 
   /**
-   * The node can join the cluster of the sender as long as it has no hosts. Otherwise two meshes
-   * would use the same address, and the sender exits.
+   * The node can join the cluster of the sender as long as it has no hosts, and has not removed the
+   * sender. Otherwise two meshes would use the same address, and the sender exits.
    */
   private void onWaitingNode(WaitingNode node) {
     Collection<Member> members = ClusterView.of(cluster.state()).members().values();
-    if (members.stream().allMatch(ClusterView::isVoter)) {
+    if (members.stream().allMatch(ClusterView::isVoter)
+        && !ClusterInternals.hasRemoved(cluster, node.address())) {
       getContext().getSystem().eventStream().publish(node);
     } else if (members.stream().noneMatch(m -> m.address().toString().equals(node.address()))) {
       getSender().tell(new OtherMesh(cluster.selfAddress().toString()), getSelf());
@@ -202,7 +218,7 @@ final class DowningActor extends AbstractActorWithTimers {
 
   private void onOtherMesh(OtherMesh mesh) {
     if (waitsFor == Wait.CONTROL_PLANE) {
-      exit("the control plane at " + mesh.address() + " has continued with other hosts");
+      exit("the control plane at " + mesh.address() + " has continued without it");
     }
   }
 
