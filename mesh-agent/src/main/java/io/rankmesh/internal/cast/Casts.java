@@ -169,7 +169,7 @@ public final class Casts implements Extension, LinkedProc {
       return Optional.empty();
     }
     return Optional.of(
-        port.index() == PortId.INBOX ? this::readReturned : new LocalFanout.CastPort(this));
+        port.index() == PortId.INBOX ? this::readReturned : new CastPort(this));
   }
 
   @Override

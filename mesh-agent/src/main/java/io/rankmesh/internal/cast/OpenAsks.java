@@ -40,7 +40,7 @@ final class OpenAsks {
   final PayloadCodec codec;
   final ReplyRefs refs;
   final Transfers transfers;
-  final Executor blocking;
+  final Executor serializers;
   private final Map<CastId, ReplyCollector> collectors = new ConcurrentHashMap<>();
   private final Deque<ReplyTimes> latest = new ArrayDeque<>(); // guarded by itself
 
@@ -54,7 +54,19 @@ final class OpenAsks {
     this.codec = new PayloadCodec(system);
     this.refs = ReplyRefs.get(system);
     this.transfers = new Transfers(links.settings(), startTicks);
-    this.blocking = system.dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
+    this.serializers = system.dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
+  }
+
+  /**
+   * Deserializes the reducer of a cast, if it has one. Like the messages, it may be large.
+   *
+   * @throws IllegalArgumentException if it cannot be deserialized
+   */
+  Optional<Reducer<?>> readReducer(CastEnvelope envelope) {
+    return envelope
+        .ask()
+        .flatMap(CastAsk::reducer)
+        .map(payload -> codec.decode(payload, Reducer.class));
   }
 
   /**
@@ -62,18 +74,17 @@ final class OpenAsks {
    * pass through this node.
    *
    * @param messages the deserialized messages of the envelope
-   * @throws IllegalArgumentException if the reducer cannot be deserialized, or a message has no
-   *     component for the reply reference
+   * @param reducer the result of {@link #readReducer}
+   * @throws IllegalArgumentException if a message has no component for the reply reference
    */
-  Optional<ReplyCollector> collect(CastEnvelope envelope, Members members, List<?> messages) {
+  Optional<ReplyCollector> collect(
+      CastEnvelope envelope, Members members, List<?> messages, Optional<Reducer<?>> reducer) {
     return envelope
         .ask()
         .filter(ask -> members.ranks().length > 0 || ask.reducer().isPresent())
         .map(
             ask -> {
               messages.forEach(message -> Template.check(message, ask));
-              Optional<Reducer<?>> reducer =
-                  ask.reducer().map(payload -> codec.decode(payload, Reducer.class));
               ReplyCollector collector =
                   new ReplyCollector(this, envelope, members, messages.get(0).getClass(), reducer);
               collector.open();

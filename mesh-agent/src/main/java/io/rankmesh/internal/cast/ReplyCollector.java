@@ -290,7 +290,7 @@ final class ReplyCollector {
 
   private void flush() {
     ReplyBatch taken = takeBatch();
-    asks.blocking.execute(() -> send(taken));
+    asks.serializers.execute(() -> send(taken));
   }
 
   private ReplyBatch takeBatch() {

@@ -146,7 +146,7 @@ final class ReplySender {
   private void bypassUpstream(long number) {
     Unconfirmed sent = unconfirmed.remove(number);
     if (sent != null) {
-      asks.blocking.execute(() -> sendToCaller(sent.replies, sent.batch));
+      asks.serializers.execute(() -> sendToCaller(sent.replies, sent.batch));
     }
   }
 

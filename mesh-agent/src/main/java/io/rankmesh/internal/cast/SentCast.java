@@ -80,7 +80,8 @@ public final class SentCast implements CastHop.Source {
       envelopes.add(envelope.id());
       casts.sent.put(envelope.id(), this);
       if (part.to().node().equals(casts.self())) {
-        new LocalFanout(casts, envelope, part.messages()).handOutHere(this);
+        new LocalFanout(casts, envelope, part.messages(), casts.asks.readReducer(envelope))
+            .handOutHere(this);
       } else {
         CastHop.send(casts, part.to().node(), envelope, this);
       }

@@ -4,7 +4,7 @@
  * combines their replies.
  *
  * <p>The path of a cast: {@link io.rankmesh.internal.cast.Caster} sends it, {@link
- * io.rankmesh.internal.cast.LocalFanout.CastPort} takes it from the link, and {@link
+ * io.rankmesh.internal.cast.CastPort} takes it from the link, and {@link
  * io.rankmesh.internal.cast.LocalFanout} delivers it to the members and forwards it to further
  * nodes. For an ask, {@link io.rankmesh.internal.cast.ReplyCollector} collects the replies, and
  * {@link io.rankmesh.internal.cast.ReplySender} returns them over the link.

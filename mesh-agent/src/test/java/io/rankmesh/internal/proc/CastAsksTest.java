@@ -9,6 +9,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.Reducers;
 import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.cast.Template;
@@ -24,8 +25,10 @@ import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -50,6 +53,25 @@ class CastAsksTest {
 
   /** Requests the text with the member's rank. */
   record Question(String text, ActorRef<String> replyTo) implements MeshSerializable {}
+
+  /** Concatenates texts, and notes the threads that create copies of it. */
+  record Padded(byte[] padding) implements Reducer<String> {
+    static final Queue<String> THREADS = new ConcurrentLinkedQueue<>();
+
+    Padded {
+      THREADS.add(Thread.currentThread().getName());
+    }
+
+    @Override
+    public String identity() {
+      return "";
+    }
+
+    @Override
+    public String combine(String left, String right) {
+      return left + right;
+    }
+  }
 
   @BeforeAll
   static void startNodes() {
@@ -180,6 +202,20 @@ class CastAsksTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> world.caster.ask(world.all(), "who?", single()))
         .withMessageContaining("String");
+  }
+
+  @Test
+  @DisplayName("RT-8: a large reducer is not deserialized on the thread of the link")
+  void aLargeReducerDoesNotOccupyTheLink() {
+    answer(world.procs.get(1));
+    Payload reducer = codec.encode(new Padded(new byte[1_000_000]));
+    Padded.THREADS.clear();
+    Slice remote = Slice.all(CastWorld.SHAPE).select("gpu", Selection.list(1));
+
+    world.caster.ask(world.of(remote), question(""), question(Optional.of(reducer)));
+
+    assertThat(replies.expectMessageClass(Replies.class).pieces()).hasSize(1);
+    assertThat(Padded.THREADS).singleElement().asString().contains("serialization-dispatcher");
   }
 
   private Question question(String text) {

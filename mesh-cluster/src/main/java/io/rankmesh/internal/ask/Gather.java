@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
  *
  * <p>This is not an actor, because starting, watching and stopping one takes more messages than a
  * small request does. Events are handled one at a time and in order, as a chain of tasks: on the
- * default dispatcher, or on the blocking one if they contain large replies.
+ * default dispatcher, or on {@code mesh.serialization-dispatcher} if they contain large replies.
  */
 public final class Gather<R> implements Losses.Listener {
   /** Size from which deserializing and combining replies would delay other actors. */

@@ -7,8 +7,8 @@ import java.util.Optional;
 /** Receives messages of a link, in two steps: it reads a message, and then delivers it. */
 public interface InboundPort {
   /**
-   * Deserializes a message. Called on a thread for blocking work if the message is large, and
-   * otherwise on the link's thread. The message may never be delivered.
+   * Deserializes a message. Called on {@code mesh.serialization-dispatcher} if the message is
+   * large, and otherwise on the link's thread. The message may never be delivered.
    *
    * @throws IllegalArgumentException if the bytes are not a message of the port's type; the message
    *     is then returned with this error
