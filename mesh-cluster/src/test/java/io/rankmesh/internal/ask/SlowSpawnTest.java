@@ -1,0 +1,117 @@
+package io.rankmesh.internal.ask;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.rankmesh.Ownership;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.Events;
+import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.supervision.MemberSpawner;
+import io.rankmesh.protocol.proc.GspawnResult;
+import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
+import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.Selection;
+import io.rankmesh.topology.Slice;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** A spawn on two ranks, one of which takes long to receive its parameters. */
+class SlowSpawnTest {
+  private static final Optional<String> OWNER = Optional.of("owner");
+
+  @AutoClose("shutdownTestKit")
+  private final ActorTestKit kit =
+      SynchronousKits.create("mesh.client.advanced.spawn-timeout = 1h");
+
+  private final TestProbe<SystemMessage> controlPlane = kit.createTestProbe();
+  private final ProbeProc<ProcMessage> fast = agent(0);
+  private final ProbeProc<ProcMessage> slow = agent(1);
+
+  @Test
+  @DisplayName("AM-6: the leases of the first members are renewed until the last one has started")
+  void leasesAreRenewedDuringASpawn() {
+    var spawned = spawner().spawn();
+    Gspawn first = fast.probe.expectMessageClass(Gspawn.class);
+    Gspawn last = slow.probe.expectMessageClass(Gspawn.class);
+    Duration lease = first.expiresAfter().orElseThrow();
+    KeepAlive renewal = new KeepAlive("a", OWNER, lease);
+    confirm(first, 0);
+
+    for (int i = 0; i < 4; i++) {
+      ManualTime.get(kit.system()).timePasses(lease.dividedBy(3).plusSeconds(1));
+      fast.probe.expectMessage(renewal);
+    }
+
+    confirm(last, 1);
+    assertThat(Waiting.get(spawned).failure()).isNotDone();
+  }
+
+  private void confirm(Gspawn spawn, int rank) {
+    var proc = Events.rank(rank);
+    spawn
+        .replyTo()
+        .tell(
+            new GspawnResult.Success(
+                proc.rank(), proc.actor("a", 0), kit.system().deadLetters(), Instant.EPOCH));
+  }
+
+  private MemberSpawner spawner() {
+    ControlPlaneClient client = new ControlPlaneClient(kit.system(), controlPlane.ref());
+    WorldSnapshot snapshot = Events.world(List.of(proc(0), proc(1)));
+    WorldClient world = new WorldClient(client, snapshot);
+    world.watch();
+    controlPlane
+        .expectMessageClass(SystemMessage.Subscribe.class)
+        .subscriber()
+        .tell(new WorldEvent.Current(new SystemSnapshot(List.of(snapshot), List.of(), "run", 1)));
+    Slice ranks =
+        Slice.all(snapshot.shape())
+            .select(snapshot.shape().dimensions().get(0).name(), Selection.list(0, 1));
+    return new MemberSpawner(
+        world,
+        ranks,
+        "a",
+        "type",
+        client.codec().encode("weights"),
+        Ownership.stopAllOnFailure(),
+        OWNER);
+  }
+
+  private ProbeProc<ProcMessage> agent(int rank) {
+    return new ProbeProc<>(kit, Events.rank(rank).actor(ActorLedger.AGENT, 0), ProcMessage.class);
+  }
+
+  private ProcInfo proc(int rank) {
+    String node = kit.system().address().toString();
+    return new ProcInfo(
+        Events.rank(rank),
+        new Incarnation(ProbeProc.LIFE, 1),
+        node,
+        100,
+        new ProcAddress(node + "/user/agent-" + rank),
+        Labels.none(),
+        Events.ALIVE,
+        Optional.empty(),
+        List.of());
+  }
+}
