@@ -3,6 +3,8 @@ package io.rankmesh;
 import static java.util.Objects.requireNonNull;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import java.time.Duration;
@@ -93,12 +95,15 @@ public record Ownership(
    * @param actor context of the owner; call this method on the owner's thread
    */
   public Ownership ownedBy(ActorContext<?> actor) {
+    Behavior<MeshFailure> failing =
+        Behaviors.receiveMessage(
+            failure -> {
+              throw failure;
+            });
+    // The supervisor of the actor mesh has already logged the failure.
+    SupervisorStrategy silently = SupervisorStrategy.stop().withLoggingEnabled(false);
     ActorRef<MeshFailure> child =
-        actor.spawnAnonymous(
-            Behaviors.receiveMessage(
-                failure -> {
-                  throw failure;
-                }));
+        actor.spawnAnonymous(Behaviors.supervise(failing).onFailure(silently));
     actor.watch(child);
     return new Ownership(policy, lease, Optional.of(child), restarts);
   }

@@ -40,9 +40,9 @@ import org.slf4j.Logger;
  * Supervises one actor mesh on its owner's node. Renews the leases of the members, receives their
  * failures and applies the owner's {@link FailurePolicy}.
  *
- * <p>Stops when the actor mesh terminates. If the mesh has failed, the actor throws the {@link
- * MeshFailure}. An actor that watches it and does not handle {@code Terminated} then fails with a
- * {@code DeathPactException}, which escalates the failure. Akka logs the failure once.
+ * <p>Stops when the actor mesh terminates. If the mesh has failed, the actor first logs the {@link
+ * MeshFailure} and passes it to the owner. An actor that watches it and does not handle {@code
+ * Terminated} then fails with a {@code DeathPactException}, which escalates the failure.
  */
 public final class MeshSupervisor {
   private final ActorContext<Command> context;
@@ -144,6 +144,8 @@ public final class MeshSupervisor {
 
   private record BackoffElapsed(ProcId proc) implements Command {}
 
+  private record StopIsSlow() implements Command {}
+
   private record WatchTerminated() implements Command {}
 
   private record Stopped(Optional<Throwable> failure) implements Command {}
@@ -217,6 +219,7 @@ public final class MeshSupervisor {
         .onMessage(Resize.class, this::onResize)
         .onMessage(Extended.class, this::onExtended)
         .onMessage(Stops.class, this::onStops)
+        .onMessage(StopIsSlow.class, slow -> onStopIsSlow())
         .onMessage(Stopped.class, this::onStopped)
         .onMessage(WatchTerminated.class, signal -> onWatchTerminated())
         .onSignal(PostStop.class, stopped -> onPostStop())
@@ -247,6 +250,7 @@ public final class MeshSupervisor {
     failures.forEach(failure -> failureListeners.forEach(one -> call(one, failure)));
     MeshSupervision.Next next = mesh.afterFailures();
     if (next == MeshSupervision.Next.STOP_REST) {
+      timers.startSingleTimer(new StopIsSlow(), settings.retry());
       await(settings.stop().get());
     } else if (next == MeshSupervision.Next.CONTINUE
         && failureListeners.isEmpty()
@@ -370,6 +374,15 @@ public final class MeshSupervisor {
     context.pipeToSelf(all, (x, failure) -> new Stopped(Optional.ofNullable(failure)));
   }
 
+  /**
+   * The failure of the mesh is reported when its members have stopped. That can take long, because
+   * the stop waits behind earlier messages to them.
+   */
+  private Behavior<Command> onStopIsSlow() {
+    log.warn("{}: still stopping its members after {}", settings.mesh(), mesh.failures().get(0));
+    return Behaviors.same();
+  }
+
   private Behavior<Command> onStopped(Stopped stopped) {
     stopped
         .failure()
@@ -411,11 +424,9 @@ public final class MeshSupervisor {
       }
       case FAIL -> {
         MeshFailure failed = mesh.failure();
+        log.error("{}", failed.getMessage());
         failure.complete(failed);
-        if (settings.ownership().owner().isEmpty()) {
-          throw failed;
-        }
-        settings.ownership().owner().get().tell(failed);
+        settings.ownership().owner().ifPresent(owner -> owner.tell(failed));
         yield Behaviors.stopped();
       }
     };
@@ -427,7 +438,8 @@ public final class MeshSupervisor {
    * @param mesh world and name of the mesh, {@code train.trainer}, for log and error messages
    * @param restarts how often a member is replaced, if the policy replaces members
    * @param lease how long members keep running after each renewal
-   * @param retry delay before the next attempt after a member could not be replaced
+   * @param retry delay before the next attempt after a member could not be replaced, and before a
+   *     slow stop is logged
    * @param renew renews the leases of all members for the given time; must neither block nor throw
    * @param stop stops all members and completes when all reachable ones have stopped; must neither
    *     block nor throw

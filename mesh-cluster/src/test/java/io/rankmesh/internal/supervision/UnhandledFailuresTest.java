@@ -3,8 +3,10 @@ package io.rankmesh.internal.supervision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
+import akka.actor.testkit.typed.LoggingEvent;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -16,8 +18,10 @@ import io.rankmesh.Ownership;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.testing.Waiting;
 import java.util.List;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -47,21 +51,51 @@ class UnhandledFailuresTest {
   }
 
   @Test
-  @DisplayName("AM-7: the failure of a mesh without a handler is logged once at error level")
+  @DisplayName("AM-7: the failure of a mesh is logged once at error level, without a stack trace")
   void anUnhandledFailureIsLoggedOnce() {
     ActorRef<MeshSupervisor.Command> supervisor = start();
     mesh.awaitListening();
     mesh.stopped.complete(Done.getInstance());
 
+    assertLoggedOnce(() -> mesh.watch.expectTerminated(supervisor));
+  }
+
+  /** Fails a member, and checks the errors that are logged until the wait has ended. */
+  private void assertLoggedOnce(Runnable wait) {
+    Queue<LoggingEvent> errors = new ConcurrentLinkedQueue<>();
     LoggingTestKit.error("train[1].a[0]: failed: boom")
+        .withCustom(errors::add)
         .withOccurrences(1)
         .expect(
             KIT.system(),
             () -> {
               mesh.fail(1);
-              mesh.watch.expectTerminated(supervisor);
+              wait.run();
               return null;
             });
+    assertThat(errors)
+        .allSatisfy(
+            error -> {
+              assertThat(error.message()).startsWith("train[1].a[0]: failed: boom");
+              assertThat(error.getThrowable()).isEmpty();
+            });
+  }
+
+  @Test
+  @DisplayName("AM-7: a failure is logged without waiting for members that are slow to stop")
+  void aSlowStopDoesNotHideTheFailure() {
+    ActorRef<MeshSupervisor.Command> supervisor = mesh.supervise(Ownership.stopAllOnFailure());
+    mesh.fail(1);
+    mesh.stops.receiveMessage();
+
+    LoggingTestKit.warn("train.a: still stopping its members after train[1].a[0]: failed: boom")
+        .expect(
+            KIT.system(),
+            () -> {
+              ManualTime.get(KIT.system()).timePasses(SupervisedMesh.RETRY);
+              return null;
+            });
+    KIT.stop(supervisor);
   }
 
   @Test
@@ -154,12 +188,12 @@ class UnhandledFailuresTest {
             }));
     mesh.supervise(Waiting.get(ownership));
     mesh.stopped.complete(Done.getInstance());
-    mesh.fail(1);
+    assertLoggedOnce(() -> Waiting.get(cause));
 
     assertThat(Waiting.get(cause)).hasMessageStartingWith("train[1].a[0]: failed: boom");
   }
 
-  /** Supervisors are system actors, whose failures Akka logs. */
+  /** Starts the supervisor as a system actor, as a client does. */
   private ActorRef<MeshSupervisor.Command> start() {
     return KIT.system()
         .systemActorOf(
