@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.TestProbe;
@@ -16,6 +17,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
@@ -134,6 +136,27 @@ class ControlMessagesTest {
   }
 
   @Test
+  @Tag("faults")
+  @DisplayName("SA-22: a request fails with the reason if its large reply is always returned")
+  void aReturnedReplyFailsItsRequest() {
+    Config hasty =
+        ConfigFactory.parseString("mesh.link { delivery-timeout = 2s, advanced.lease = 500ms }")
+            .withFallback(ConfigFactory.defaultApplication());
+    try (LocalMesh mesh = LocalMesh.start(1, hasty)) {
+      WorldSpec spec = WorldSpec.named("wordy").shape("slot=100");
+      get(mesh.mesh().createWorld(spec.procLabel("note", "x".repeat(5_000))));
+      ActorSystem<Void> withoutLinks = outside.client("remote", Nodes.QUICK_RETRY);
+      ControlPlaneClient client =
+          new ControlPlaneClient(
+              withoutLinks, NodeActors.receptionist(withoutLinks, mesh.mesh().address()));
+
+      assertThatThrownBy(() -> get(client.snapshot(SnapshotFilter.all())))
+          .isInstanceOf(MeshException.class)
+          .hasMessageStartingWith("system: the reply to the snapshot request was returned 3 times");
+    }
+  }
+
+  @Test
   @DisplayName("SA-16: small and large control messages to one actor arrive in order")
   void sizesDoNotReorderMessages() {
     ActorSystem<Void> client = outside.client("remote");
@@ -168,6 +191,24 @@ class ControlMessagesTest {
       Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(Nodes.address(control))));
 
       assertThat(get(mesh.admin().shutdown()).stopped()).hasSize(10_000);
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("SA-17: a large report arrives from a control plane whose node is also the host")
+  void theLastReportOfASingleNodeArrives() {
+    try (Nodes nodes = new Nodes()) {
+      ActorSystem<Void> node = nodes.node(MeshRoles.SYSTEM, MeshRoles.HOST);
+      Nodes.join(node);
+      Mesh.get(node)
+          .whenTerminated()
+          .thenRun(() -> CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
+      get(Mesh.get(node).createWorld(WorldSpec.named("last").shape("slot=10000")));
+      Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(Nodes.address(node))));
+
+      assertThat(get(mesh.admin().shutdown()).stopped()).hasSize(10_000);
+      get(node.getWhenTerminated());
     }
   }
 

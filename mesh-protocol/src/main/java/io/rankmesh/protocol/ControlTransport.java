@@ -15,8 +15,8 @@ public interface ControlTransport {
   /**
    * Sends a message at most once, like {@link ActorRef#tell}.
    *
-   * @return completes when this node no longer needs to run for the message to arrive, whether or
-   *     not it was delivered. Never fails.
+   * @return completes when this node no longer needs to run for the message to arrive. Fails with
+   *     the reason, which is also logged, if the message is known not to have been delivered.
    */
   <T> CompletionStage<Done> send(ActorRef<T> recipient, T message);
 

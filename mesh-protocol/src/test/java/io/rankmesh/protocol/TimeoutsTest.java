@@ -25,7 +25,7 @@ class TimeoutsTest {
   private static final List<Function<Duration, Object>> MESSAGES =
       List.of(
           time -> new SystemMessage.Stop(new StopScope.Everything(), time, true, null),
-          time -> new HostMessage.Stop(EPOCH, time, "", null),
+          time -> new HostMessage.Stop(EPOCH, HostMessage.Extent.HOST, time, "", null),
           time -> new HostMessage.StopWorld(EPOCH, new WorldId("train"), time, "", null),
           time -> new HostMessage.StopProcs(EPOCH, null, time, ""),
           time -> new ProcMessage.Stop(EPOCH, new Incarnation(1, 1), time, "", null),

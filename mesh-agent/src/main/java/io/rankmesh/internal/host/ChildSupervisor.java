@@ -37,6 +37,8 @@ import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;
@@ -105,7 +107,7 @@ final class ChildSupervisor {
   private final Set<ProcStart> abandoned = new HashSet<>();
 
   private final CompletableFuture<Done> shutDown = new CompletableFuture<>();
-  private boolean hostIsStopping;
+  private Optional<Extent> hostStop = Optional.empty(); // present while the host is stopping
   private boolean isProcessExiting;
 
   /**
@@ -167,7 +169,7 @@ final class ChildSupervisor {
       String reason = world + " is a world of hosts, which start the procs of other worlds";
       return Optional.of(new Refusal(host, reason, "choose a world that is not a world of hosts"));
     }
-    return hostIsStopping
+    return hostStop.isPresent()
         ? Optional.of(new Refusal(host, "it is stopping", "start them on another host"))
         : Optional.empty();
   }
@@ -534,10 +536,15 @@ final class ChildSupervisor {
     }
   }
 
-  /** Stops the procs of the world, or all procs and then the host if {@code world} is empty. */
+  /** Stops all procs, and then the host. */
+  Behavior<Command> stopHost(HostMessage.Stop stop) {
+    hostStop = Optional.of(stop.extent());
+    return stop(Optional.empty(), stop.timeout(), stop.replyTo());
+  }
+
+  /** Stops the procs of the world, or all procs if {@code world} is empty. */
   Behavior<Command> stop(
       Optional<WorldId> world, Duration timeout, ActorRef<HostStopResult> caller) {
-    hostIsStopping |= world.isEmpty();
     world.ifPresent(logs::stopped);
     world.map(LogsExpired::new).ifPresent(end -> timers.startSingleTimer(end, end, LOGS_KEPT));
     planner.stop(world).forEach(cancelled -> reportExit(cancelled.proc(), cancelled.exit()));
@@ -586,15 +593,18 @@ final class ChildSupervisor {
       Runnable notifySelf = () -> self.tell(new StopReplySent(stop.stop()));
       controlPlane.tell(
           new ControlPlaneBatcher.AfterReports(
-              () -> transport.send(caller, result).thenRun(notifySelf)));
+              () ->
+                  transport
+                      .send(caller, result)
+                      .whenComplete((sent, failure) -> notifySelf.run())));
     }
   }
 
   /** Shuts down the host if its stop was requested and no other stop is in progress. */
   Behavior<Command> onStopReplySent(StopReplySent sent) {
     stopCallers.remove(sent.stop());
-    if (hostIsStopping && stopCallers.isEmpty()) {
-      setup.onTerminated().run();
+    if (hostStop.isPresent() && stopCallers.isEmpty()) {
+      setup.onTerminated().accept(hostStop.get());
       return Behaviors.stopped();
     }
     return Behaviors.same();
@@ -606,7 +616,7 @@ final class ChildSupervisor {
   void close() {
     launcher.close(running.values());
     leased.close();
-    isProcessExiting |= hostIsStopping;
+    isProcessExiting |= hostStop.isPresent();
     localAgents.clear(); // an actor stops after its children
     abandoned.clear();
     completeShutdown();

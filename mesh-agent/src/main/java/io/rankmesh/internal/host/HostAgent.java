@@ -260,7 +260,7 @@ public final class HostAgent {
       return children.stop(Optional.of(stop.world()), stop.timeout(), stop.replyTo());
     }
     if (message instanceof HostMessage.Stop stop) {
-      return children.stop(Optional.empty(), stop.timeout(), stop.replyTo());
+      return children.stopHost(stop);
     }
     if (message instanceof HostMessage.SpawnProc spawn) {
       children.spawn(spawn);

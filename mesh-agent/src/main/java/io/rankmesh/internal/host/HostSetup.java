@@ -5,12 +5,14 @@ import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.output.OutputSink;
+import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Incarnation;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The dependencies and settings of one host.
@@ -43,7 +45,7 @@ public record HostSetup(
     HostLease lease,
     ProcSettings procSettings,
     InstantSource clock,
-    Runnable onTerminated) {
+    Consumer<Extent> onTerminated) {
   Instant now() {
     return clock.instant();
   }

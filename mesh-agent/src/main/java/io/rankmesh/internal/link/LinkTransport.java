@@ -87,13 +87,15 @@ public final class LinkTransport implements ControlTransport, Extension {
 
   @Override
   public <T> CompletionStage<Done> send(ActorRef<T> recipient, T message) {
-    return enqueue(recipient, message, /* isReliable= */ false)
-        .exceptionally(
-            why -> {
-              String kind = message.getClass().getSimpleName();
-              LOG.warn("{} was not delivered to {}: {}", kind, recipient.path(), why.getMessage());
-              return Done.getInstance();
-            });
+    CompletionStage<Done> outcome = enqueue(recipient, message, /* isReliable= */ false);
+    outcome.whenComplete(
+        (done, why) -> {
+          if (why != null) {
+            String kind = message.getClass().getSimpleName();
+            LOG.warn("{} was not delivered to {}: {}", kind, recipient.path(), why.getMessage());
+          }
+        });
+    return outcome;
   }
 
   @Override

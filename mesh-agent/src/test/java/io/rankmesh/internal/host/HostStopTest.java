@@ -114,7 +114,9 @@ class HostStopTest extends HostTest {
 
     host.agent.tell(
         new HostMessage.StopWorld(old, TRAIN, Duration.ZERO, "a test", caller.getRef()));
-    host.agent.tell(new HostMessage.Stop(old, Duration.ZERO, "a test", caller.getRef()));
+    host.agent.tell(
+        new HostMessage.Stop(
+            old, HostMessage.Extent.HOST, Duration.ZERO, "a test", caller.getRef()));
 
     HostStopResult ignored =
         new HostStopResult(

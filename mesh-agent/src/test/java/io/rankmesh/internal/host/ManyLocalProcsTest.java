@@ -92,7 +92,7 @@ class ManyLocalProcsTest {
             new TestLease(),
             ProcSettings.from(kit.system().settings().config()),
             InstantSource.system(),
-            () -> {});
+            extent -> {});
     host = kit.spawn(HostAgent.create(setup));
   }
 

@@ -150,7 +150,7 @@ final class TestHost implements AutoCloseable {
             lease,
             ProcSettings.from(kit.system().settings().config()),
             now::get,
-            ends::incrementAndGet);
+            extent -> ends.incrementAndGet());
     this.agent = kit.spawn(HostAgent.create(setup));
   }
 
@@ -225,7 +225,8 @@ final class TestHost implements AutoCloseable {
 
   TestProbe<HostStopResult> stop(Duration timeout) {
     TestProbe<HostStopResult> caller = probe(HostStopResult.class);
-    agent.tell(new HostMessage.Stop(EPOCH, timeout, "a test", caller.getRef()));
+    agent.tell(
+        new HostMessage.Stop(EPOCH, HostMessage.Extent.HOST, timeout, "a test", caller.getRef()));
     return caller;
   }
 

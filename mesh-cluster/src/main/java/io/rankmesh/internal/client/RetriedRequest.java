@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.protocol.system.ReplyInTransit;
+import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.SystemMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,12 +21,19 @@ import java.util.function.Function;
  * to stop, and its empty report must not overtake the real one.
  */
 final class RetriedRequest<T> {
+  /**
+   * A reply can be returned by chance, for example during a failover. One that is returned this
+   * often never arrives, although each transfer restarts the timeout.
+   */
+  private static final int MAX_RETURNED = 3;
+
   private final TimerScheduler<Object> timers;
   private final ActorRef<SystemMessage> controlPlane;
   private final Request<T> request;
   private final SystemMessage message;
   private final CompletableFuture<T> result;
   private final Instant sentAt = Instant.now();
+  private int returned;
 
   /**
    * An idempotent request.
@@ -57,7 +65,8 @@ final class RetriedRequest<T> {
   }
 
   /**
-   * Creates the behavior. Fails {@code result} with {@link MeshException} after the timeout.
+   * Creates the behavior. Fails {@code result} with {@link MeshException} after the timeout, or if
+   * the reply keeps being returned.
    *
    * @param retry interval between the attempts
    */
@@ -81,6 +90,7 @@ final class RetriedRequest<T> {
     return Behaviors.receive(Object.class)
         .onMessage(request.replyType(), this::onReply)
         .onMessage(ReplyInTransit.class, progress -> startTimeout())
+        .onMessage(ReplyReturned.class, this::onReturned)
         .onMessage(Retry.class, again -> result.isDone() ? Behaviors.stopped() : send())
         .onMessage(TimedOut.class, over -> onTimedOut())
         .build();
@@ -98,6 +108,17 @@ final class RetriedRequest<T> {
 
   private Behavior<Object> onReply(T reply) {
     result.complete(reply);
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Object> onReturned(ReplyReturned reply) {
+    if (++returned < MAX_RETURNED) {
+      return Behaviors.same();
+    }
+    result.completeExceptionally(
+        new MeshException(
+            "system: the reply to %s was returned %s times: %s"
+                .formatted(request.what(), returned, reply.reason())));
     return Behaviors.stopped();
   }
 

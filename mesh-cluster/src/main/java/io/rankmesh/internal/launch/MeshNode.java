@@ -36,6 +36,7 @@ import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.SteadyClock;
 import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.code.CodeMessage;
+import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.settings.UnknownSettings;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.Incarnation;
@@ -204,11 +205,18 @@ public final class MeshNode implements Extension {
             Leases.get(system),
             ProcSettings.from(system.settings().config()),
             SteadyClock.start(),
-            () -> terminated.complete(Done.getInstance()));
+            this::onHostStopped);
     system.systemActorOf(
         HostAgent.create(setup), NodeActors.HOST_AGENT, ProcSettings.AGENT_DISPATCHER);
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "mesh-host-leave", this::leave);
+  }
+
+  /** When the system stops, a control plane node must still store the outcome and report it. */
+  private void onHostStopped(Extent extent) {
+    if (extent == Extent.HOST || controlPlaneNode.isEmpty()) {
+      terminated.complete(Done.getInstance());
+    }
   }
 
   private OutputSink output() {

@@ -19,6 +19,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.ReplyInTransit;
+import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
@@ -77,6 +78,23 @@ class RepeatedRequestsTest {
 
     assertThatThrownBy(() -> get(snapshot))
         .hasMessageStartingWith("system: the control plane did not reply to the snapshot request");
+  }
+
+  @Test
+  @DisplayName("SA-22: a request is repeated after a returned reply, but not for ever")
+  void returnedRepliesEndARequest() {
+    var snapshot = calls.snapshot(SnapshotFilter.all());
+
+    for (int i = 0; i < 3; i++) {
+      var replyTo = system.expectMessageClass(SystemMessage.Snapshot.class).replyTo();
+      replyTo.unsafeUpcast().tell(new ReplyInTransit());
+      replyTo.unsafeUpcast().tell(new ReplyReturned("it is too large"));
+      passRetryInterval();
+    }
+
+    assertThatThrownBy(() -> get(snapshot))
+        .hasMessage(
+            "system: the reply to the snapshot request was returned 3 times: it is too large");
   }
 
   @Test

@@ -297,11 +297,22 @@ public sealed interface HostMessage extends MeshSerializable {
   record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}
 
+  /** What a {@link Stop} is part of. */
+  enum Extent {
+    /** The host stops, and the system keeps running. */
+    HOST,
+    /**
+     * The whole system stops. The control plane still needs its nodes, and terminates them last.
+     */
+    SYSTEM
+  }
+
   /**
    * Stops every proc on this host as StopWorld does, and then the host itself. The reply is {@link
    * HostStopResult}.
    */
-  record Stop(Epoch epoch, Duration timeout, String reason, ActorRef<HostStopResult> replyTo)
+  record Stop(
+      Epoch epoch, Extent extent, Duration timeout, String reason, ActorRef<HostStopResult> replyTo)
       implements HostMessage, OfEpoch {
     public Stop {
       Timeouts.check(timeout);

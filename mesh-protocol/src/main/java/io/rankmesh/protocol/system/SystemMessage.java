@@ -25,7 +25,8 @@ import java.util.Optional;
 
 /**
  * All messages that SystemActor, {@code system[0].root}, handles. A repeated {@link Snapshot},
- * {@link Stop} or {@link QuerySupervision} may get a {@link ReplyInTransit}.
+ * {@link Stop} or {@link QuerySupervision} may get a {@link ReplyInTransit} or a {@link
+ * ReplyReturned}.
  */
 public sealed interface SystemMessage extends MeshSerializable
     permits SystemMessage.Join,

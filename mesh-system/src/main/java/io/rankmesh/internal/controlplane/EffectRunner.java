@@ -107,9 +107,19 @@ final class EffectRunner {
       host(stop.host().agent())
           .tell(new HostMessage.StopProcs(epoch, stop.procs(), stop.timeout(), REASON));
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
-      stopOnHost(stop, stop.host(), Optional.of(stop.world()), stop.timeout());
+      stopOnHost(
+          stop,
+          stop.host(),
+          Optional.of(stop.world()),
+          stop.timeout(),
+          reply -> new HostMessage.StopWorld(epoch, stop.world(), stop.timeout(), REASON, reply));
     } else if (effect instanceof Effect.StopHost stop) {
-      stopOnHost(stop, stop.host(), Optional.empty(), stop.timeout());
+      stopOnHost(
+          stop,
+          stop.host(),
+          Optional.empty(),
+          stop.timeout(),
+          reply -> new HostMessage.Stop(epoch, stop.extent(), stop.timeout(), REASON, reply));
     } else if (effect instanceof Effect.StartDeadline start) {
       timers.startSingleTimer(
           start.deadline(), new DeadlineExpired(start.deadline()), start.after());
@@ -188,15 +198,17 @@ final class EffectRunner {
    * Remembers the world of the request, because a host can stop several worlds at once and its
    * reply does not name the world.
    */
-  private void stopOnHost(Effect stop, HostNode host, Optional<WorldId> world, Duration timeout) {
+  private void stopOnHost(
+      Effect stop,
+      HostNode host,
+      Optional<WorldId> world,
+      Duration timeout,
+      Function<ActorRef<HostStopResult>, HostMessage> request) {
     ask(
         HostStopResult.class,
         host(host.agent()),
         setup.settings().limits().grace(timeout),
-        (ActorRef<HostStopResult> reply) ->
-            world.isPresent()
-                ? new HostMessage.StopWorld(epoch, world.get(), timeout, REASON, reply)
-                : new HostMessage.Stop(epoch, timeout, REASON, reply),
+        request,
         result ->
             result.isPresent() ? new HostStopped(world, result.get()) : new StopTimedOut(stop));
   }

@@ -46,6 +46,7 @@ import io.rankmesh.protocol.system.JoinLocalReply;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.ReplyInTransit;
+import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.ResizeReply;
 import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.StopReply;
@@ -260,7 +261,17 @@ public final class SystemActor {
     if (setup.transport().isSendingTo(replyTo)) {
       replyInTransit(replyTo);
     } else {
-      setup.transport().send(replyTo, reply);
+      setup
+          .transport()
+          .send(replyTo, reply)
+          .whenComplete(
+              (done, failure) -> {
+                if (failure != null) {
+                  replyTo
+                      .unsafeUpcast()
+                      .tell(new ReplyReturned(String.valueOf(failure.getMessage())));
+                }
+              });
     }
   }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;
@@ -74,7 +75,8 @@ class StopHostsTest {
     scene.create(EVAL, 1, 1);
     scene.stop(EVAL);
     assertThat(scene.all(Effect.StopHost.class))
-        .containsExactly(new Effect.StopHost(dedicatedHost("d", EVAL, 0), PROC_TIMEOUT));
+        .containsExactly(
+            new Effect.StopHost(dedicatedHost("d", EVAL, 0), Extent.HOST, PROC_TIMEOUT));
 
     scene.hostAnswers("d", Optional.empty());
     scene.create(EVAL, 1, 1);

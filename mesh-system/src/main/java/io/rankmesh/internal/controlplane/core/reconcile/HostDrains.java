@@ -6,6 +6,7 @@ import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.DrainReply;
 import io.rankmesh.protocol.system.Recovery;
@@ -130,7 +131,7 @@ public final class HostDrains {
     }
     if (!moves && (running.isEmpty() || isForced && !waits)) {
       running.forEach((world, slots) -> forceStop(world, slots, now));
-      shutdowns.shutDownHost(host, state.limits().procStop());
+      shutdowns.shutDownHost(host, Extent.HOST, state.limits().procStop());
       return true;
     }
     return moves;

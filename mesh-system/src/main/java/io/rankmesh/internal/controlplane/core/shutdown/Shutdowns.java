@@ -10,6 +10,7 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
@@ -162,7 +163,7 @@ public final class Shutdowns {
       WorldShutdown system = begin(WorldId.SYSTEM, ending, false, now);
       for (HostNode host : state.hosts().all()) {
         system.awaitHost(host.clusterNode());
-        shutDownHost(host, procTimeout);
+        shutDownHost(host, Extent.SYSTEM, procTimeout);
       }
     }
   }
@@ -195,16 +196,16 @@ public final class Shutdowns {
   private void stopOnHost(HostNode host, WorldId world, Ending ending) {
     boolean stopsWithTheWorld = host.dedicated().isPresent() && ending.evictedFor().isEmpty();
     if (ending.everything() || stopsWithTheWorld) {
-      shutDownHost(host, ending.procTimeout());
+      shutDownHost(host, ending.everything() ? Extent.SYSTEM : Extent.HOST, ending.procTimeout());
     } else {
       state.emit(new Effect.StopWorldOnHost(host, world, ending.procTimeout()));
     }
   }
 
   /** Asks the host to shut down, at most once per host. */
-  public void shutDownHost(HostNode host, Duration timeout) {
+  public void shutDownHost(HostNode host, Extent extent, Duration timeout) {
     if (hostsShuttingDown.add(host.clusterNode())) {
-      state.emit(new Effect.StopHost(host, timeout));
+      state.emit(new Effect.StopHost(host, extent, timeout));
     }
   }
 
@@ -217,7 +218,7 @@ public final class Shutdowns {
   public void hostArrivedDuringShutdown(HostNode host) {
     state.hosts().add(host);
     state.shutdown(WorldId.SYSTEM).orElseThrow().awaitHost(host.clusterNode());
-    shutDownHost(host, state.limits().procStop());
+    shutDownHost(host, Extent.SYSTEM, state.limits().procStop());
   }
 
   // Resending

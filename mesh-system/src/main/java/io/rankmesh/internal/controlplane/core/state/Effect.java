@@ -5,6 +5,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
@@ -61,7 +62,7 @@ public sealed interface Effect {
   record StopWorldOnHost(HostNode host, WorldId world, Duration timeout) implements Effect {}
 
   /** Asks the host to stop all its procs and then shut down. */
-  record StopHost(HostNode host, Duration timeout) implements Effect {}
+  record StopHost(HostNode host, Extent extent, Duration timeout) implements Effect {}
 
   /** Calls {@code Worlds.deadlineExpired} after the given time. */
   record StartDeadline(Deadline deadline, Duration after) implements Effect {}
