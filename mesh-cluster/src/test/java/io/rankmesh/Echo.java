@@ -10,6 +10,7 @@ import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.SpawnContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
 /** Remembers and returns texts that were cast to it. Fails or delays its answer on request. */
@@ -35,6 +36,12 @@ final class Echo {
   record Speak() implements Command {}
 
   record Throw() implements Command {}
+
+  /** Blocks the actor until its process exits. */
+  record Hang() implements Command {}
+
+  /** Sends a message by name to another rank. The reply describes its outcome. */
+  record Pass(int rank, ActorRef<String> replyTo) implements Command {}
 
   /** Writes to the standard error of the actor's process. */
   record Complain(String text) implements Command {}
@@ -86,6 +93,14 @@ final class Echo {
             unanswered.forEach(replyTo -> replyTo.tell(new Heard(rank, List.copyOf(texts))));
           } else if (command instanceof Complain complain) {
             System.err.println(complain.text());
+          } else if (command instanceof Hang) {
+            new CountDownLatch(1).await();
+          } else if (command instanceof Pass pass) {
+            where
+                .ports()
+                .deliver(
+                    where.proc().world().proc(pass.rank()).actor(where.meshName(), 0), new Speak())
+                .whenComplete((done, failure) -> pass.replyTo().tell(String.valueOf(failure)));
           } else if (command instanceof Throw) {
             throw new IllegalStateException("told to");
           }

@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
@@ -106,6 +107,51 @@ class KilledProcessesTest {
     ActorMesh<Command> next = get(world.spawn("next", Echo.TYPE, new Echo.Params(-1)));
     assertThat(heard(next)).hasSize(2);
     assertThat(get(mesh.stop())).hasToString("ranks 0-1 stopped");
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("RT-5, AM-10: casts to a killed process are returned with the cause of its death")
+  void castsToAKilledProcessAreReturnedWithTheCause() {
+    World world = create(WorldSpec.named("victim").shape("slot=2"));
+    ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
+    Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
+    mesh.onReturned(returned::add);
+    ProcessHandle victim = ProcessHandle.of(world.procs().get(1).pid()).orElseThrow();
+    get(mesh.at(1).deliver(new Echo.Hang()));
+    var waiting = mesh.deliver(new Echo.Remember("in the mailbox"));
+    var large = mesh.deliver(new Echo.Remember("x".repeat(30_000_000)));
+
+    victim.destroyForcibly();
+
+    for (var inFlight : List.of(waiting, large)) {
+      assertThatThrownBy(() -> get(inFlight))
+          .hasMessageStartingWith("victim[1].echo[0]: ")
+          .hasMessageContaining("was returned: proc victim[1] was killed by signal 9");
+    }
+    assertThatThrownBy(() -> get(mesh.deliver(new Echo.Remember("later"))))
+        .hasMessageEndingWith("was returned: proc victim[1] was killed by signal 9");
+    assertThat(returned).hasSize(3);
+
+    get(world.stop());
+    assertThatThrownBy(() -> get(mesh.at(0).deliver(new Echo.Remember("too late"))))
+        .hasMessageContaining("was returned: proc victim[0] is gone: its world was stopped");
+  }
+
+  @Test
+  @DisplayName("RT-5, RT-11: messages by name to a killed process are returned with the cause")
+  void messagesByNameAreReturnedWithTheCause() {
+    World world = create(WorldSpec.named("named").shape("slot=2"));
+    ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
+    get(mesh.at(1).deliver(new Echo.Hang()));
+    var inFlight = mesh.at(0).ask(String.class, replyTo -> new Echo.Pass(1, replyTo)).one();
+    heard(mesh.at(0));
+
+    kill(world, 1);
+
+    assertThat(get(inFlight)).contains("was returned: proc named[1] was killed by signal 9");
+    assertThat(get(mesh.at(0).ask(String.class, replyTo -> new Echo.Pass(1, replyTo)).one()))
+        .endsWith("was returned: proc named[1] was killed by signal 9");
     get(world.stop());
   }
 

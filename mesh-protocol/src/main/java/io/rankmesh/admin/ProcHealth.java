@@ -1,5 +1,7 @@
 package io.rankmesh.admin;
 
+import io.rankmesh.admin.ProcExit.Outcome;
+
 /**
  * The health of a proc as known to the control plane. The text form continues a sentence that
  * starts with the proc's name.
@@ -8,6 +10,24 @@ public sealed interface ProcHealth {
   /** Returns whether the proc was stopped by a restart, move or resize, which is not a failure. */
   default boolean isStoppedOnRequest() {
     return this instanceof Restarting || this instanceof Removed;
+  }
+
+  /** Returns the text form without the standard error of an exited process. */
+  default String summary() {
+    return this instanceof Exited exited ? exited.exit().outcome().toString() : toString();
+  }
+
+  /**
+   * Returns whether the proc's host has seen its process exit, so that it certainly does not run.
+   */
+  default boolean hasExited() {
+    return this instanceof Exited exited
+        && (exited.exit().outcome() instanceof Outcome.Exited
+            || exited.exit().outcome() instanceof Outcome.Signaled
+            || exited.exit().outcome() instanceof Outcome.OutOfMemory
+            || exited.exit().outcome() instanceof Outcome.Unresponsive
+            || exited.exit().outcome() instanceof Outcome.LeaseExpired
+            || exited.exit().outcome() instanceof Outcome.Forgotten);
   }
 
   /** The proc has joined, and no problem is known. */

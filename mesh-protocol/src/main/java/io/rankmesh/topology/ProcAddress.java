@@ -13,6 +13,9 @@ import java.util.OptionalInt;
  * <p>Two incarnations of a proc never have the same address, even when host and port are the same.
  */
 public record ProcAddress(@JsonValue String reference) {
+  /** Name of the agent of a proc that runs in its own JVM, a system actor. */
+  public static final String SOLE_AGENT = "mesh-proc";
+
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public ProcAddress {
     if (requireNonNull(reference, "reference").isEmpty()) {
@@ -29,6 +32,14 @@ public record ProcAddress(@JsonValue String reference) {
   public String path() {
     int uid = reference.indexOf('#');
     return reference.substring(pathStart(), uid < 0 ? reference.length() : uid);
+  }
+
+  /**
+   * Returns whether the proc has its node to itself, so that they terminate together. The node of a
+   * LOCAL proc or a program is that of its host.
+   */
+  public boolean hasOwnNode() {
+    return path().equals("/system/" + SOLE_AGENT);
   }
 
   /** Returns the Akka uid of the agent. Empty if the reference matches any incarnation. */

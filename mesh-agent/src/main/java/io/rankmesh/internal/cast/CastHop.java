@@ -83,7 +83,7 @@ final class CastHop implements Outgoing.Listener {
 
   private void returned(UndeliverableReason why) {
     transfer.ifPresent(Transfer::end);
-    UndeliverableReason reason = mayHaveArrived ? new Unknown() : why;
+    UndeliverableReason reason = mayHaveArrived ? Unknown.after(why) : why;
     if (!envelope.members().isEmpty()) {
       fail(reason);
     }

@@ -68,7 +68,7 @@ final class CastReports {
     }
 
     void post(String node) {
-      casts.post(node, Casts.RETURNS_TARGET, failures, this);
+      casts.post(node, Casts.NOTICES_TARGET, failures, this);
     }
 
     @Override

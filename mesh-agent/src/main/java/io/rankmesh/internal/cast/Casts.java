@@ -15,7 +15,9 @@ import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.CastId;
+import io.rankmesh.protocol.cast.CastNotice;
 import io.rankmesh.protocol.cast.CastReturned;
+import io.rankmesh.protocol.cast.NodeLost;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.wire.PayloadCodec;
@@ -43,7 +45,7 @@ public final class Casts implements Extension, LinkedProc {
 
   static final ActorId CASTS = NODE.actor("casts", 0);
 
-  static final Target RETURNS_TARGET = new Target(CASTS.inbox(), Target.OF_NODE);
+  static final Target NOTICES_TARGET = new Target(CASTS.inbox(), Target.OF_NODE);
 
   /**
    * How late a CPU-starved node may notice a timeout, in nanoseconds. Until then it may retransmit
@@ -109,6 +111,16 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /**
+   * Returns the casts to a lost node, now and later, here and on the nodes that relay them.
+   *
+   * @param relays addresses of the nodes through which casts from this node reach it
+   */
+  public void nodeLost(NodeLost lost, List<String> relays) {
+    links.procLost(lost);
+    relays.forEach(relay -> post(relay, NOTICES_TARGET, lost, (returned, why) -> {}));
+  }
+
+  /**
    * Returns the port at which nodes receive the casts to a mesh. Casts to different meshes do not
    * wait for each other, unless their port numbers are equal.
    */
@@ -168,8 +180,7 @@ public final class Casts implements Extension, LinkedProc {
     if (!port.owner().equals(CASTS)) {
       return Optional.empty();
     }
-    return Optional.of(
-        port.index() == PortId.INBOX ? this::readReturned : new CastPort(this));
+    return Optional.of(port.index() == PortId.INBOX ? this::readNotice : new CastPort(this));
   }
 
   @Override
@@ -177,15 +188,22 @@ public final class Casts implements Extension, LinkedProc {
     return new NoSuchName(port.owner());
   }
 
-  /** Receives a notification about members that a cast from this node could not reach. */
-  private InboundPort.Arrival readReturned(Payload payload) {
-    CastReturned returned = codec.decode(payload, CastReturned.class);
+  private InboundPort.Arrival readNotice(Payload payload) {
+    CastNotice notice = codec.decode(payload, CastNotice.class);
     return inbox -> {
       if (inbox.begin(System.nanoTime())) {
-        onReturned(returned);
+        onNotice(notice);
       }
       return Optional.empty();
     };
+  }
+
+  private void onNotice(CastNotice notice) {
+    if (notice instanceof CastReturned returned) {
+      onReturned(returned);
+    } else if (notice instanceof NodeLost lost) {
+      links.procLost(lost);
+    }
   }
 
   /** Casts have no sender on a proc, so nothing is expected here. */

@@ -23,6 +23,7 @@ import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.protocol.cast.NodeLost;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.settings.Settings;
@@ -261,6 +262,27 @@ public final class Links implements Extension {
    */
   public void removed(long node) {
     links.values().forEach(link -> link.report((sender, now) -> sender.onRemoved(node, now)));
+  }
+
+  /**
+   * Reports the loss of a proc that had a node to itself. Messages in transit to that node, and
+   * later ones, are returned with the cause: as in {@link #ended} if its process has exited, and
+   * otherwise as in {@link #removed}. The link never reopens for that node.
+   */
+  public void procLost(NodeLost lost) {
+    use(lost.address())
+        .report(
+            (sender, now) -> {
+              sender.onLost(lost.uid(), lost.why());
+              if (lost.hasExited()) {
+                sender.onPeerExited(lost.uid(), now);
+              } else {
+                sender.onRemoved(lost.uid(), now);
+              }
+            });
+    if (lost.hasExited()) {
+      endpoint.tell(new LinkEndpoint.PeerExited(lost.uid()));
+    }
   }
 
   /** Reports which node now runs at an address. Any previous node at that address has exited. */

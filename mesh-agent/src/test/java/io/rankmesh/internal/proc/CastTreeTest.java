@@ -10,6 +10,8 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Reducers;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
@@ -20,6 +22,7 @@ import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastReply;
+import io.rankmesh.protocol.cast.NodeLost;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
@@ -198,6 +201,22 @@ class CastTreeTest {
     for (int rank : List.of(0, 1, 3, 4)) {
       heard.get(rank).expectMessage(1);
     }
+  }
+
+  @Test
+  @DisplayName("RT-5: a relay returns a cast for a lost node when the sender learns of the loss")
+  void aRelayLearnsOfALoss() {
+    startRanks(Map.of(2, node()));
+    TestNode lost = nodes.get(2);
+    ProcLost killed = new ProcLost(world.proc(2), "was killed by signal 9");
+    NodeLost notice = new NodeLost(lost.address(), lost.uid(), killed, true);
+    lost.close();
+    caster.cast(all(), 1);
+    heard.get(0).expectMessage(1);
+
+    Casts.get(here.kit.system()).nodeLost(notice, List.of(nodes.get(0).address()));
+
+    assertThat(returned.receiveMessage().reason()).isIn(killed, Unknown.after(killed));
   }
 
   @Test

@@ -180,8 +180,22 @@ public final class Placement {
    * Node i forwards to the nodes starting at (i + 1) * width. Branches without members are omitted.
    */
   private List<Branch> tree(Map<String, List<Run<Long>>> runs) {
-    boolean isTree = others.size() > width && procs.length <= TREE_RANKS;
-    return isTree ? branches(0, runs) : List.of();
+    return isTree() ? branches(0, runs) : List.of();
+  }
+
+  private boolean isTree() {
+    return others.size() > width && procs.length <= TREE_RANKS;
+  }
+
+  /** Returns the nodes through which casts reach a node, the nearest to it first. */
+  List<String> relaysTo(String node) {
+    List<String> relays = new ArrayList<>();
+    if (isTree()) {
+      for (int i = others.indexOf(node) / width - 1; i >= 0; i = i / width - 1) {
+        relays.add(others.get(i));
+      }
+    }
+    return relays;
   }
 
   private List<Branch> branches(int first, Map<String, List<Run<Long>>> runs) {

@@ -38,6 +38,7 @@ public final class WorldWatch {
   private final WorldClient world;
   private final Handle handle;
   private final WorldSubscription<Command> subscription;
+  private final ProcNodes nodes;
   private final Map<ProcId, WorldEvent.ProcLost> lost = new TreeMap<>();
   private final Set<ProcId> awaitedExits = new HashSet<>();
   private final Map<ProcId, WorldEvent.ProcJoined> replaced = new TreeMap<>();
@@ -103,6 +104,7 @@ public final class WorldWatch {
     this.timers = timers;
     this.world = world;
     this.handle = handle;
+    this.nodes = new ProcNodes(context.getSystem(), node -> world.placement().relaysTo(node));
     this.subscription =
         new WorldSubscription<>(
             context,
@@ -167,14 +169,20 @@ public final class WorldWatch {
     return lost.values().stream().filter(loss -> !awaitedExits.contains(loss.proc())).toList();
   }
 
-  /** Updates the losses first, because a listener may ask a rank that has been replaced. */
-  private void publish(List<? extends WorldEvent.Change> news) {
+  /**
+   * Updates the losses first, so that a request fails with the loss and not as undeliverable.
+   * Notifies the listeners last, because they may ask a rank that has been replaced.
+   *
+   * @param changes all changes that have arrived, including those that are not news
+   */
+  private void publish(List<? extends WorldEvent.Change> news, List<WorldEvent.Change> changes) {
     List<WorldEvent.ProcLost> newLosses = only(WorldEvent.ProcLost.class, news);
     List<WorldEvent.ActorFailed> newFailures = only(WorldEvent.ActorFailed.class, news);
     if (!newFailures.isEmpty()) {
       handle.losses().updateFailed(subscription.view().failures(world.id()), newFailures);
     }
     handle.losses().update(reportedLosses(), newLosses);
+    changes.forEach(nodes::on);
     listeners.values().forEach(listen -> listen.publish(news));
   }
 
@@ -205,7 +213,7 @@ public final class WorldWatch {
         termination = terminationAccordingTo(change);
       }
     }
-    publish(news);
+    publish(news, update.changes());
     if (!removed.isEmpty()) {
       timers.startSingleTimer(
           removed, new ExitsOverdue(removed), world.settings().lateReportTimeout());
@@ -216,6 +224,7 @@ public final class WorldWatch {
     }
     handle.termination().complete(termination.get());
     handle.losses().terminate(termination.get());
+    nodes.onTerminated(termination.get());
     handle.state().complete(Done.getInstance());
     return Behaviors.stopped();
   }
@@ -287,7 +296,7 @@ public final class WorldWatch {
   private Behavior<Command> onExitsOverdue(Set<ProcId> procs) {
     List<WorldEvent.ProcLost> overdue =
         procs.stream().filter(awaitedExits::remove).map(lost::get).toList();
-    publish(overdue);
+    publish(overdue, List.of());
     return Behaviors.same();
   }
 }

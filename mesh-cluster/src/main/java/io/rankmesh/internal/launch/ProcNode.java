@@ -26,6 +26,7 @@ import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.util.List;
@@ -113,7 +114,7 @@ final class ProcNode {
   static ActorRef<ProcMessage> startAgent(
       ActorSystem<?> system, ProcEnvironment environment, IntConsumer onTerminated) {
     return startAgent(
-        system, environment, ProcessHandle.current().pid(), "mesh-proc", onTerminated);
+        system, environment, ProcessHandle.current().pid(), ProcAddress.SOLE_AGENT, onTerminated);
   }
 
   /**

@@ -76,6 +76,17 @@ class PlacementTest {
   }
 
   @Test
+  @DisplayName("AM-3: the relays to a node are the nodes on its route")
+  void findsTheRelays() {
+    Placement placement = placement("n3", 2);
+
+    assertThat(placement.relaysTo("n9")).containsExactly("n4", "n0");
+    assertThat(placement.relaysTo("n1")).isEmpty();
+    assertThat(placement.relaysTo("unknown")).isEmpty();
+    assertThat(placement("n3", 16).relaysTo("n9")).isEmpty();
+  }
+
+  @Test
   @DisplayName("SA-8, SH-5: a slice contains the ranks whose procs have a label")
   void selectsRanksByLabel() {
     Placement placement = placement("n3", 2);

@@ -1,6 +1,5 @@
 package io.rankmesh.protocol.cast;
 
-import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.topology.ValueOverlay;
 
@@ -12,4 +11,4 @@ import io.rankmesh.topology.ValueOverlay;
  * @param reasons the reason for each rank of the world
  */
 public record CastReturned(CastId cast, ValueOverlay<UndeliverableReason> reasons)
-    implements MeshSerializable {}
+    implements CastNotice {}

@@ -24,7 +24,7 @@ final class Outcomes {
 
   /** Returns a message. If some of its recipients may have handled it, the outcome is unknown. */
   void returnToSender(Outgoing message, UndeliverableReason reason) {
-    UndeliverableReason why = message.begunInPart ? new Unknown() : reason;
+    UndeliverableReason why = message.begunInPart ? Unknown.after(reason) : reason;
     countReturned(why.getClass().getSimpleName(), 1);
     message.returned(why);
   }
@@ -35,7 +35,7 @@ final class Outcomes {
    */
   void returnUnfinished(Outgoing message, UndeliverableReason why) {
     message.leaveLane();
-    returnToSender(message, message.sent ? new Unknown() : why);
+    returnToSender(message, message.sent ? Unknown.after(why) : why);
   }
 
   void countReturned(String why, long count) {

@@ -4,6 +4,7 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.LinkStats.State;
@@ -12,6 +13,7 @@ import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -40,6 +42,7 @@ public final class Sender {
   private long peer; // unique id of the other node; 0 while it is unknown
   private boolean isLeaving; // has left the cluster: gone as soon as its lease has expired
 
+  private Optional<ProcLost> loss = Optional.empty(); // why the other node is gone or leaving
   private long epoch;
   private State state = State.IDLE;
   private UndeliverableReason down;
@@ -187,6 +190,20 @@ public final class Sender {
   }
 
   /**
+   * Records why a node is lost, as the reason for the messages that {@link #onPeerExited} or {@link
+   * #onRemoved} then return. If no process has responded yet, they are taken to be meant for this
+   * one. No lease was given in that case, so returning them is safe whoever runs at the address.
+   */
+  public void onLost(long uid, ProcLost why) {
+    if (peer == 0 && !formerPeers.contains(uid)) {
+      peer = uid;
+    }
+    if (uid == peer) {
+      loss = Optional.of(why);
+    }
+  }
+
+  /**
    * Closes the link because the node's process has definitely exited. It handles no further
    * messages.
    */
@@ -281,7 +298,8 @@ public final class Sender {
     peer = 0;
     isLeaving = false;
     echo.reset();
-    NodeRemoved why = new NodeRemoved(address);
+    UndeliverableReason why = loss.isPresent() ? loss.get() : new NodeRemoved(address);
+    loss = Optional.empty();
     close(State.CLOSED, why, why, m -> m.target().isForReplies() && !m.isAccepted(), now);
   }
 

@@ -93,11 +93,9 @@ public final class ProcMessaging implements LinkedProc {
     if (message instanceof UpdateAddress update) {
       router.update(update.proc(), update.incarnation(), update.address());
     } else if (message instanceof NoSuchProc missing) {
-      router.noSuchProc(missing.proc(), missing.missing());
+      router.noSuchProc(missing);
     } else if (message instanceof Unbind unbind) {
-      router.forget(unbind.prefix()); // first, so that listeners do not find the old route again
-      unbind.ended().forEach(links::ended);
-      unbind.removed().forEach(links::removed);
+      router.unbind(unbind);
     }
     channels.on(message); // after the router, which reopens the link to a new node
   }

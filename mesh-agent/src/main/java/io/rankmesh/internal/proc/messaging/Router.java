@@ -8,6 +8,7 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.HopsExhausted;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.internal.link.Link;
 import io.rankmesh.internal.link.LinkedProc;
@@ -17,6 +18,9 @@ import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.Outbox;
+import io.rankmesh.protocol.cast.NodeLost;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.MessageBody;
@@ -279,13 +283,37 @@ public final class Router {
   }
 
   /** Returns the messages that are buffered for a proc that does not exist. */
-  synchronized void noSuchProc(ProcId to, MeshName missing) {
-    forget(to);
-    outbox.take(to).forEach(waiting -> waiting.returnToSender(new NoSuchName(missing)));
+  synchronized void noSuchProc(NoSuchProc reply) {
+    UndeliverableReason why =
+        reply.loss().isPresent() ? reply.loss().get() : new NoSuchName(reply.missing());
+    forget(reply.proc());
+    outbox.take(reply.proc()).forEach(waiting -> waiting.returnToSender(why));
+  }
+
+  /** Removes the routes to procs that are gone, and closes the links to nodes that are gone. */
+  synchronized void unbind(Unbind unbind) {
+    Optional<Outbox.Address> lost = unbind.loss().map(ProcLost::proc).flatMap(outbox::address);
+    forget(unbind.prefix()); // first, so that listeners do not find the old route again
+    lost.ifPresent(address -> closeLink(address, unbind));
+    unbind.ended().forEach(links::ended);
+    unbind.removed().forEach(links::removed);
+  }
+
+  /** Closes the link to a lost proc with the cause, if the proc had the node to itself. */
+  private void closeLink(Outbox.Address address, Unbind unbind) {
+    if (address.incarnation().isEmpty() || !address.reference().hasOwnNode()) {
+      return;
+    }
+    long uid = address.incarnation().get().nodeUid();
+    boolean hasExited = unbind.ended().contains(uid);
+    if (hasExited || unbind.removed().contains(uid)) {
+      ProcLost why = unbind.loss().orElseThrow();
+      links.procLost(new NodeLost(address.reference().node(), uid, why, hasExited));
+    }
   }
 
   /** Removes the routes to all procs under the given name. */
-  synchronized void forget(MeshName prefix) {
+  private synchronized void forget(MeshName prefix) {
     outbox.forget(prefix).forEach(routes::remove);
   }
 
@@ -333,7 +361,8 @@ public final class Router {
     boolean isElsewhere =
         why instanceof NoSuchName missing && missing.name().contains(to)
             || why instanceof UndeliverableReason.StaleIncarnation
-            || why instanceof UndeliverableReason.NodeRemoved;
+            || why instanceof UndeliverableReason.NodeRemoved
+            || why instanceof ProcLost;
     if (isElsewhere
         && route.incarnation != Target.ANY_INCARNATION) { // routes from Configure are kept
       forget(to);

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.NodeUnreachable;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.admin.LinkStats.State;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
 import io.rankmesh.internal.link.core.TestLink.Returned;
+import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,8 @@ class SenderEndsTest {
   private static final TimedOut TIMED_OUT = new TimedOut(Duration.ofSeconds(10));
   private static final NodeRemoved REMOVED = new NodeRemoved("there");
   private static final NodeUnreachable UNREACHABLE = new NodeUnreachable("there");
+  private static final ProcLost KILLED =
+      new ProcLost(ProcId.parse("train[1]"), "was killed by signal 9");
 
   private final TestLink link = new TestLink();
 
@@ -117,6 +121,51 @@ class SenderEndsTest {
     assertAllReturned(REMOVED);
     link.post(8, 1);
     assertThat(link.returned.get(7)).isEqualTo(new Returned(8, REMOVED));
+  }
+
+  @Test
+  @DisplayName(
+      "RT-5: the messages to a lost proc are returned with the cause, even those in flight")
+  void namesTheLoss() {
+    fill();
+
+    link.sender.onLost(TestLink.RECEIVER, KILLED);
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
+    link.post(8, 1);
+
+    List<?> reasons = link.returned.stream().map(Returned::why).toList();
+    assertThat(reasons.subList(0, 6)).allMatch(new Unknown(Optional.of(KILLED))::equals);
+    assertThat(reasons.subList(6, 8)).allMatch(KILLED::equals);
+  }
+
+  @Test
+  @DisplayName(
+      "RT-5: a loss closes a link that has never been answered, until a successor is known")
+  void aLossClosesAnUnansweredLink() {
+    link.box(1);
+    link.post(1, 1);
+
+    for (int i = 0; i < 2; i++) {
+      link.sender.onLost(OTHER, KILLED);
+      link.sender.onPeerExited(OTHER, link.now);
+      link.sender.onKnown(TestLink.RECEIVER);
+      link.post(2 + i, 1);
+    }
+    link.exchange();
+
+    assertThat(link.returned).containsExactly(new Returned(1, KILLED));
+    assertThat(link.box(1).messages).containsExactly(2, 3);
+  }
+
+  @Test
+  @DisplayName("RT-5: the loss of another process at the address does not affect an open link")
+  void aLateLossChangesNothing() {
+    fill();
+
+    link.sender.onLost(OTHER, KILLED);
+    link.sender.onPeerExited(OTHER, link.now);
+
+    assertThat(link.returned).isEmpty();
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.ResizeReply;
 import io.rankmesh.topology.Labels;
@@ -63,6 +64,22 @@ class ProgramWorldsTest {
     assertThat(scene.all(Effect.SpawnProcs.class))
         .extracting(Effect.SpawnProcs::rendezvous)
         .containsOnly(Optional.of(new Rendezvous("10.0.0.1", 29_500, 2)));
+  }
+
+  @Test
+  @DisplayName("RT-3: the exit of a program does not end the node of its host")
+  void theNodeOfAProgramStays() {
+    create(new Recovery.Evict());
+    join(0, 1, 2, 3);
+    scene.asks(TRAIN.proc(0), LAST);
+
+    scene.exits(LAST, 1);
+
+    assertThat(scene.all(Effect.NotifyProcs.class))
+        .extracting(Effect.NotifyProcs::message)
+        .filteredOn(Unbind.class::isInstance)
+        .singleElement()
+        .satisfies(unbind -> assertThat(((Unbind) unbind).ended()).isEmpty());
   }
 
   @Test

@@ -6,6 +6,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
@@ -16,6 +17,7 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,13 +82,17 @@ class RoutingTest {
   }
 
   @Test
-  @DisplayName("RT-5: the answer for an ended proc contains the proc, not its world")
+  @DisplayName("RT-5: the answer for an ended proc contains the proc and the cause")
   void anEndedProcIsMissing() {
     scene.exits(PROC, 1);
     scene.forgetEffects();
     scene.asks(ASKER, PROC);
 
-    assertThat(scene.effects()).containsExactly(noSuchProc(PROC, PROC));
+    Optional<ProcLost> loss = Optional.of(new ProcLost(PROC, "exited with code 1"));
+    assertThat(scene.effects())
+        .containsExactly(
+            new Effect.NotifyProcs(
+                List.of(askerAt(ASKER)), new NoSuchProc(Scene.EPOCH, PROC, PROC, loss)));
   }
 
   @Test

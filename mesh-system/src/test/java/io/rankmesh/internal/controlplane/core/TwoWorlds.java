@@ -4,6 +4,7 @@ import static io.rankmesh.internal.controlplane.core.Given.ownNode;
 import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
@@ -15,6 +16,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -54,12 +56,17 @@ final class TwoWorlds {
   }
 
   Effect unbind(MeshName prefix, Set<Long> ended, ProcId... whom) {
-    return unbind(prefix, ended, Set.of(), whom);
+    return notify(new Unbind(Scene.EPOCH, prefix, ended, Set.of()), whom);
   }
 
-  Effect unbind(MeshName prefix, Set<Long> ended, Set<Long> removed, ProcId... whom) {
+  /** Returns the notification that a proc is lost. */
+  Effect lost(ProcId proc, String cause, Set<Long> ended, Set<Long> removed, ProcId... whom) {
+    Optional<ProcLost> loss = Optional.of(new ProcLost(proc, cause));
+    return notify(new Unbind(Scene.EPOCH, proc, ended, removed, loss), whom);
+  }
+
+  private Effect notify(Unbind unbind, ProcId... whom) {
     return new Effect.NotifyProcs(
-        Arrays.stream(whom).map(proc -> Given.address(proc, scene.startOf(proc))).toList(),
-        new Unbind(Scene.EPOCH, prefix, ended, removed));
+        Arrays.stream(whom).map(proc -> Given.address(proc, scene.startOf(proc))).toList(), unbind);
   }
 }

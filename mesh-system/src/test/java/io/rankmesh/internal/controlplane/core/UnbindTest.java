@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Notifications to subscribers when a proc ends (RT-3). */
 class UnbindTest {
   private static final ProcId CLIENT = WorldId.USER.proc(4);
+  private static final String REMOVED = "is lost: its node was removed from the cluster";
 
   private final TwoWorlds worlds = new TwoWorlds();
   private final Scene scene = worlds.scene;
@@ -44,7 +45,9 @@ class UnbindTest {
     scene.exits(FIRST, 137);
 
     assertThat(scene.notifications())
-        .containsExactly(worlds.unbind(FIRST, Set.of(uid(FIRST)), SECOND, ASKER));
+        .containsExactly(
+            worlds.lost(
+                FIRST, "exited with code 137", Set.of(uid(FIRST)), Set.of(), SECOND, ASKER));
   }
 
   @Test
@@ -67,7 +70,7 @@ class UnbindTest {
     scene.removed(ownNode(FIRST), uid(FIRST));
 
     assertThat(scene.notifications())
-        .containsExactly(worlds.unbind(FIRST, Set.of(), Set.of(uid(FIRST)), ASKER));
+        .containsExactly(worlds.lost(FIRST, REMOVED, Set.of(), Set.of(uid(FIRST)), ASKER));
   }
 
   static Stream<Outcome> stillRunning() {
@@ -81,7 +84,8 @@ class UnbindTest {
     scene.asks(ASKER, FIRST);
     scene.exits(FIRST, outcome);
 
-    assertThat(scene.notifications()).containsExactly(worlds.unbind(FIRST, Set.of(), ASKER));
+    assertThat(scene.notifications())
+        .containsExactly(worlds.lost(FIRST, outcome.toString(), Set.of(), Set.of(), ASKER));
   }
 
   @Test
@@ -91,7 +95,8 @@ class UnbindTest {
     scene.exits(FIRST, new Outcome.Signaled(9));
 
     assertThat(scene.notifications())
-        .containsExactly(worlds.unbind(FIRST, Set.of(uid(FIRST)), ASKER));
+        .containsExactly(
+            worlds.lost(FIRST, "was killed by signal 9", Set.of(uid(FIRST)), Set.of(), ASKER));
   }
 
   @Test
@@ -102,13 +107,14 @@ class UnbindTest {
     worlds.begin(new Environment.Local());
     scene.asks(ASKER, FIRST);
     scene.asks(ASKER, SECOND);
-    scene.exits(FIRST, 0);
+    scene.exits(FIRST, 1);
     scene.stop(EVAL);
     scene.graceIsOver(EVAL);
 
     assertThat(scene.notifications())
         .containsExactly(
-            worlds.unbind(FIRST, Set.of(), ASKER), worlds.unbind(EVAL, Set.of(), ASKER));
+            worlds.lost(FIRST, "exited with code 1", Set.of(), Set.of(), ASKER),
+            worlds.unbind(EVAL, Set.of(), ASKER));
   }
 
   @Test
@@ -141,7 +147,7 @@ class UnbindTest {
     scene.removed(ownNode(ASKER));
 
     assertThat(scene.notifications())
-        .containsExactly(worlds.unbind(ASKER, Set.of(), Set.of(1L), FIRST));
+        .containsExactly(worlds.lost(ASKER, REMOVED, Set.of(), Set.of(1L), FIRST));
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.core.routing;
 
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
@@ -31,7 +31,7 @@ public record Routing(MeshState state) {
   public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
     Optional<JoinRequest> known = state.addresses().find(proc);
     if (known.isEmpty() || state.ledger().isGone(proc)) {
-      send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, missing(proc)));
+      send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, missing(proc), loss(proc)));
       return;
     }
     if (isSubscriber(asker)) {
@@ -85,7 +85,21 @@ public record Routing(MeshState state) {
     Set<Long> ended = nodes(gone, this::hasProcessExited);
     Set<Long> removed =
         nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired lost && lost.isPermanent());
-    send(addresses(subscribers), new Unbind(state.epoch(), prefix, ended, removed));
+    Optional<ProcLost> loss =
+        gone.stream().filter(last -> last.proc().equals(prefix)).findAny().map(Routing::loss);
+    send(addresses(subscribers), new Unbind(state.epoch(), prefix, ended, removed, loss));
+  }
+
+  private Optional<ProcLost> loss(ProcId proc) {
+    return state
+        .ledger()
+        .state(proc)
+        .filter(last -> state.ledger().isGone(proc))
+        .map(Routing::loss);
+  }
+
+  private static ProcLost loss(ProcSupervisionState last) {
+    return new ProcLost(last.proc(), last.health().summary());
   }
 
   private static Set<Long> nodes(
@@ -96,22 +110,17 @@ public record Routing(MeshState state) {
         .collect(Collectors.toSet());
   }
 
-  /** Returns whether the host has reported the exit of a process that no other proc shared. */
+  /**
+   * Returns whether the host has reported the exit of a process that was the node of the proc. The
+   * node of a LOCAL proc or a program is that of its host.
+   */
   private boolean hasProcessExited(ProcSupervisionState proc) {
-    boolean ownProcess =
-        state
+    return proc.health().hasExited()
+        && state
             .world(proc.proc().world())
             .flatMap(WorldState::request)
-            .filter(request -> !(request.environment() instanceof Environment.Local))
+            .filter(request -> request.environment() instanceof Environment.Jvm)
             .isPresent();
-    return ownProcess
-        && proc.health() instanceof ProcHealth.Exited exited
-        && (exited.exit().outcome() instanceof Outcome.Exited
-            || exited.exit().outcome() instanceof Outcome.Signaled
-            || exited.exit().outcome() instanceof Outcome.OutOfMemory
-            || exited.exit().outcome() instanceof Outcome.Unresponsive
-            || exited.exit().outcome() instanceof Outcome.LeaseExpired
-            || exited.exit().outcome() instanceof Outcome.Forgotten);
   }
 
   /**

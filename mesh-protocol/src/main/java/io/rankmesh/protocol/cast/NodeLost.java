@@ -1,0 +1,14 @@
+package io.rankmesh.protocol.cast;
+
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
+
+/**
+ * The loss of a proc that had a node to itself. A sender of casts passes this on to the nodes that
+ * relay casts to that node. If it is lost, these casts time out instead. Duplicates are ignored.
+ *
+ * @param address of the lost node, {@code akka://mesh@host:port}
+ * @param uid unique id of the lost node
+ * @param hasExited true if its process has definitely exited; false if it may still run
+ */
+public record NodeLost(String address, long uid, ProcLost why, boolean hasExited)
+    implements CastNotice {}
