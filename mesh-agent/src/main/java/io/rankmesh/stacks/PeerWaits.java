@@ -34,6 +34,10 @@ import java.util.stream.Stream;
 public final class PeerWaits {
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
+  /** If several groups wait for a rank, the smallest usually holds up the others. */
+  private static final Comparator<Collective> SMALLEST_GROUP =
+      Comparator.comparingInt(collective -> collective.members().size());
+
   private final WorldId world;
   private final BitSet inspected = new BitSet();
   private final Map<ActorId, Map<String, Long>> entered = new HashMap<>();
@@ -43,7 +47,7 @@ public final class PeerWaits {
   private final Map<ActorId, Set<ActorId>> awaited = new HashMap<>();
 
   private final Map<ActorId, Duration> awaitedFor = new HashMap<>();
-  private final Map<ActorId, Collective> notEntered = new HashMap<>(); // the longest awaited
+  private final Map<ActorId, Collective> notEntered = new HashMap<>();
   private final SortedSet<String> awaitedNames = new TreeSet<>();
 
   /** Identifies a collective. */
@@ -91,7 +95,7 @@ public final class PeerWaits {
       long count = entered.getOrDefault(member, Map.of()).getOrDefault(collective.group(), 0L);
       if (count < collective.number()) {
         absent.add(member);
-        notEntered.putIfAbsent(member, collective);
+        notEntered.merge(member, collective, BinaryOperator.minBy(SMALLEST_GROUP));
         awaitedFor.putIfAbsent(member, collective.age());
       }
     }

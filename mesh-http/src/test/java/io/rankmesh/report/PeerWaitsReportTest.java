@@ -173,6 +173,17 @@ class PeerWaitsReportTest {
   }
 
   @Test
+  @DisplayName("ST-8: a rank that two groups wait for is shown with the collective of the smaller")
+  void namesTheCollectiveOfTheSmallerGroup() {
+    Duration longer = MINUTE.plusSeconds(1);
+    busy(0, "row", 6);
+    reducing(1, "row", 7, RankSet.range(0, 2));
+    waiting(2, Map.of("all", 1L), new PeerWait.Collective("all", 1, "barrier()", FOUR, longer));
+
+    assertThat(text().lines().findFirst().orElseThrow()).endsWith(ALL_REDUCE + ", collective 7");
+  }
+
+  @Test
   @DisplayName("ST-8: ranks that have long been waiting for each other's messages are a deadlock")
   void namesADeadlock() {
     receiving(0, 1, MINUTE);
