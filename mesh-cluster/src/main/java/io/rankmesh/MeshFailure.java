@@ -30,7 +30,7 @@ public final class MeshFailure extends RuntimeException {
   }
 
   /**
-   * Creates the failure of an actor mesh in which a member exceeded the restart limit.
+   * Creates the failure of an actor mesh that has given up restarting a member.
    *
    * @param why text that follows "has failed" in the message
    * @param rank the rank of that member; causes that concern it come first

@@ -1,11 +1,13 @@
 package io.rankmesh;
 
+import akka.Done;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.ActorMesh.Owned;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.client.RankRestart;
 import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.client.RunningRanks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
@@ -151,6 +153,18 @@ public sealed class WorldSlice permits World {
     return spawner
         .spawn()
         .thenApply(supervisor -> mesh(name, Optional.of(new Owned(spawner, supervisor))));
+  }
+
+  /**
+   * Waits until all ranks of this slice are running, such as after one was lost. Waits for as long
+   * as the world does, and logs the missing ranks every 30 s. Cancelling the future ends the wait.
+   *
+   * @return fails with {@link MeshException} as soon as a rank can't return on its own: it has
+   *     exceeded the restart limit, the world does not restart lost ranks, the rank was removed, or
+   *     the world has terminated
+   */
+  public CompletableFuture<Done> whenRunning() {
+    return RunningRanks.await(client, new Ranks(slice.baseRanks().boxed().toList()));
   }
 
   /**

@@ -2,12 +2,14 @@ package io.rankmesh;
 
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,6 +156,46 @@ class LostRanksTest {
             "resilient[1].echo[0]: failed: java.lang.IllegalStateException: told to\n"
                 + "  so mesh resilient.echo has failed: rank 1 has failed 3 times within 3600 s");
     assertThat(failures).hasSize(3);
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("AM-30: the wait for ranks ends when they run, or as soon as one can't return")
+  void waitsForRanksThatCanReturn() {
+    WorldSpec spec = WorldSpec.named("once").shape("slot=2").respawn(1, Duration.ofHours(1));
+    World world = get(local.mesh().createWorld(spec.importance(WorldSpec.Importance.OPTIONAL)));
+    spawn(world, Ownership.continueOnFailure());
+    ProcInfo first = world.procs().get(1);
+
+    LostProcs.end(local.system(), first);
+    Waiting.until("the loss", () -> failures.size() == 1);
+    get(world.whenRunning());
+    assertThat(world.procs().get(1).incarnation()).isNotEqualTo(first.incarnation());
+
+    LostProcs.end(local.system(), world.procs().get(1));
+    Waiting.untilAsserted(
+        () ->
+            assertThatThrownBy(() -> get(world.whenRunning()))
+                .hasMessageStartingWith("world once: once[1] has exceeded the restart limit")
+                .hasMessageContaining("proc once[1] exited"));
+    get(world.at(0).whenRunning());
+    get(world.resize("slot", 1));
+    assertThatThrownBy(() -> get(world.whenRunning())).hasMessageContaining("scaled down");
+    get(world.stop());
+    assertThatThrownBy(() -> get(world.whenRunning())).hasMessageStartingWith("world once: it ");
+  }
+
+  @Test
+  @DisplayName("AM-30: nobody waits for a lost rank of a world that does not restart ranks")
+  void doesNotWaitForRanksThatAreNotRestarted() {
+    World world = get(local.mesh().createWorld(WorldSpec.named("frail").shape("slot=2")));
+    spawn(world, Ownership.continueOnFailure());
+
+    LostProcs.end(local.system(), world.procs().get(1));
+    Waiting.until("the loss", () -> failures.size() == 1);
+
+    assertThatThrownBy(() -> get(world.whenRunning()))
+        .hasMessageStartingWith("world frail: it does not restart lost ranks");
     get(world.stop());
   }
 

@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,14 +18,28 @@ import java.util.Optional;
  * @param restarts the restarts of the first failed rank, or of the world if its ranks restart
  *     together; empty if ranks are not restarted
  * @param keptUntil time at which the world is evicted or, if its programs have exited, removed
+ * @param abandoned the ranks that are not restarted because they have exceeded the restart limit
  */
 public record WorldProblems(
-    List<Problem> problems, int omitted, Optional<Restarts> restarts, Optional<Instant> keptUntil) {
+    List<Problem> problems,
+    int omitted,
+    Optional<Restarts> restarts,
+    Optional<Instant> keptUntil,
+    RankSet abandoned) {
   private static final WorldProblems NONE =
       new WorldProblems(List.of(), 0, Optional.empty(), Optional.empty());
 
   public WorldProblems {
     problems = List.copyOf(problems);
+  }
+
+  /** Creates the problems of a world in which no rank has exceeded the restart limit. */
+  public WorldProblems(
+      List<Problem> problems,
+      int omitted,
+      Optional<Restarts> restarts,
+      Optional<Instant> keptUntil) {
+    this(problems, omitted, restarts, keptUntil, RankSet.none());
   }
 
   /**

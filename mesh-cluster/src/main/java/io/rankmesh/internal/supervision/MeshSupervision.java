@@ -37,6 +37,7 @@ final class MeshSupervision {
   private final Map<ProcId, Member> members = new TreeMap<>();
   private final List<MemberFailure> failures = new ArrayList<>();
   private Optional<Member> givenUp = Optional.empty();
+  private Optional<TerminationCause> unreported = Optional.empty(); // as no member was running
   private int running;
   private Stage stage = Stage.RUNNING;
   private Optional<Long> renewedAt = Optional.empty();
@@ -334,6 +335,7 @@ final class MeshSupervision {
                       actor, "the world " + cause.how(), Optional.empty(), lastFailureAt()))
           .forEach(news::add);
       failures.addAll(news);
+      unreported = Optional.of(cause).filter(any -> news.isEmpty());
     }
     return news;
   }
@@ -401,6 +403,10 @@ final class MeshSupervision {
 
   /** Returns the failure of the mesh. */
   MeshFailure failure() {
+    if (unreported.isPresent()) {
+      String why = ": the world " + unreported.get().how();
+      return new MeshFailure(mesh, why, failures.get(0).rank(), failures);
+    }
     if (policy != FailurePolicy.REPLACE_RANK || givenUp.isEmpty()) {
       return new MeshFailure(mesh, failures);
     }

@@ -153,6 +153,16 @@ class MeshSupervisionTest {
   }
 
   @Test
+  @DisplayName("AM-7, SA-13: an eviction is named even if all members are waiting for a restart")
+  void anEvictionIsNamedWithoutRunningMembers() {
+    MeshSupervision mesh = mesh(FailurePolicy.REPLACE_RANK);
+    mesh.changed(List.of(lost(0, KILLED), lost(1, KILLED), lost(2, KILLED)));
+
+    assertThat(mesh.worldTerminated(EVICTED)).isEmpty();
+    assertThat(mesh.failure()).hasMessageContaining("has failed: the world was evicted");
+  }
+
+  @Test
   @DisplayName(
       "AM-7: the termination of a world during a stop does not change the result of the mesh")
   void aWorldThatEndsMeanwhile() {

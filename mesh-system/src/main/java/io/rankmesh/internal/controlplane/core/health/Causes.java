@@ -41,7 +41,8 @@ public final class Causes {
         problems.problems(),
         failures.omitted(),
         problems.first().flatMap(first -> world.restarts().used(world, first.rank())),
-        world.evictionAt());
+        world.evictionAt(),
+        world.restarts().abandoned());
   }
 
   /** Describes the failures, followed by the ranks that were abandoned or have not rejoined. */

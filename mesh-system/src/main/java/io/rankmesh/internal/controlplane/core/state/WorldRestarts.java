@@ -52,6 +52,11 @@ public final class WorldRestarts {
     return !givenUp.isEmpty();
   }
 
+  /** Returns the ranks that have exceeded the restart limit. */
+  public RankSet abandoned() {
+    return RankSet.of(givenUp);
+  }
+
   public boolean isWaiting() {
     return !waiting.isEmpty();
   }
