@@ -50,8 +50,13 @@ final class Attempt {
     Object function = params.function().restore(endpoint.codec(), loader);
     Communicator ranks = new Communicator(endpoint, group, Optional.of(Thread.currentThread()));
     Optional<Checkpoints> checkpoints =
-        params.checkpoints().map(path -> Checkpoints.open(ranks, endpoint.codec(), Path.of(path)));
-    RankContext rank = new RankContext(endpoint, group, number, checkpoints);
+        params.checkpoints().map(path -> Checkpoints.open(ranks, endpoint, Path.of(path)));
+    byte[] result = apply(function, new RankContext(endpoint, group, number, checkpoints));
+    checkpoints.ifPresent(Checkpoints::close);
+    return result;
+  }
+
+  private byte[] apply(Object function, RankContext rank) throws Exception {
     if (!params.hasResult()) {
       ((RankProcedure) function).run(rank);
       return new byte[0];

@@ -1,16 +1,21 @@
 package io.rankmesh.compute;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.rankmesh.actor.MeshSerializable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +24,8 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of a job's checkpoints.
@@ -31,17 +38,22 @@ import java.util.zip.CRC32C;
  *
  * <p>A checkpoint is committed by renaming its directory, so one that has its final name was
  * complete. An attempt first removes the staging directories of earlier ones. That fences ranks
- * which have outlived their driver: their renames fail.
+ * which have outlived their driver: their writes and renames fail.
  */
 final class CheckpointDirectory {
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointDirectory.class);
   private static final Pattern COMMITTED = Pattern.compile("checkpoint-[1-9][0-9]{0,17}");
   private static final Pattern STAGING = Pattern.compile("staging-[0-9a-f-]{36}");
+  private static final Pattern OWN_FILE = Pattern.compile("manifest|rank-[0-9]+");
   private static final String PREFIX = "checkpoint-";
   private static final String MANIFEST = "manifest";
   private static final String FORMAT = "rankmesh checkpoint 1";
 
   /** The one before the last is kept in case the last is damaged. */
   private static final int KEPT = 2;
+
+  /** The JDK copies each read and write through a direct buffer of its size, and keeps that. */
+  private static final int CHUNK_BYTES = 256 << 10;
 
   private final Path root;
 
@@ -68,20 +80,52 @@ final class CheckpointDirectory {
 
   /** Fences earlier writers, and then finds the last checkpoint. */
   Claim claim(int ranks) {
+    String staging = "staging-" + UUID.randomUUID();
     try {
       Files.createDirectories(root);
-      String staging = "staging-" + UUID.randomUUID();
       Files.createDirectory(root.resolve(staging));
-      for (String earlier : names(STAGING)) {
-        if (!earlier.equals(staging)) {
-          discard(staging, earlier);
+      for (Path earlier : entries(STAGING)) {
+        if (!earlier.endsWith(staging)) {
+          fence(earlier, root.resolve(staging));
         }
       }
       Optional<Long> last = committed().stream().findFirst();
       return new Claim(staging, last.orElse(0L), last.map(number -> manifest(number, ranks)));
     } catch (IOException e) {
-      throw new CheckpointException("cannot use the checkpoint directory " + root + ": " + e, e);
+      throw new CheckpointException(
+          "cannot use the checkpoint directory %s: %s; name a directory that all ranks can read and write"
+              .formatted(root, e),
+          e);
     }
+  }
+
+  /**
+   * Takes a staging directory away from its writers. A commit that has already resolved its path
+   * survives that, as does one on a host that caches paths. So each entry is renamed too: either
+   * that or the commit fails, and no file is deleted from a checkpoint that is then committed.
+   */
+  private static void fence(Path earlier, Path staging) throws IOException {
+    Path trash = staging.resolve(earlier.getFileName());
+    if (moveIfPresent(earlier, trash)) {
+      for (Path entry : entries(trash)) {
+        moveIfPresent(entry, trash.resolve("fenced-" + entry.getFileName()));
+      }
+      delete(trash);
+    }
+  }
+
+  private static boolean moveIfPresent(Path source, Path target) throws IOException {
+    try {
+      Files.move(source, target, ATOMIC_MOVE);
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  /** Removes the staging directory of a job that writes no more. */
+  void release(String staging) {
+    delete(root.resolve(staging));
   }
 
   /** Checks that this rank sees the directory that the first rank has claimed. */
@@ -93,50 +137,66 @@ final class CheckpointDirectory {
     }
   }
 
+  /** Prepares a checkpoint. Only one rank does so, and so a fenced checkpoint never reappears. */
+  void begin(String staging, long number) {
+    try {
+      Files.createDirectory(pending(staging, number));
+    } catch (IOException e) {
+      throw notWritten(staging, number, e);
+    }
+  }
+
   /** Writes the file of a rank to stable storage. */
   Part write(String staging, long number, int index, byte[] state) {
-    Path pending = root.resolve(staging).resolve(Long.toString(number));
     try {
-      createIfAbsent(pending);
-      writeDurably(pending.resolve("rank-" + index), state);
+      writeDurably(pending(staging, number).resolve("rank-" + index), state);
       return Part.of(state);
     } catch (IOException e) {
       throw notWritten(staging, number, e);
     }
   }
 
-  /** Does not create the parent, which is gone if the writer is fenced. */
-  private static void createIfAbsent(Path directory) throws IOException {
-    try {
-      Files.createDirectory(directory);
-    } catch (FileAlreadyExistsException e) {
-      // Another rank was first.
-    }
-  }
-
   /** Commits a checkpoint whose files are all written, and removes old ones. */
   void commit(String staging, long number, List<Part> parts) {
-    Path pending = root.resolve(staging).resolve(Long.toString(number));
+    Path pending = pending(staging, number);
     try {
       writeDurably(pending.resolve(MANIFEST), manifest(number, parts).getBytes(ISO_8859_1));
       sync(pending);
       Files.move(pending, directory(number), ATOMIC_MOVE);
       sync(root);
-      for (long old : committed()) {
-        if (old <= number - KEPT) {
-          discard(staging, PREFIX + old);
-        }
-      }
     } catch (IOException e) {
       throw notWritten(staging, number, e);
     }
+    removeUpTo(number - KEPT, root.resolve(staging));
+  }
+
+  /** Renames a checkpoint before it deletes it, so that no half of it is left under its name. */
+  private void removeUpTo(long number, Path staging) {
+    try {
+      for (long old : committed()) {
+        Path trash = staging.resolve(PREFIX + old);
+        if (old <= number && hasOnlyOwnFiles(old) && moveIfPresent(directory(old), trash)) {
+          delete(trash);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot remove an old checkpoint from {}: {}", root, e.toString());
+    }
+  }
+
+  /** Returns false if the user has added files to a checkpoint, or has made it. */
+  private boolean hasOnlyOwnFiles(long number) throws IOException {
+    Path directory = directory(number);
+    return Files.isDirectory(directory, NOFOLLOW_LINKS)
+        && Files.exists(directory.resolve(MANIFEST))
+        && entries(directory).stream().allMatch(file -> matches(OWN_FILE, file));
   }
 
   private CheckpointException notWritten(String staging, long number, IOException e) {
     String why =
         Files.notExists(root.resolve(staging))
             ? "another job has taken over the directory, or it was deleted; give each job its own"
-            : e.toString();
+            : e + "; check the free space and the permissions";
     return new CheckpointException("cannot write " + directory(number) + ": " + why, e);
   }
 
@@ -149,7 +209,7 @@ final class CheckpointDirectory {
         throw damaged(
             number, "%s has %s bytes instead of %s".formatted(file, size, expected.size()));
       }
-      byte[] state = Files.readAllBytes(file);
+      byte[] state = read(file, Math.toIntExact(size));
       if (!Part.of(state).equals(expected)) {
         throw damaged(number, file + " has the wrong checksum");
       }
@@ -177,7 +237,7 @@ final class CheckpointDirectory {
         parts.add(new Part(Long.parseLong(fields[0]), Long.parseLong(fields[fields.length - 1])));
       }
       if (!text.equals(manifest(number, parts))) {
-        throw damaged(number, file + " has the wrong checksum");
+        throw damaged(number, file + " has the wrong checksum, or is that of another checkpoint");
       }
     } catch (NumberFormatException e) {
       throw damaged(number, file + " is malformed");
@@ -195,7 +255,8 @@ final class CheckpointDirectory {
   private CheckpointException unreadable(long number, Path file, IOException e) {
     return e instanceof NoSuchFileException
         ? damaged(number, file + " is missing")
-        : new CheckpointException("cannot read " + file + ": " + e, e);
+        : new CheckpointException(
+            "cannot read " + file + ": " + e + "; check the file and its permissions", e);
   }
 
   private CheckpointException damaged(long number, String how) {
@@ -212,40 +273,67 @@ final class CheckpointDirectory {
     return root.resolve(PREFIX + number);
   }
 
+  private Path pending(String staging, long number) {
+    return root.resolve(staging).resolve(Long.toString(number));
+  }
+
   /** Returns the numbers of the checkpoints, newest first. */
   private List<Long> committed() throws IOException {
-    return names(COMMITTED).stream()
-        .map(name -> Long.parseLong(name.substring(PREFIX.length())))
+    return entries(COMMITTED).stream()
+        .map(entry -> Long.parseLong(entry.getFileName().toString().substring(PREFIX.length())))
         .sorted(Comparator.reverseOrder())
         .toList();
   }
 
-  private List<String> names(Pattern pattern) throws IOException {
-    try (Stream<Path> entries = Files.list(root)) {
-      return entries
-          .map(entry -> entry.getFileName().toString())
-          .filter(pattern.asMatchPredicate())
-          .toList();
+  private List<Path> entries(Pattern name) throws IOException {
+    return entries(root).stream().filter(entry -> matches(name, entry)).toList();
+  }
+
+  private static boolean matches(Pattern name, Path file) {
+    return name.matcher(file.getFileName().toString()).matches();
+  }
+
+  private static List<Path> entries(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 
-  /** Renames a directory before it deletes it, so that no half of it is left under its name. */
-  private void discard(String staging, String name) throws IOException {
-    Path trash = Files.move(root.resolve(name), root.resolve(staging).resolve(name), ATOMIC_MOVE);
-    try (Stream<Path> files = Files.walk(trash)) {
+  /** What is left, such as a file that a fenced rank has just created, goes with a later claim. */
+  private static void delete(Path tree) {
+    try (Stream<Path> files = Files.walk(tree)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);
       }
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("cannot delete {} yet", tree, e);
     }
   }
 
-  private static void writeDurably(Path file, byte[] bytes) throws IOException {
-    Files.write(file, bytes, StandardOpenOption.CREATE_NEW);
-    sync(file);
+  private static byte[] read(Path file, int size) throws IOException {
+    byte[] bytes = new byte[size];
+    try (InputStream in = Files.newInputStream(file)) {
+      for (int done = 0; done < size; done += CHUNK_BYTES) {
+        in.readNBytes(bytes, done, Math.min(CHUNK_BYTES, size - done)); // the checksum finds a gap
+      }
+    }
+    return bytes;
   }
 
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+  private static void writeDurably(Path file, byte[] bytes) throws IOException {
+    try (FileChannel out = FileChannel.open(file, CREATE_NEW, WRITE)) {
+      int done = 0;
+      while (done < bytes.length) {
+        done += out.write(ByteBuffer.wrap(bytes, done, Math.min(CHUNK_BYTES, bytes.length - done)));
+      }
+      out.force(true);
+    }
+  }
+
+  private static void sync(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, READ)) {
       channel.force(true);
     }
   }

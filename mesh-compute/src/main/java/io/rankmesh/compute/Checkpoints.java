@@ -1,7 +1,6 @@
 package io.rankmesh.compute;
 
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.ValueCodec;
 import io.rankmesh.compute.CheckpointDirectory.Claim;
 import io.rankmesh.compute.CheckpointDirectory.Part;
 import java.nio.file.Path;
@@ -17,7 +16,7 @@ final class Checkpoints {
   private static final int ROOT = 0;
 
   private final Communicator ranks;
-  private final ValueCodec codec;
+  private final Endpoint endpoint;
   private final CheckpointDirectory directory;
   private final String staging;
   private long number; // of the last committed checkpoint, or 0
@@ -28,9 +27,9 @@ final class Checkpoints {
       implements MeshSerializable {}
 
   private Checkpoints(
-      Communicator ranks, ValueCodec codec, CheckpointDirectory directory, Start start) {
+      Communicator ranks, Endpoint endpoint, CheckpointDirectory directory, Start start) {
     this.ranks = ranks;
-    this.codec = codec;
+    this.endpoint = endpoint;
     this.directory = directory;
     this.staging = start.staging();
     this.number = start.number();
@@ -38,14 +37,15 @@ final class Checkpoints {
   }
 
   /** Takes over a directory. A collective. */
-  static Checkpoints open(Communicator ranks, ValueCodec codec, Path path) {
+  static Checkpoints open(Communicator ranks, Endpoint endpoint, Path path) {
     CheckpointDirectory directory = new CheckpointDirectory(path);
     ranks.synchronize("the start of the job"); // no rank is still in an earlier attempt
     List<Start> starts =
         ranks.index() == ROOT ? starts(directory.claim(ranks.size()), ranks.size()) : List.of();
     Start start = ranks.scatter(starts, ROOT);
     directory.requireShared(start.staging());
-    return new Checkpoints(ranks, codec, directory, start);
+    ranks.synchronize("the check of the checkpoint directory");
+    return new Checkpoints(ranks, endpoint, directory, start);
   }
 
   private static List<Start> starts(Claim claim, int size) {
@@ -64,7 +64,7 @@ final class Checkpoints {
 
   private <T> T deserialize(byte[] bytes, Class<T> type) {
     try {
-      return codec.deserialize(bytes, type);
+      return endpoint.codec().deserialize(bytes, type);
     } catch (IllegalArgumentException e) {
       throw new CheckpointException(
           "%s is intact, but can't be restored: %s. Use the program that wrote it, or another directory"
@@ -73,9 +73,22 @@ final class Checkpoints {
     }
   }
 
+  /** A collective. The others can't complete it if this rank fails, even if that is caught. */
   void write(Object state) {
-    byte[] bytes = codec.serialize(state);
-    long next = number + 1;
+    byte[] bytes = endpoint.codec().serialize(state);
+    try {
+      own = Optional.of(commit(number + 1, bytes));
+      number++;
+    } catch (CheckpointException e) {
+      endpoint.fail(Fault.threw(endpoint.proc(), e));
+      throw e;
+    }
+  }
+
+  private Part commit(long next, byte[] bytes) {
+    if (ranks.index() == ROOT) {
+      directory.begin(staging, next);
+    }
     ranks.synchronize("checkpoint()");
     Part part = directory.write(staging, next, ranks.index(), bytes);
     List<Part> parts = ranks.gather(part, ROOT);
@@ -83,7 +96,13 @@ final class Checkpoints {
       directory.commit(staging, next, parts);
     }
     ranks.synchronize("the commit of checkpoint()");
-    number = next;
-    own = Optional.of(part);
+    return part;
+  }
+
+  /** Gives up the claim after the function has returned, unless other ranks may still write. */
+  void close() {
+    if (ranks.index() == ROOT && endpoint.fault().isEmpty()) {
+      directory.release(staging);
+    }
   }
 }

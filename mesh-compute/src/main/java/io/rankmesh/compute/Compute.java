@@ -3,17 +3,13 @@ package io.rankmesh.compute;
 import static java.util.Objects.requireNonNull;
 
 import akka.Done;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.Props;
 import io.rankmesh.MeshException;
-import io.rankmesh.Ownership;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ValueCodec;
 import io.rankmesh.topology.ValueMesh;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,10 +29,6 @@ import java.util.function.Function;
  * }</pre>
  */
 public final class Compute {
-  /** So high that the world's own restart limit decides. */
-  private static final Ownership RESTARTING =
-      Ownership.restartOnFailure(100, Duration.ofMinutes(5));
-
   private final WorldSlice ranks;
   private final Optional<Path> checkpoints;
   private final ValueCodec codec;
@@ -95,27 +87,9 @@ public final class Compute {
 
   private <T> CompletableFuture<T> start(
       Closure function, boolean hasResult, Function<List<byte[]>, T> read) {
-    ActorSystem<?> system = ranks.system();
-    String name = "job-" + UUID.randomUUID().toString().substring(0, 8);
-    boolean recovers = checkpoints.isPresent() && ranks.restartsLostRanks();
-    CompletableFuture<List<byte[]>> results = new CompletableFuture<>();
-    ranks
-        .spawn(
-            name,
-            JobMember.TYPE,
-            new JobMember.Params(function, hasResult, checkpoints.map(Path::toString)),
-            recovers ? RESTARTING : Ownership.continueOnFailure())
-        .thenAccept(
-            members ->
-                system.systemActorOf(
-                    Job.create(ranks.id(), members, recovers, results),
-                    "mesh-" + name,
-                    Props.empty()))
-        .exceptionally(
-            failure -> {
-              results.completeExceptionally(failure);
-              return null;
-            });
+    JobMember.Params params =
+        new JobMember.Params(function, hasResult, checkpoints.map(Path::toString));
+    CompletableFuture<List<byte[]>> results = JobLaunch.start(ranks, params);
     return forCaller(results, read);
   }
 

@@ -1,5 +1,6 @@
 package io.rankmesh.compute;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -12,10 +13,9 @@ import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Reply;
+import io.rankmesh.WorldSlice;
 import io.rankmesh.compute.JobMember.Outcome;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,10 @@ final class Job {
   /** A request for an outcome is repeated after this time, so a job can take any time. */
   private static final Duration POLL = Duration.ofMinutes(10);
 
-  private static final Duration REMINDER = Duration.ofSeconds(30);
+  /**
+   * A proc may be lost for good while its member restarts, which the supervisor does not report.
+   */
+  private static final Duration CHECK_PROCS = Duration.ofSeconds(1);
 
   sealed interface Command {}
 
@@ -45,34 +48,41 @@ final class Job {
 
   private record GraceExpired(int attempt) implements Command {}
 
-  private record Remind() implements Command {}
+  private record CheckProcs() implements Command {}
+
+  private record ProcsRunning() implements Command {}
 
   private record MembersTerminated() implements Command {}
 
-  /** The job can't continue, or its caller has completed the future. */
+  private record CannotContinue(String why) implements Command {}
+
+  /** A request has failed, or the caller has completed the future. */
   private record Stop(RuntimeException cause) implements Command {}
 
   private record Stopped() implements Command {}
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
-  private final WorldId world;
+  private final WorldSlice ranks;
+  private final boolean recovers;
   private final ActorMesh<JobMember.Command> members;
   private final CompletableFuture<MeshFailure> meshFailure;
   private final JobState state;
   private final CompletableFuture<List<byte[]>> result;
+  private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // while it is awaited
 
   private Job(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
-      WorldId world,
+      WorldSlice ranks,
       ActorMesh<JobMember.Command> members,
       boolean recovers,
       CompletableFuture<List<byte[]>> result) {
     context.setLoggerName(Job.class);
     this.context = context;
     this.timers = timers;
-    this.world = world;
+    this.ranks = ranks;
+    this.recovers = recovers;
     this.members = members;
     this.meshFailure = members.whenFailed();
     this.state = new JobState(members.size(), recovers);
@@ -85,20 +95,21 @@ final class Job {
    * @param result receives the serialized result of each rank; the job stops if it is cancelled
    */
   static Behavior<Command> create(
-      WorldId world,
+      WorldSlice ranks,
       ActorMesh<JobMember.Command> members,
       boolean recovers,
       CompletableFuture<List<byte[]>> result) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new Job(context, timers, world, members, recovers, result).start()));
+                timers -> new Job(context, timers, ranks, members, recovers, result).start()));
   }
 
   private Behavior<Command> start() {
     ActorRef<Command> self = context.getSelf();
-    members.onFailure(failure -> self.tell(new MemberLost(failure)));
+    // In this order, because past failures are reported, but past restarts are not.
     members.onReplaced(replacement -> self.tell(new MemberRestarted(replacement.rank())));
+    members.onFailure(failure -> self.tell(new MemberLost(failure)));
     members.onReturned(abort -> {}); // for a lost member; its peers also fail without it
     context.watchWith(members.lifecycleRef(), new MembersTerminated());
     result.whenComplete(
@@ -115,7 +126,9 @@ final class Job {
         .onMessage(MemberLost.class, lost -> onMemberLost(lost.failure()))
         .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.rank()))
         .onMessage(GraceExpired.class, expired -> onGraceExpired(expired.attempt()))
-        .onMessage(Remind.class, remind -> onRemind())
+        .onMessage(CheckProcs.class, check -> checkProcs())
+        .onMessage(ProcsRunning.class, running -> onProcsRunning())
+        .onMessage(CannotContinue.class, cannot -> onCannotContinue(cannot.why()))
         .onMessage(MembersTerminated.class, terminated -> onMembersTerminated())
         .onMessage(Stop.class, stop -> fail(stop.cause()))
         .onSignal(PostStop.class, signal -> onPostStop())
@@ -158,7 +171,7 @@ final class Job {
 
   /** Returns empty if the function is still running. */
   private Optional<Fault> faultOf(int index, Reply.Failure<Outcome> failure) {
-    ProcId proc = world.proc(members.slice().baseRank(index));
+    ProcId proc = ranks.id().proc(members.slice().baseRank(index));
     return switch (failure.kind()) {
       case NO_REPLY -> Optional.empty();
       case INVALID_REPLY, WORLD_TERMINATED ->
@@ -176,6 +189,23 @@ final class Job {
 
   private Behavior<Command> onMemberRestarted(int rank) {
     state.onMemberRestarted(members.slice().rankOf(rank));
+    return state.hasAllMembers() ? checkProcs() : Behaviors.same();
+  }
+
+  private Behavior<Command> checkProcs() {
+    if (state.phase() == JobState.Phase.RECOVERING && procsRunning.isEmpty()) {
+      procsRunning = Optional.of(ranks.whenRunning());
+      context.pipeToSelf(
+          procsRunning.get(),
+          (done, failure) ->
+              failure == null ? new ProcsRunning() : new CannotContinue(failure.getMessage()));
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onProcsRunning() {
+    procsRunning = Optional.empty();
+    state.onProcsRunning();
     return advance();
   }
 
@@ -196,8 +226,8 @@ final class Job {
         case RECOVERING -> {
           context
               .getLog()
-              .warn("{}; the job will resume from its last checkpoint", state.fault().text());
-          timers.startTimerWithFixedDelay(new Remind(), REMINDER);
+              .warn("{}\n  so the job will resume from its last checkpoint", state.fault().text());
+          timers.startTimerWithFixedDelay(new CheckProcs(), Duration.ZERO, CHECK_PROCS);
         }
         case SUCCEEDED -> {
           return succeed();
@@ -210,27 +240,22 @@ final class Job {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onRemind() {
-    RankSet down = RankSet.of(IntStream.of(state.down()).map(members.slice()::baseRank));
-    context
-        .getLog()
-        .warn(
-            "the job is waiting for {}[{}] to be restarted; see `mesh world show {}`",
-            world,
-            down,
-            world);
-    return Behaviors.same();
+  /** The world has terminated, or no member is left, or one has failed too often. */
+  private Behavior<Command> onMembersTerminated() {
+    if (!meshFailure.isDone() || meshFailure.isCompletedExceptionally()) {
+      return onCannotContinue("world " + ranks.id() + " was stopped");
+    }
+    return recovers || !state.hasFault()
+        ? onCannotContinue(meshFailure.join().getMessage())
+        : fail(state.fault().toException());
   }
 
-  /** The world has terminated, or a member has failed too often. */
-  private Behavior<Command> onMembersTerminated() {
-    boolean hasFailed = meshFailure.isDone() && !meshFailure.isCompletedExceptionally();
-    String why = hasFailed ? meshFailure.join().getMessage() : "world " + world + " was stopped";
+  private Behavior<Command> onCannotContinue(String why) {
     return fail(
-        state.phase() == JobState.Phase.RUNNING
-            ? new MeshException(members + ": the job can't continue: " + why)
-            : new RankException(
-                state.fault().text() + "\nThe job can't continue: " + why, state.fault()));
+        state.hasFault()
+            ? new RankException(
+                state.fault().text() + "\nThe job can't continue: " + why, state.fault())
+            : new MeshException(members + ": the job can't continue: " + why));
   }
 
   /** Waits for the members, so that the caller may stop the world without a race. */
@@ -250,6 +275,7 @@ final class Job {
 
   /** Does not wait for the members, because one may be unreachable. */
   private Behavior<Command> fail(RuntimeException cause) {
+    procsRunning.ifPresent(awaited -> awaited.cancel(false));
     context.pipeToSelf(members.stop(), (report, failure) -> new Stopped());
     result.completeExceptionally(cause);
     return Behaviors.receive(Command.class)

@@ -2,6 +2,7 @@ package io.rankmesh.compute;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -19,6 +20,8 @@ final class JobMember {
 
   /** Time in which the function of an aborted attempt may notice that before it is interrupted. */
   static final Duration INTERRUPT_AFTER = Duration.ofSeconds(1);
+
+  private static final Duration REMINDER = Duration.ofSeconds(30);
 
   /**
    * {@code function} is a {@link RankFunction} if it has a result, else a {@link RankProcedure}.
@@ -38,6 +41,8 @@ final class JobMember {
   record Abort(int attempt, Fault fault) implements Command {}
 
   private record Interrupt() implements Command {}
+
+  private record Remind() implements Command {}
 
   private record Ended(Outcome outcome) implements Command {}
 
@@ -60,6 +65,7 @@ final class JobMember {
       TimerScheduler<Command> timers,
       SpawnContext spawn,
       Params params) {
+    context.setLoggerName(JobMember.class);
     this.context = context;
     this.timers = timers;
     this.spawn = spawn;
@@ -93,7 +99,9 @@ final class JobMember {
         .onMessage(Run.class, run -> onRunDuring(attempt, thread, latest, run))
         .onMessage(Abort.class, abort -> onAbort(attempt, abort))
         .onMessage(Interrupt.class, interrupt -> onInterrupt(attempt, thread))
+        .onMessage(Remind.class, remind -> onRemind())
         .onMessage(Ended.class, ended -> onEnded(attempt, ended.outcome(), latest))
+        .onSignal(PostStop.class, signal -> onPostStop(attempt))
         .build();
   }
 
@@ -115,6 +123,7 @@ final class JobMember {
   private void abort(Attempt attempt, Fault fault) {
     attempt.abort(fault);
     timers.startTimerWithFixedDelay(new Interrupt(), INTERRUPT_AFTER);
+    timers.startTimerWithFixedDelay(new Remind(), REMINDER);
   }
 
   /** A task that is cancelled before it has begun would never report its end. */
@@ -122,6 +131,24 @@ final class JobMember {
     if (attempt.hasBegun()) {
       thread.cancel(true);
     }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onRemind() {
+    context
+        .getLog()
+        .warn(
+            "{}: the job can't resume until its function has ended; make the function respond to"
+                + " interrupts, or restart the rank",
+            spawn.proc());
+    return Behaviors.same();
+  }
+
+  /**
+   * The interrupt that follows is part of a loss, and must not look like a fault of the program.
+   */
+  private Behavior<Command> onPostStop(Attempt attempt) {
+    attempt.abort(Fault.lost(spawn.proc(), "it was stopped"));
     return Behaviors.same();
   }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  *    | first fault
  * ABORTING -- all have ended, or the grace period has passed --> FAILED
  *    | the same, if the fault is a loss and the job recovers
- * RECOVERING -- all members are running -----------------------> RUNNING, with the next attempt
+ * RECOVERING -- all procs and members are running -------------> RUNNING, with the next attempt
  * </pre>
  */
 final class JobState {
@@ -39,6 +39,7 @@ final class JobState {
   private Optional<Fault> fault = Optional.empty();
   private boolean hasLostMember; // in this attempt
   private boolean isGraceOver;
+  private boolean canResume;
   private int unconfirmedLosses;
 
   /**
@@ -69,9 +70,13 @@ final class JobState {
     return Arrays.asList(results);
   }
 
-  /** Returns the members that are waiting to be restarted. */
-  int[] down() {
-    return down.stream().toArray();
+  boolean hasFault() {
+    return fault.isPresent();
+  }
+
+  /** Returns whether no member is waiting to be restarted. */
+  boolean hasAllMembers() {
+    return down.isEmpty();
   }
 
   /** Returns whether the outcome of a member in the given attempt is still of interest. */
@@ -93,16 +98,29 @@ final class JobState {
     }
   }
 
-  /** The supervisor's report of a loss has the best cause, so it replaces those of the peers. */
+  /**
+   * The supervisor's report of a loss has the best cause, so it replaces those of the peers. The
+   * attempt no longer needs a member that has returned.
+   */
   void onMemberLost(int index, Fault loss) {
     down.set(index);
-    ended.set(index);
-    fault = fault.filter(first -> hasLostMember || !first.isLoss()).or(() -> Optional.of(loss));
-    hasLostMember = true;
+    if (results[index] == null) {
+      ended.set(index);
+      fault = fault.filter(first -> hasLostMember || !first.isLoss()).or(() -> Optional.of(loss));
+      hasLostMember = true;
+    }
   }
 
   void onMemberRestarted(int index) {
     down.clear(index);
+  }
+
+  /**
+   * Records that the control plane considers all procs to be running. Peers may notice a lost host
+   * long before its members are reported, and another attempt would then fail in the same way.
+   */
+  void onProcsRunning() {
+    canResume = phase == Phase.RECOVERING && hasAllMembers();
   }
 
   void onGraceExpired(int ofAttempt) {
@@ -122,6 +140,7 @@ final class JobState {
       fault = Optional.empty();
       hasLostMember = false;
       isGraceOver = false;
+      canResume = false;
       ended.clear();
       Arrays.fill(results, null);
     }
@@ -136,7 +155,7 @@ final class JobState {
         boolean isCauseKnown = hasLostMember || !fault().isLoss();
         yield isGraceOver || haveAllEnded && isCauseKnown ? afterAbort() : phase;
       }
-      case RECOVERING -> down.isEmpty() ? Phase.RUNNING : phase;
+      case RECOVERING -> canResume ? Phase.RUNNING : phase;
       case SUCCEEDED, FAILED -> phase;
     };
   }

@@ -1,0 +1,87 @@
+package io.rankmesh.compute;
+
+import akka.Done;
+import akka.actor.typed.Props;
+import io.rankmesh.MeshException;
+import io.rankmesh.Ownership;
+import io.rankmesh.WorldSlice;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Spawns the members of a job, and then its {@link Job}. A spawn fails if a rank is missing, so a
+ * job that recovers waits for its ranks and tries again.
+ */
+final class JobLaunch {
+  /** So high that the world's own restart limit decides. */
+  private static final Ownership RESTARTING =
+      Ownership.restartOnFailure(100, Duration.ofMinutes(5));
+
+  private static final int MAX_RETRIES = 3;
+
+  /** Gives the control plane time to learn of the loss that has failed a spawn. */
+  private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
+  private final WorldSlice ranks;
+  private final JobMember.Params params;
+  private final boolean recovers;
+  private final CompletableFuture<List<byte[]>> results = new CompletableFuture<>();
+
+  private JobLaunch(WorldSlice ranks, JobMember.Params params) {
+    this.ranks = ranks;
+    this.params = params;
+    this.recovers = params.checkpoints().isPresent() && ranks.restartsLostRanks();
+  }
+
+  /** Returns the serialized result of each rank. Cancelling the future stops the job. */
+  static CompletableFuture<List<byte[]>> start(WorldSlice ranks, JobMember.Params params) {
+    JobLaunch launch = new JobLaunch(ranks, params);
+    launch.spawn(launch.recovers ? MAX_RETRIES : 0);
+    return launch.results;
+  }
+
+  private void spawn(int retries) {
+    String name = "job-" + UUID.randomUUID().toString().substring(0, 8);
+    ranks
+        .spawn(name, JobMember.TYPE, params, recovers ? RESTARTING : Ownership.continueOnFailure())
+        .thenAccept(
+            members ->
+                ranks
+                    .system()
+                    .systemActorOf(
+                        Job.create(ranks, members, recovers, results),
+                        "mesh-" + name,
+                        Props.empty()))
+        .whenComplete(
+            (started, failure) -> {
+              if (failure != null) {
+                onFailure(failure, retries);
+              }
+            });
+  }
+
+  private void onFailure(Throwable failure, int retries) {
+    if (retries > 0 && failure.getCause() instanceof MeshException) {
+      LATER.execute(() -> spawnWhenRunning(retries - 1));
+    } else {
+      results.completeExceptionally(failure);
+    }
+  }
+
+  private void spawnWhenRunning(int retries) {
+    CompletableFuture<Done> running = ranks.whenRunning();
+    results.whenComplete((values, failure) -> running.cancel(false));
+    running.whenComplete(
+        (done, failure) -> {
+          if (failure == null) {
+            spawn(retries);
+          } else {
+            results.completeExceptionally(failure);
+          }
+        });
+  }
+}

@@ -1,0 +1,150 @@
+package io.rankmesh.compute;
+
+import static io.rankmesh.compute.JobState.Phase.ABORTING;
+import static io.rankmesh.compute.JobState.Phase.FAILED;
+import static io.rankmesh.compute.JobState.Phase.RECOVERING;
+import static io.rankmesh.compute.JobState.Phase.RUNNING;
+import static io.rankmesh.compute.JobState.Phase.SUCCEEDED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.topology.ProcId;
+import org.junit.jupiter.api.Test;
+
+/** A job with two members. */
+class JobStateTest {
+  private static final ProcId SECOND = ProcId.parse("w[1]");
+  private static final Fault KILLED = Fault.lost(SECOND, "killed");
+  private static final Fault LINK_FAILED = Fault.lost(SECOND, "the link failed");
+  private static final Fault THREW = Fault.of(ProcId.parse("w[0]"), "threw");
+
+  private JobState job = new JobState(2, true);
+
+  private JobState.Phase phase() {
+    return job.advance() ? phase() : job.phase();
+  }
+
+  private void returns(int index, int result) {
+    job.onOutcome(job.attempt(), index, new JobMember.Returned(new byte[] {(byte) result}));
+  }
+
+  private void fails(int index, Fault fault) {
+    job.onOutcome(job.attempt(), index, new JobMember.Failed(fault));
+  }
+
+  private void resume() {
+    assertThat(phase()).isEqualTo(RECOVERING);
+    job.onMemberRestarted(1);
+    job.onProcsRunning();
+    assertThat(phase()).isEqualTo(RUNNING);
+  }
+
+  private void failByALink() {
+    fails(0, LINK_FAILED);
+    fails(1, LINK_FAILED);
+    assertThat(phase()).isEqualTo(ABORTING);
+    job.onGraceExpired(job.attempt());
+  }
+
+  @Test
+  void succeedsWhenAllHaveReturned() {
+    returns(1, 11);
+    assertThat(phase()).isEqualTo(RUNNING);
+    returns(0, 10);
+
+    assertThat(phase()).isEqualTo(SUCCEEDED);
+    assertThat(job.results()).containsExactly(new byte[] {10}, new byte[] {11});
+  }
+
+  @Test
+  void succeedsIfAMemberIsLostAfterItHasReturned() {
+    job = new JobState(2, false);
+    returns(1, 11);
+    job.onMemberLost(1, KILLED);
+    assertThat(phase()).isEqualTo(RUNNING);
+    returns(0, 10);
+
+    assertThat(phase()).isEqualTo(SUCCEEDED);
+  }
+
+  @Test
+  void doesNotRecoverFromAnExceptionEvenIfALossFollows() {
+    fails(0, THREW);
+    assertThat(phase()).isEqualTo(ABORTING);
+    job.onMemberLost(1, KILLED);
+
+    assertThat(phase()).isEqualTo(FAILED);
+    assertThat(job.fault()).isEqualTo(THREW);
+  }
+
+  @Test
+  void doesNotWaitLongerThanTheGracePeriodForAMember() {
+    fails(0, THREW);
+    assertThat(phase()).isEqualTo(ABORTING);
+    job.onGraceExpired(1);
+
+    assertThat(phase()).isEqualTo(FAILED);
+  }
+
+  @Test
+  void waitsForTheRealCauseOfALoss() {
+    job = new JobState(2, false);
+    fails(0, LINK_FAILED);
+    fails(1, LINK_FAILED);
+    assertThat(phase()).isEqualTo(ABORTING);
+    job.onMemberLost(1, KILLED);
+    job.onMemberLost(0, Fault.lost(ProcId.parse("w[0]"), "stopped with the other"));
+
+    assertThat(phase()).isEqualTo(FAILED);
+    assertThat(job.fault()).isEqualTo(KILLED);
+  }
+
+  @Test
+  void resumesOnlyWhenAllMembersAndThenAllProcsAreRunning() {
+    job.onMemberLost(1, KILLED);
+    fails(0, LINK_FAILED);
+    job.onProcsRunning();
+    assertThat(phase()).isEqualTo(RECOVERING);
+    job.onMemberLost(0, KILLED);
+    job.onMemberRestarted(1);
+    job.onProcsRunning();
+    assertThat(phase()).isEqualTo(RECOVERING);
+    job.onMemberRestarted(0);
+    assertThat(phase()).isEqualTo(RECOVERING);
+    job.onProcsRunning();
+
+    assertThat(phase()).isEqualTo(RUNNING);
+    assertThat(job.attempt()).isEqualTo(2);
+  }
+
+  @Test
+  void ignoresEverythingFromAnEarlierAttempt() {
+    returns(0, 10);
+    job.onMemberLost(1, KILLED);
+    resume();
+
+    job.onOutcome(1, 1, new JobMember.Failed(THREW));
+    returns(1, 21);
+    assertThat(phase()).isEqualTo(RUNNING);
+    fails(0, LINK_FAILED);
+    job.onGraceExpired(1);
+    assertThat(phase()).isEqualTo(ABORTING);
+  }
+
+  @Test
+  void givesUpWhenLinksFailFourTimesInARow() {
+    for (int i = 0; i < 3; i++) {
+      failByALink();
+      resume();
+    }
+    job.onMemberLost(1, KILLED);
+    fails(0, LINK_FAILED);
+    resume();
+    for (int i = 0; i < 3; i++) {
+      failByALink();
+      resume();
+    }
+    failByALink();
+
+    assertThat(phase()).isEqualTo(FAILED);
+  }
+}

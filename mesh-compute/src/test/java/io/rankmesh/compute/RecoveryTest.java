@@ -1,0 +1,262 @@
+package io.rankmesh.compute;
+
+import static io.rankmesh.compute.Failures.failureOf;
+import static io.rankmesh.compute.Relaxation.LARGE;
+import static io.rankmesh.compute.Relaxation.SMALL;
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.World;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.compute.Relaxation.State;
+import io.rankmesh.testing.Waiting;
+import io.rankmesh.testkit.MeshTest;
+import io.rankmesh.testkit.TestMesh;
+import io.rankmesh.topology.ValueMesh;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Jobs that lose ranks in this JVM. */
+@MeshTest
+class RecoveryTest {
+  private static final WorldSpec WORLD = WorldSpec.named("w").shape("slot=3");
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final int STEPS = 6;
+
+  /** The steps at which the ranks have started, by attempt. */
+  private static final ConcurrentMap<List<Integer>, Integer> STARTS = new ConcurrentHashMap<>();
+
+  /** The attempts in which a rank is waiting to be killed. */
+  private static final Set<Integer> BLOCKED = ConcurrentHashMap.newKeySet();
+
+  private static final Map<String, CompletableFuture<Void>> GATES = new ConcurrentHashMap<>();
+
+  @TempDir Path directory;
+  private TestMesh mesh;
+  private World world;
+
+  @BeforeEach
+  void reset(TestMesh shared) {
+    mesh = shared;
+    STARTS.clear();
+    BLOCKED.clear();
+    GATES.clear();
+  }
+
+  @AfterEach
+  void stopWorld() {
+    get(world.stop());
+  }
+
+  private static CompletableFuture<Void> gate(String name) {
+    return GATES.computeIfAbsent(name, absent -> new CompletableFuture<>());
+  }
+
+  private Compute compute() {
+    return Compute.on(world).checkpoints(directory.resolve("job"));
+  }
+
+  /** Starts a job whose victim blocks in attempt i before step {@code blocksAt[i - 1]}. */
+  private CompletableFuture<ValueMesh<Integer>> start(int length, int victim, int... blocksAt) {
+    return compute()
+        .run(
+            rank ->
+                Relaxation.run(
+                    rank,
+                    length,
+                    STEPS,
+                    step -> {
+                      int attempt = rank.attempt();
+                      STARTS.putIfAbsent(List.of(attempt, rank.index()), step);
+                      if (rank.index() == victim
+                          && attempt <= blocksAt.length
+                          && step == blocksAt[attempt - 1]) {
+                        BLOCKED.add(attempt);
+                        Relaxation.block();
+                      }
+                    }));
+  }
+
+  private void killIn(int attempt, int rank) {
+    Waiting.until("attempt " + attempt, () -> BLOCKED.contains(attempt));
+    mesh.kill(world, rank);
+  }
+
+  private void assertUndisturbed(CompletableFuture<ValueMesh<Integer>> job, int length) {
+    ValueMesh<Integer> results = get(job);
+    Compute again = Compute.on(world).checkpoints(directory.resolve("undisturbed"));
+    assertThat(results)
+        .isEqualTo(get(again.run(rank -> Relaxation.run(rank, length, STEPS, step -> {}))));
+  }
+
+  private static List<Integer> startsOf(int attempt) {
+    return List.of(0, 1, 2).stream().map(index -> STARTS.get(List.of(attempt, index))).toList();
+  }
+
+  @Test
+  @DisplayName("CO-11: all ranks resume from the last checkpoint, or the start, after each loss")
+  void resumesAfterEachLoss() {
+    world = mesh.world(WORLD.respawn());
+    CompletableFuture<ValueMesh<Integer>> job = start(SMALL, 0, 1, 3, 2, 5);
+
+    for (int attempt = 1; attempt <= 3; attempt++) {
+      killIn(attempt, 0);
+    }
+    Waiting.until("attempt 4", () -> BLOCKED.contains(4));
+    get(world.at(0).restart());
+
+    assertUndisturbed(job, SMALL);
+    assertThat(startsOf(2)).containsOnly(0);
+    assertThat(startsOf(4)).containsOnly(2);
+    assertThat(startsOf(5)).containsOnly(4);
+    assertThat(directory.resolve("job").toFile().list())
+        .containsExactlyInAnyOrder("checkpoint-2", "checkpoint-3");
+  }
+
+  @Test
+  @DisplayName("CO-11: a job resumes in a world that restarts all ranks")
+  void resumesWhenAllRanksRestart() {
+    world = mesh.world(WORLD.restartAll());
+    CompletableFuture<ValueMesh<Integer>> job = start(LARGE, 2, 3);
+
+    killIn(1, 2);
+
+    assertUndisturbed(job, LARGE);
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("CO-11: a job waits for a rank that is lost while the job is being spawned")
+  void survivesALossDuringTheSpawn() {
+    world = mesh.world(WORLD.respawn());
+    get(Compute.on(world).execute(RankContext::barrier));
+    mesh.kill(world, 1);
+
+    assertUndisturbed(start(SMALL, 0), SMALL);
+  }
+
+  @Test
+  @DisplayName("CO-11: ranks that have returned run again if another one is lost")
+  void runsReturnedRanksAgain() {
+    world = mesh.world(WORLD.respawn());
+    CompletableFuture<ValueMesh<Integer>> job =
+        compute()
+            .run(
+                rank -> {
+                  if (rank.index() == 1 && rank.attempt() == 1) {
+                    Waiting.until("the others", () -> STARTS.size() == 2);
+                    BLOCKED.add(1);
+                    Relaxation.block();
+                  }
+                  STARTS.put(List.of(rank.attempt(), rank.index()), 0);
+                  return rank.attempt();
+                });
+
+    killIn(1, 1);
+
+    assertThat(get(job).values()).containsExactly(2, 2, 2);
+  }
+
+  @Test
+  @DisplayName("CO-12: a job fails with the lost rank if it has no directory, or is not restarted")
+  void failsWithoutRecovery() {
+    world = mesh.world(WORLD);
+    CompletableFuture<?> job = start(SMALL, 1, 3);
+    killIn(1, 1);
+    assertThat(failureOf(job)).hasMessageStartingWith("w[1] is lost: proc w[1] ");
+    get(world.stop());
+
+    world = mesh.world(WORLD.respawn());
+    job =
+        Compute.on(world)
+            .execute(
+                rank -> {
+                  rank.barrier();
+                  BLOCKED.add(2);
+                  if (rank.index() == 2) {
+                    Relaxation.block();
+                  }
+                  rank.barrier();
+                });
+    killIn(2, 2);
+    assertThat(failureOf(job)).hasMessageStartingWith("w[2] is lost: proc w[2] ");
+  }
+
+  @Test
+  @DisplayName("CO-12: a job fails at the restart limit, even if its world is never evicted")
+  void failsAtTheRestartLimit() {
+    WorldSpec optional = WORLD.respawn(1, HOUR).importance(WorldSpec.Importance.OPTIONAL);
+    for (WorldSpec spec : List.of(optional, WORLD.restartAll(1, HOUR))) {
+      BLOCKED.clear();
+      world = mesh.world(spec);
+      CompletableFuture<?> job = start(SMALL, 1, 1, 1);
+
+      killIn(1, 1);
+      killIn(2, 1);
+
+      assertThat(failureOf(job))
+          .hasMessageStartingWith("w[1] is lost: ")
+          .hasMessageContainingAll("The job can't continue", "restart limit");
+      get(world.stop());
+    }
+  }
+
+  @Test
+  @DisplayName("CO-13: a job takes the directory over from one that is still running")
+  void takesOverFromARunningJob() {
+    world = mesh.world(WORLD.respawn());
+    CompletableFuture<?> earlier =
+        compute()
+            .execute(
+                rank -> {
+                  rank.checkpoint("first");
+                  gate("written").complete(null);
+                  gate("taken").join();
+                  try {
+                    rank.checkpoint("stale");
+                  } catch (CheckpointException e) {
+                    gate("caught").complete(null);
+                  }
+                });
+    get(gate("written"));
+
+    RankFunction<String> restore = rank -> rank.restore(String.class).orElseThrow();
+    assertThat(get(compute().run(restore)).values()).containsOnly("first");
+    gate("taken").complete(null);
+
+    assertThat(failureOf(earlier)).hasMessageContaining("another job has taken over the directory");
+    assertThat(gate("caught")).isDone();
+    assertThat(get(compute().run(restore)).values()).containsOnly("first");
+  }
+
+  @Test
+  @DisplayName("CO-14: damage and another type fail the job, which does not start afresh")
+  void failsWithADamagedCheckpoint() throws IOException {
+    world = mesh.world(WORLD.respawn());
+    get(start(SMALL, 0));
+    Path file = directory.resolve("job/checkpoint-3/rank-2");
+
+    assertThat(failureOf(compute().run(rank -> rank.restore(String.class))))
+        .hasMessageContainingAll("can't be restored", State.class.getName(), "java.lang.String");
+    Files.writeString(file, "junk");
+    assertThat(failureOf(start(SMALL, 0)))
+        .hasMessageStartingWith("w[2] threw " + CheckpointException.class.getName())
+        .hasMessageContaining("checkpoint 3 is damaged: " + file + " has 4 bytes instead of");
+    assertThat(failureOf(Compute.on(world).execute(rank -> rank.checkpoint("x"))))
+        .hasMessageContaining("the job has no checkpoint directory");
+  }
+}
