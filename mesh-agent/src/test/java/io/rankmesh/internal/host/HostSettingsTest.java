@@ -37,7 +37,9 @@ class HostSettingsTest {
                     "-Xss512k",
                     "-XX:+UseSerialGC",
                     "-XX:NewRatio=3",
-                    "-XX:CompileThresholdScaling=4"),
+                    "-XX:CompileThresholdScaling=4",
+                    "-XX:+UseCountedLoopSafepoints",
+                    "-XX:LoopStripMiningIter=1000"),
                 Runtime.getRuntime().availableProcessors(),
                 0,
                 Optional.empty()));
