@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** What {@code mesh stacks} shows when rank 2 does not enter a collective. */
 @Tag("faults")
-@MeshTest(hosts = 2)
+@MeshTest(hosts = 2, settings = "mesh.client.inspect-timeout = 2s")
 class HangingJobIT {
   private static final ActorType<Start, String> PEER =
       ActorType.of("peer", Start.class, String.class, HangingJobIT::peer);
@@ -132,9 +132,11 @@ class HangingJobIT {
 
     mesh.pause(world, CULPRIT);
     try {
-      assertThat(entries(report("jvm")).get(0))
-          .startsWith("1 rank   jvm[2]: does not respond")
-          .endsWith("has not entered " + ALL_REDUCE + ", collective 17");
+      Waiting.untilAsserted(
+          () ->
+              assertThat(entries(report("jvm")).get(0))
+                  .startsWith("1 rank   jvm[2]: does not respond")
+                  .endsWith("has not entered " + ALL_REDUCE + ", collective 17"));
     } finally {
       mesh.resume(world, CULPRIT);
     }

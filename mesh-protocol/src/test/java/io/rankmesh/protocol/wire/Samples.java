@@ -1,6 +1,7 @@
 package io.rankmesh.protocol.wire;
 
 import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.PeerWait;
 import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
@@ -212,6 +213,10 @@ final class Samples {
     }
     if (component.getDeclaringRecord() == CastAsk.class && component.getType() == Duration.class) {
       return List.of(Duration.ofNanos(1), Timeouts.LONGEST);
+    }
+    if (component.getDeclaringRecord() == PeerWait.Collective.class
+        && component.getType() == long.class) {
+      return List.of(1L, Long.MAX_VALUE);
     }
     if (component.getDeclaringRecord() == SystemMessage.JoinLocal.class) {
       return ofJoinLocal(component);
