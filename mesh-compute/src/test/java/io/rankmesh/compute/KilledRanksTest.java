@@ -120,6 +120,10 @@ class KilledRanksTest {
 
     assertThat(failureOf(job))
         .hasMessageStartingWith("jvms[1] is lost: proc jvms[1] exited with code 7");
-    assertThat(Path.of(report)).content().contains("barrier() failed", "exited with code 7");
+    Waiting.untilAsserted(
+        () ->
+            assertThat(Path.of(report))
+                .content()
+                .contains("barrier() failed", "exited with code 7"));
   }
 }

@@ -1,0 +1,94 @@
+package io.rankmesh.it.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.deployment.ConsumerProject;
+import io.rankmesh.it.program.Program;
+import io.rankmesh.it.program.Signal;
+import io.rankmesh.testing.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("faults")
+class ResumedJobIT {
+  @TempDir Path classes;
+  @TempDir Path checkpoints;
+
+  @BeforeEach
+  void copyProgram() throws IOException {
+    ConsumerProject.copyPackage(ResumableProgram.class, classes);
+  }
+
+  private Program run(String where) {
+    String main = "--main=" + ResumableProgram.class.getName();
+    return Program.mesh("run", where, main, classes.toString(), checkpoints.toString());
+  }
+
+  private void killAfterACheckpoint(Program program) {
+    Waiting.until(
+        "a checkpoint of " + program,
+        () -> Stream.of(checkpoints.toFile().list()).anyMatch(name -> name.startsWith("check")));
+    ProcessHandle driver = program.awaitChild("mesh.program");
+    program.send(Signal.KILL);
+    driver.destroyForcibly();
+    program.awaitExit();
+  }
+
+  private static void awaitResumptions(Program program, int count) {
+    Waiting.untilAsserted(
+        () ->
+            assertThat(program.stdout().lines())
+                .as("%s", program)
+                .filteredOn(line -> line.matches("train\\[0.* starting at step [1-9]\\d*00"))
+                .hasSize(count));
+  }
+
+  private void finish(Program program) throws IOException {
+    Files.createFile(checkpoints.resolve("finish"));
+    assertThat(program.stdout().awaitLine("sum per step")).isEqualTo("sum per step: 3.0");
+    Waiting.until(
+        "the exit of the driver",
+        () -> program.running().stream().noneMatch(process -> process.contains("mesh.program")));
+  }
+
+  @Test
+  @DisplayName("CO-13: a program that was killed with its own mesh resumes when it is run again")
+  void resumesOnItsOwnMesh() throws IOException {
+    try (Program first = run("--port=0")) {
+      killAfterACheckpoint(first);
+      try (Program second = run("--port=0")) {
+        awaitResumptions(second, 1);
+        finish(second);
+      }
+    }
+  }
+
+  @Test
+  @DisplayName(
+      "CO-11, CO-13: a job on a running mesh resumes after its driver, then a host, is killed")
+  void resumesOnARunningMesh() throws IOException {
+    try (RunningMesh mesh = new RunningMesh();
+        Program host = Program.mesh("host", "--seed", mesh.seed());
+        Program first = run("--seed=" + mesh.seed())) {
+      killAfterACheckpoint(first);
+      try (Program second = run("--seed=" + mesh.seed())) {
+        awaitResumptions(second, 1);
+
+        host.send(Signal.KILL);
+        try (Program spare = Program.mesh("host", "--seed", mesh.seed())) {
+          mesh.awaitHost(spare);
+          awaitResumptions(second, 2);
+          finish(second);
+        }
+      }
+    }
+  }
+}
