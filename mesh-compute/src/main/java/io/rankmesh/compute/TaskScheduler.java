@@ -6,6 +6,7 @@ import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
@@ -29,6 +30,7 @@ final class TaskScheduler<R> {
   static final int MAX_ATTEMPTS = 3;
 
   static final int MAX_BATCH = 1000;
+  static final int FIRST_BATCH = 100;
 
   /** A request for a worker. One without items waits until the worker is idle. */
   record Request(int worker, List<byte[]> items) {}
@@ -45,7 +47,7 @@ final class TaskScheduler<R> {
     private final ProcId proc;
     private final Deque<Integer> items = new ArrayDeque<>();
     private State state = State.DOWN;
-    private int batchSize = 1;
+    private int batchSize = FIRST_BATCH;
 
     Worker(ProcId proc) {
       this.proc = proc;
@@ -55,7 +57,7 @@ final class TaskScheduler<R> {
   private final List<Worker> workers;
   private final IntFunction<byte[]> serializeItem;
   private final Function<byte[], R> deserializeResult;
-  private final Deque<Integer> queue = new ArrayDeque<>();
+  private final BitSet queue = new BitSet();
   private final List<TaskResult<R>> results; // null until the item is finished
   private final int[] losses;
   private int completed;
@@ -75,7 +77,7 @@ final class TaskScheduler<R> {
     this.deserializeResult = deserializeResult;
     this.results = new ArrayList<>(Collections.nCopies(items, null));
     this.losses = new int[items];
-    IntStream.range(0, items).forEach(queue::add);
+    queue.set(0, items);
   }
 
   TaskProgress progress() {
@@ -106,7 +108,7 @@ final class TaskScheduler<R> {
       Worker worker = workers.get(index);
       List<byte[]> batch = List.of();
       if (worker.state == State.IDLE) {
-        int share = (queue.size() + idle - 1) / idle;
+        int share = (queue.cardinality() + idle - 1) / idle;
         batch = assign(worker, Math.min(worker.batchSize, share));
         idle--;
       }
@@ -118,11 +120,16 @@ final class TaskScheduler<R> {
     return requests;
   }
 
+  /** Takes the first items of the queue. */
   private List<byte[]> assign(Worker worker, int maxItems) {
     List<byte[]> batch = new ArrayList<>();
     long bytes = 0;
-    while (batch.size() < maxItems && bytes < TaskBatch.MAX_BYTES && mayAddNextItem(worker)) {
-      int item = queue.remove();
+    int item = queue.nextSetBit(0);
+    while (item >= 0
+        && batch.size() < maxItems
+        && bytes < TaskBatch.MAX_BYTES
+        && mayJoin(item, worker.items)) {
+      queue.clear(item);
       try {
         byte[] serialized = serializeItem.apply(item);
         batch.add(serialized);
@@ -132,14 +139,13 @@ final class TaskScheduler<R> {
         String message = "item " + item + ": " + e.getMessage();
         finish(item, new TaskResult.Failure<>(new IllegalArgumentException(message, e)));
       }
+      item = queue.nextSetBit(item);
     }
     return batch;
   }
 
-  private boolean mayAddNextItem(Worker worker) {
-    return !queue.isEmpty()
-        && (worker.items.isEmpty()
-            || losses[worker.items.element()] == 0 && losses[queue.element()] == 0);
+  private boolean mayJoin(int item, Deque<Integer> batch) {
+    return batch.isEmpty() || losses[item] == 0 && losses[batch.element()] == 0;
   }
 
   /** Records that a worker that was down may be running now. */
@@ -160,7 +166,7 @@ final class TaskScheduler<R> {
       worker.batchSize = (int) Math.min(largest, batchSize(finished, report.elapsed()));
     }
     while (worker.items.size() > (report.isBusy() ? 1 : 0)) {
-      queue.addFirst(worker.items.removeLast());
+      queue.set(worker.items.removeLast());
     }
     worker.state = report.isBusy() ? State.UNCONFIRMED : State.IDLE;
   }
@@ -195,9 +201,9 @@ final class TaskScheduler<R> {
           .forEach(other -> other.state = State.UNCONFIRMED);
     }
     while (!worker.items.isEmpty()) {
-      int item = worker.items.removeLast();
+      int item = worker.items.remove();
       if (++losses[item] < MAX_ATTEMPTS) {
-        queue.addFirst(item);
+        queue.set(item);
       } else {
         String what = "item %d has lost its rank %d times, and may be the cause";
         finish(item, failure(what.formatted(item, MAX_ATTEMPTS), Fault.lost(worker.proc, cause)));

@@ -23,7 +23,7 @@ final class TaskWorker {
       ActorType.of("compute-map", Command.class, Params.class, TaskWorker::create);
 
   /** Time after which the items of a batch that have not started are handed back. */
-  static final Duration TIME_SLICE = Duration.ofMillis(50);
+  static final Duration TIME_SLICE = Duration.ofMillis(100);
 
   record Params(Closure function) implements MeshSerializable {}
 

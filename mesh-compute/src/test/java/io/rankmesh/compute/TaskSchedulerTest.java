@@ -35,15 +35,15 @@ class TaskSchedulerTest {
   @DisplayName("CO-22: batches grow for short tasks, up to a number of items and of bytes")
   void limitsBatches() {
     assertThat(secondBatch(4, INSTANT)).hasSize(TaskScheduler.MAX_BATCH);
-    assertThat(secondBatch(4, Duration.ofMillis(1))).hasSize(25);
-    assertThat(secondBatch(4, Duration.ofSeconds(1))).hasSize(1);
+    assertThat(secondBatch(4, Duration.ofMillis(100))).hasSize(50);
+    assertThat(secondBatch(4, Duration.ofMinutes(1))).hasSize(1);
     assertThat(secondBatch(TaskBatch.MAX_BYTES / 4, INSTANT)).hasSize(4);
     assertThat(secondBatch(TaskBatch.MAX_BYTES * 2, INSTANT)).hasSize(1);
   }
 
-  private static List<byte[]> secondBatch(int itemBytes, Duration firstTask) {
+  private static List<byte[]> secondBatch(int itemBytes, Duration firstBatch) {
     TaskScheduler<Integer> scheduler = started(5000, 1, item -> new byte[itemBytes]);
-    scheduler.onReport(0, echo(scheduler.dispatch().get(0).items(), false, firstTask));
+    scheduler.onReport(0, echo(scheduler.dispatch().get(0).items(), false, firstBatch));
     return scheduler.dispatch().get(0).items();
   }
 
@@ -129,7 +129,7 @@ class TaskSchedulerTest {
         if (isBusy) {
           running.put(worker, batch.get(--started));
         }
-        Duration elapsed = Duration.ofMillis(random.nextInt(30));
+        Duration elapsed = Duration.ofMillis(random.nextInt(300));
         scheduler.onReport(worker, echo(batch.subList(0, started), isBusy, elapsed));
       }
     }
