@@ -2,6 +2,7 @@ package io.rankmesh.compute;
 
 import io.rankmesh.compute.Packet.Content;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -77,19 +78,21 @@ final class Collective {
   private ByteBuffer receiveChecked(int index) {
     Content content = endpoint.receive(call, index);
     if (!content.call().equals(call.text())) {
-      throw mismatch(index, content.call(), call.text());
+      throw mismatch(index, content.call(), group.index(), call.text());
     }
     return content.body();
   }
 
-  private RankException mismatch(int index, String theirs, String own) {
-    ProcId other = endpoint.proc().world().proc(group.rank(index));
+  /** Blames the first of two members. */
+  private RankException mismatch(int first, String firstCall, int second, String secondCall) {
+    WorldId world = endpoint.proc().world();
+    ProcId other = world.proc(group.rank(second));
     return endpoint.fail(
         call,
         Fault.of(
-            other,
+            world.proc(group.rank(first)),
             "called %s, but %s called %s, as collective %s%s. All ranks must make the same calls in the same order"
-                .formatted(theirs, endpoint.proc(), own, number, group.qualifier())));
+                .formatted(firstCall, other, secondCall, number, group.qualifier())));
   }
 
   void barrier() {
@@ -118,17 +121,13 @@ final class Collective {
    */
   Object broadcastFrom(int root, Object own) {
     ByteBuffer in = firstOf(NOTHING).duplicate();
-    Encoded value = Encoded.readHeader(in);
-    if (own != null && Primitive.ofArray(own).isPresent()) {
-      if (value.isSerialized()
-          || own.getClass() != value.array().getClass()
-          || Array.getLength(own) != value.length()) {
-        String theirs = value.isSerialized() ? "value" : describe(value.array());
-        String text = "broadcast(%s, root " + root + ")";
-        throw mismatch(root, text.formatted(theirs), text.formatted(describe(own)));
-      }
-      value = new Encoded(value.type(), own, false);
+    Encoded.Header header = Encoded.Header.read(in);
+    boolean fills = own != null && Primitive.ofArray(own).isPresent();
+    if (fills && !describe(own).equals(header.toString())) {
+      String text = "broadcast(%s, root " + root + ")";
+      throw mismatch(group.index(), text.formatted(describe(own)), root, text.formatted(header));
     }
+    Encoded value = fills ? new Encoded(header.type(), own, false) : header.allocate();
     if (value.elements().size() <= SMALL_BYTES) {
       value.type().unpack(in, value.array(), 0, value.length());
     } else {
@@ -194,10 +193,15 @@ final class Collective {
     return bounds;
   }
 
-  /** Reduces values of any type, in rank order. */
-  Object allReduce(Object own, BinaryOperator<Object> operator) {
-    return exchange(
-        own, new Fold<>(value -> Encoded.of(value, endpoint.codec()).body(), this::read, operator));
+  /**
+   * Reduces values of any type, in rank order. The operator gets only deserialized copies, so that
+   * two partners compute the same result even if serialization changes a value.
+   */
+  Object allReduce(Body own, BinaryOperator<Object> operator) {
+    BinaryOperator<ByteBuffer> combine =
+        (left, right) ->
+            Encoded.of(operator.apply(read(left), read(right)), endpoint.codec()).body().toBuffer();
+    return read(exchange(own.toBuffer(), new Fold<>(Body::of, in -> in, combine)));
   }
 
   /** Values that are too large for the exchange travel around a ring. */

@@ -24,10 +24,10 @@ import java.util.function.Function;
  * between an array and a list of blocks.
  *
  * <p><b>Collectives</b> must be called by all members in the same order, with the same root,
- * operation and primitive type. The arrays of a reduction or a broadcast must also have the same
- * length; those of the other collectives may differ. No member returns from a collective before all
- * have entered it. Results depend only on the input and the size of the group, and are the same on
- * all members, bit for bit.
+ * operation and primitive type. The arrays of a broadcast or of a reduction with an {@link Op} must
+ * also have the same length; those of the other collectives may differ. No member returns from a
+ * collective before all have entered it. Results depend only on the input and the size of the
+ * group, and are the same on all members, bit for bit.
  *
  * <p><b>Errors.</b> A call throws {@link RankException} if a rank has thrown an exception or is
  * lost, if the calls of two members do not match, or if it waits for a member that has returned or
@@ -144,13 +144,15 @@ public sealed class Communicator permits RankContext {
    * Combines the values of all members in the order of their indices, on all of them: {@code
    * MPI_Allreduce} with a user-defined operation.
    *
-   * @param operator associative, and free of side effects; need not be commutative or serializable
+   * @param operator associative; need not be commutative or serializable. It gets copies, which it
+   *     may change.
    */
   @SuppressWarnings("unchecked") // all members pass a T
   public <T> T allReduce(T value, BinaryOperator<T> operator) {
+    Body body = body(value);
     return collective(
         "allReduce(" + typeOf(value) + ", operator)",
-        collective -> collective.allReduce(value, (BinaryOperator<Object>) operator));
+        collective -> collective.allReduce(body, (BinaryOperator<Object>) operator));
   }
 
   /**
@@ -177,10 +179,11 @@ public sealed class Communicator permits RankContext {
    */
   @SuppressWarnings("unchecked") // all members pass a T
   public <T> Optional<T> reduce(T value, BinaryOperator<T> operator, int root) {
+    Body body = body(value);
     return collective(
         "reduce(" + typeOf(value) + ", operator, root " + member("root", root) + ")",
         collective ->
-            Optional.of(collective.allReduce(value, (BinaryOperator<Object>) operator))
+            Optional.of(collective.allReduce(body, (BinaryOperator<Object>) operator))
                 .filter(result -> index() == root));
   }
 

@@ -20,17 +20,26 @@ record Encoded(Primitive type, Object array, boolean isSerialized) {
         .orElseGet(() -> new Encoded(Primitive.BYTE, codec.serialize(value), true));
   }
 
-  /** Reads a header, and allocates the array. */
-  static Encoded readHeader(ByteBuffer in) {
-    Primitive type = Primitive.ofOrdinal(in.get());
-    boolean isSerialized = in.get() != 0;
-    return new Encoded(type, type.newArray(in.getInt()), isSerialized);
+  /** Describes a value whose elements have yet to be read. */
+  record Header(Primitive type, boolean isSerialized, int length) {
+    static Header read(ByteBuffer in) {
+      return new Header(Primitive.ofOrdinal(in.get()), in.get() != 0, in.getInt());
+    }
+
+    Encoded allocate() {
+      return new Encoded(type, type.newArray(length), isSerialized);
+    }
+
+    @Override
+    public String toString() {
+      return isSerialized ? "value" : type + "[" + length + "]";
+    }
   }
 
   /** Reads a {@link #body}, without changing the position of the buffer. */
   static Object read(ByteBuffer body, ValueCodec codec) {
     ByteBuffer in = body.duplicate();
-    Encoded encoded = readHeader(in);
+    Encoded encoded = Header.read(in).allocate();
     encoded.type.unpack(in, encoded.array, 0, encoded.length());
     return encoded.value(codec);
   }

@@ -7,6 +7,7 @@ import io.rankmesh.actor.PeerProgress;
 import io.rankmesh.actor.PeerWait;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.ValueCodec;
 import io.rankmesh.compute.Matching.Wait;
 import io.rankmesh.compute.Packet.Content;
@@ -55,6 +56,12 @@ final class Endpoint {
 
   private static final int PACKET_BYTES = 4 << 10;
 
+  /**
+   * A rank may stop with this much in flight, because it arrives before the peer's probe is
+   * returned. That does not hold for the first packet to a peer, which therefore counts as more.
+   */
+  static final long UNCONFIRMED_BYTES = 64 << 10;
+
   private final ProcId self;
   private final String name;
   private final ValueCodec codec;
@@ -67,6 +74,9 @@ final class Endpoint {
   private final CompletableFuture<Channel<Packet>> channel = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private long backlogBytes;
+
+  /** A packet that may be sent, and what it adds to the backlog. */
+  private record Admission(int number, long cost) {}
 
   private Endpoint(
       ActorSystem<?> system, SpawnContext spawn, String name, boolean isSingleThreaded) {
@@ -114,47 +124,50 @@ final class Endpoint {
    * Sends a packet to an index of the call's group. Blocks while too much is in flight.
    *
    * @param isChecked whether the packet carries the text of the call
-   * @return completes when the packet has reached the peer's endpoint
    */
-  CompletableFuture<Done> send(Call call, int index, boolean isChecked, Body body) {
+  void send(Call call, int index, boolean isChecked, Body body) {
     int rank = call.group().rank(index);
     Stream stream = new Stream(self.rank().value(), call.group().id(), call.tag());
-    Packet packet = Packet.of(stream, isChecked ? call.text() : "", body);
-    long cost = body.size() + PACKET_BYTES;
-    update(
-        () -> {
-          if (!call.isCollective()) {
-            await(call, new int[] {rank}, () -> matching.hasCredit(rank));
-          }
-          awaitBacklog(call, BACKLOG_BYTES);
-          matching.onSent(rank, call.tag(), body.size());
-          backlogBytes += cost;
-        });
+    Admission admitted = locked(() -> admit(call, rank, stream, body.size()));
     try {
-      return channel
+      channel
           .join()
-          .deliver(rank, packet)
-          .whenComplete((done, returned) -> onOutcome(rank, cost, Optional.ofNullable(returned)));
-    } catch (IllegalArgumentException e) {
+          .deliver(rank, Packet.of(stream, admitted.number(), isChecked ? call.text() : "", body))
+          .whenComplete((done, failure) -> onOutcome(rank, admitted.cost(), reason(failure)));
+    } catch (RuntimeException | Error e) {
       fail(Fault.threw(self, e)); // the packet is counted, and the peer may wait for it
       throw e;
     }
   }
 
-  private void onOutcome(int rank, long cost, Optional<Throwable> returned) {
+  private Admission admit(Call call, int rank, Stream stream, long bytes) {
+    if (!call.isCollective()) {
+      await(call, new int[] {rank}, () -> matching.hasCredit(rank));
+    }
+    awaitBacklog(call, BACKLOG_BYTES);
+    long cost = bytes + PACKET_BYTES + (matching.isNew(rank) ? UNCONFIRMED_BYTES : 0);
+    backlogBytes += cost;
+    return new Admission(matching.onSent(rank, stream, bytes), cost);
+  }
+
+  private void onOutcome(int rank, long cost, Optional<UndeliverableReason> returned) {
+    returned.ifPresent(why -> change(() -> matching.onReturned(rank, why)));
     update(
         () -> {
           backlogBytes -= cost;
           drained.signalAll();
         });
-    returned.ifPresent(e -> fail(Fault.lost(self.world().proc(rank), reason(e))));
   }
 
-  private static String reason(Throwable returned) {
-    Throwable cause = returned instanceof CompletionException ? returned.getCause() : returned;
-    return cause instanceof UndeliverableException undeliverable
-        ? undeliverable.returned().get(0).reason().toString()
-        : cause.toString();
+  /** Returns why a delivery has failed, or empty for null. */
+  private static Optional<UndeliverableReason> reason(Throwable failure) {
+    return Optional.ofNullable(failure)
+        .map(e -> e instanceof CompletionException ? e.getCause() : e)
+        .map(
+            e ->
+                e instanceof UndeliverableException undeliverable
+                    ? undeliverable.returned().get(0).reason()
+                    : new UndeliverableReason.SenderTerminated());
   }
 
   /** Blocks until the next packet from an index of the call's group has arrived. */
@@ -323,19 +336,12 @@ final class Endpoint {
     channel.thenAcceptAsync(open -> sendSignal(open, rank, signal), executor);
   }
 
-  /** Only a probe needs an outcome: a peer that misses another signal is no longer waiting. */
   private void sendSignal(Channel<Packet> open, int rank, Signal signal) {
     Stream stream = new Stream(self.rank().value(), "", Packet.SIGNAL);
     Body body = Body.of(ByteBuffer.wrap(codec.serialize(signal)));
-    CompletableFuture<Done> outcome = open.deliver(rank, Packet.of(stream, "", body));
-    if (signal instanceof Signal.Probe) {
-      outcome.whenComplete(
-          (done, returned) ->
-              change(
-                  () ->
-                      matching.onProbed(
-                          rank, Optional.ofNullable(returned).map(Endpoint::reason))));
-    }
+    open.deliver(rank, Packet.of(stream, 0, "", body))
+        .whenComplete(
+            (done, failure) -> change(() -> matching.onOutcome(rank, signal, reason(failure))));
   }
 
   private PeerProgress progress() {

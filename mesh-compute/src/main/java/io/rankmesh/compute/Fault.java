@@ -1,6 +1,10 @@
 package io.rankmesh.compute;
 
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
+import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.topology.ProcId;
 import java.util.Optional;
 
@@ -21,6 +25,13 @@ record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thrown)
 
   static Fault lost(ProcId proc, String cause) {
     return new Fault(proc.rank().value(), true, proc + " is lost: " + cause, Optional.empty());
+  }
+
+  /** Returns the fault for a returned message. One that is too large would be so again. */
+  static Fault returned(ProcId sender, ProcId receiver, UndeliverableReason why) {
+    return why instanceof TooLarge || why instanceof Overflow || why instanceof CannotDeserialize
+        ? of(sender, "could not send to " + receiver + ": " + why)
+        : lost(receiver, why.toString());
   }
 
   /** Returns a fault of the program; {@code what} follows the name of the rank. */

@@ -1,11 +1,15 @@
 package io.rankmesh.compute;
 
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.compute.Packet.Content;
+import io.rankmesh.compute.Packet.Sequence;
 import io.rankmesh.compute.Packet.Stream;
 import io.rankmesh.compute.Signal.Chain;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +22,19 @@ import java.util.stream.IntStream;
  * are those of the world. Not thread-safe.
  *
  * <p>A rank that waits probes the peer that it waits for, and so learns that the peer has left,
- * failed or is gone. A failure spreads to all peers that the rank has talked to. Deadlocks are
- * found by edge chasing (Chandy, Misra and Haas, "Distributed Deadlock Detection", 1983): a waiting
- * rank forwards a probe if no packet is in flight to the rank that sent it.
+ * failed or is gone. A failure also spreads to the first peers that a rank has talked to. Deadlocks
+ * are found by edge chasing (Chandy, Misra and Haas, "Distributed Deadlock Detection", 1983): a
+ * waiting rank forwards a probe if no packet is in flight to the rank that sent it.
  */
 final class Matching {
   /** Size of the messages that {@code send} buffers for one peer before it blocks. */
   static final long CREDIT_BYTES = 64 << 20;
+
+  /** Credit is returned in portions of this size. */
+  private static final long PORTION_BYTES = CREDIT_BYTES / 8;
+
+  /** Number of peers that are told of a return or a failure before they probe. */
+  private static final int NOTIFIED = 16;
 
   /** What a buffered message costs in addition to its body. */
   private static final int OVERHEAD_BYTES = 200;
@@ -36,7 +46,7 @@ final class Matching {
   private final boolean isSingleThreaded;
   private final BiConsumer<Integer, Signal> signals;
   private final Mailbox mailbox = new Mailbox();
-  private final Map<Integer, Peer> peers = new HashMap<>();
+  private final Map<Integer, Peer> peers = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();
   private Optional<Fault> fault = Optional.empty();
   private boolean hasLeft;
@@ -51,13 +61,15 @@ final class Matching {
   record Wait(long id, Call call, int[] peers, BooleanSupplier isOver, long sinceNanos) {}
 
   private static final class Peer {
+    private final Map<Sequence, Integer> numbered = new HashMap<>();
+    private final Map<Sequence, Integer> expected = new HashMap<>();
     private long sent; // packets that can end a wait: data and credit
     private long received;
     private long bufferedBytes; // sent by this rank, and not credited yet
     private long creditDue;
     private boolean hasLeft;
     private boolean isProbed; // a probe has no outcome yet
-    private Optional<String> loss = Optional.empty();
+    private Optional<UndeliverableReason> loss = Optional.empty();
   }
 
   /**
@@ -73,16 +85,20 @@ final class Matching {
   }
 
   private Peer peer(int rank) {
-    Peer peer = peers.get(rank);
-    if (peer == null) {
-      peer = new Peer();
-      peers.put(rank, peer);
-      if (hasLeft) {
-        signals.accept(rank, new Signal.Left());
-      }
-      fault.ifPresent(known -> signals.accept(rank, new Signal.Failed(known)));
+    return peers.computeIfAbsent(rank, first -> new Peer());
+  }
+
+  /** Tells a peer if it would wait for this rank in vain. */
+  private void notifyIfEnded(int rank) {
+    if (fault.isPresent()) {
+      signals.accept(rank, new Signal.Failed(fault.get()));
+    } else if (hasLeft) {
+      signals.accept(rank, new Signal.Left());
     }
-    return peer;
+  }
+
+  private void notifyNeighbours() {
+    peers.keySet().stream().limit(NOTIFIED).forEach(this::notifyIfEnded);
   }
 
   Mailbox mailbox() {
@@ -98,19 +114,33 @@ final class Matching {
   }
 
   boolean hasCredit(int destination) {
-    return peer(destination).bufferedBytes < CREDIT_BYTES;
+    return peer(destination).bufferedBytes < CREDIT_BYTES + PORTION_BYTES;
   }
 
-  void onSent(int destination, int tag, long bytes) {
+  /** Returns whether a packet to this rank would be the first. */
+  boolean isNew(int destination) {
+    return peer(destination).numbered.isEmpty();
+  }
+
+  /** Counts a packet, and returns its number. */
+  int onSent(int destination, Stream stream, long bytes) {
     Peer peer = peer(destination);
     peer.sent++;
-    peer.bufferedBytes += tag == Packet.COLLECTIVE ? 0 : bytes + OVERHEAD_BYTES;
+    peer.bufferedBytes += stream.tag() == Packet.COLLECTIVE ? 0 : bytes + OVERHEAD_BYTES;
+    return peer.numbered.merge(Sequence.of(stream), 1, Integer::sum) - 1;
   }
 
+  /** Drops the packets that follow a returned one. Their sender reports the fault. */
   void onArrived(Content content) {
-    peer(content.stream().source()).received++;
-    if (fault.isEmpty()) {
+    Peer peer = peer(content.stream().source());
+    Sequence sequence = Sequence.of(content.stream());
+    if (fault.isEmpty() && content.number() == peer.expected.getOrDefault(sequence, 0)) {
+      peer.expected.put(sequence, content.number() + 1);
+      peer.received++;
       mailbox.add(content);
+    }
+    if (sequence.isCollective()) {
+      notifyIfEnded(content.stream().source());
     }
   }
 
@@ -120,7 +150,7 @@ final class Matching {
     if (stream.tag() != Packet.COLLECTIVE) {
       Peer peer = peer(stream.source());
       peer.creditDue += content.body().remaining() + OVERHEAD_BYTES;
-      if (peer.creditDue >= CREDIT_BYTES / 8) {
+      if (peer.creditDue >= PORTION_BYTES) {
         peer.sent++;
         signals.accept(stream.source(), new Signal.Credit(peer.creditDue));
         peer.creditDue = 0;
@@ -138,8 +168,9 @@ final class Matching {
       peer.hasLeft = true;
     } else if (signal instanceof Signal.Failed failed) {
       fail(failed.fault());
-    } else if (signal instanceof Signal.Probe probe && probe.received() == peer.sent) {
-      probe.chain().ifPresent(this::chase);
+    } else if (signal instanceof Signal.Probe probe) {
+      notifyIfEnded(source);
+      probe.chain().filter(chain -> probe.received() == peer.sent).ifPresent(this::chase);
     }
   }
 
@@ -181,7 +212,7 @@ final class Matching {
             : Optional.empty();
     for (int rank : wait.peers()) {
       Peer peer = peer(rank);
-      if (!peer.hasLeft && (!peer.isProbed || chain.isPresent())) {
+      if (!peer.hasLeft && peer.loss.isEmpty() && (!peer.isProbed || chain.isPresent())) {
         sendProbe(rank, chain);
       }
     }
@@ -193,11 +224,26 @@ final class Matching {
     signals.accept(rank, new Signal.Probe(peer.received, chain));
   }
 
-  /** Records the outcome of a probe. A peer that has stopped is a fault only if it is awaited. */
-  void onProbed(int rank, Optional<String> loss) {
+  /**
+   * Records the outcome of a signal. A peer that is gone is a fault only if it is awaited. One that
+   * has missed a {@code Left} or {@code Failed} gets it again when it probes.
+   */
+  void onOutcome(int rank, Signal signal, Optional<UndeliverableReason> returned) {
     Peer peer = peer(rank);
-    peer.isProbed = false;
-    peer.loss = peer.loss.or(() -> loss);
+    if (signal instanceof Signal.Probe) {
+      peer.isProbed = false;
+      peer.loss = peer.loss.or(() -> returned);
+    } else if (signal instanceof Signal.Credit) {
+      returned.filter(why -> !isOrderly(why)).ifPresent(why -> onReturned(rank, why));
+    }
+  }
+
+  void onReturned(int rank, UndeliverableReason why) {
+    fail(Fault.returned(self, proc(rank), why));
+  }
+
+  private static boolean isOrderly(UndeliverableReason why) {
+    return why instanceof ChannelClosed closed && !closed.isFailure();
   }
 
   Wait begin(Call call, int[] peers, BooleanSupplier isOver, long nowNanos) {
@@ -215,10 +261,17 @@ final class Matching {
     if (wait.isOver().getAsBoolean()) {
       return true;
     }
+    boolean areAllGone =
+        IntStream.of(wait.peers())
+            .mapToObj(this::peer)
+            .allMatch(peer -> peer.hasLeft || peer.loss.isPresent());
     for (int rank : wait.peers()) {
-      peer(rank).loss.ifPresent(cause -> fail(Fault.lost(proc(rank), cause)));
+      peer(rank)
+          .loss
+          .filter(why -> areAllGone || !isOrderly(why))
+          .ifPresent(why -> onReturned(rank, why));
     }
-    if (IntStream.of(wait.peers()).allMatch(rank -> peer(rank).hasLeft)) {
+    if (areAllGone) {
       fail(
           Fault.of(
               proc(wait.peers()[0]),
@@ -231,14 +284,14 @@ final class Matching {
   /** Records that this rank's function has returned. */
   void leave() {
     hasLeft = true;
-    peers.keySet().forEach(rank -> signals.accept(rank, new Signal.Left()));
+    notifyNeighbours();
   }
 
   /** Records the first fault, and spreads it. */
   void fail(Fault first) {
     if (fault.isEmpty()) {
       failAlone(first);
-      peers.keySet().forEach(rank -> signals.accept(rank, new Signal.Failed(first)));
+      notifyNeighbours();
     }
   }
 

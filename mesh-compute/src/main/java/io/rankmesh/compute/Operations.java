@@ -15,9 +15,6 @@ import java.util.function.Supplier;
  * the same group and text form a sequence, and run one after the other. Thread-safe.
  */
 final class Operations {
-  /** An operation completes with at most this much in flight, so that the actor may stop. */
-  private static final long UNCONFIRMED_BYTES = 64 << 10;
-
   private final Endpoint endpoint;
   private final ActorRuntime runtime;
 
@@ -63,7 +60,7 @@ final class Operations {
     T value;
     try {
       value = operation.code().get();
-      endpoint.flush(operation.call(), UNCONFIRMED_BYTES);
+      endpoint.flush(operation.call(), Endpoint.UNCONFIRMED_BYTES);
     } catch (RuntimeException | Error e) {
       endpoint.fail(Fault.threw(endpoint.proc(), e));
       next(operation).ifPresent(this::start);

@@ -26,18 +26,26 @@ record Packet(byte[] bytes) {
   /**
    * A received packet.
    *
+   * @param number position in its {@link Sequence}, from 0
    * @param call the collective that its sender is in, if the receiver is to check it; else empty
    */
-  record Content(Stream stream, String call, ByteBuffer body) {}
+  record Content(Stream stream, int number, String call, ByteBuffer body) {}
 
-  static Packet of(Stream stream, String call, Body body) {
+  /** The packets to one rank that are sent one after the other, and are therefore numbered. */
+  record Sequence(String group, boolean isCollective) {
+    static Sequence of(Stream stream) {
+      return new Sequence(stream.group(), stream.tag() == COLLECTIVE);
+    }
+  }
+
+  static Packet of(Stream stream, int number, String call, Body body) {
     byte[] group = stream.group().getBytes(UTF_8);
     byte[] text = call.getBytes(UTF_8);
     Body header =
         new Body(
-            4L * Integer.BYTES + group.length + text.length,
+            5L * Integer.BYTES + group.length + text.length,
             out -> {
-              out.putInt(stream.source()).putInt(stream.tag());
+              out.putInt(stream.source()).putInt(stream.tag()).putInt(number);
               out.putInt(group.length).put(group);
               out.putInt(text.length).put(text);
             });
@@ -48,9 +56,10 @@ record Packet(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int source = in.getInt();
     int tag = in.getInt();
+    int number = in.getInt();
     String group = text(in);
     String call = text(in);
-    return new Content(new Stream(source, group, tag), call, in.slice());
+    return new Content(new Stream(source, group, tag), number, call, in.slice());
   }
 
   private String text(ByteBuffer in) {

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
  * less than twice the array (Patarasuk and Yuan, "Bandwidth Optimal All-reduce Algorithms for
  * Clusters of Workstations", 2009).
  *
- * <p>Blocks are pipelined in segments, so that sending overlaps with combining, and memory does not
- * grow with the array.
+ * <p>Blocks are pipelined in segments, so that sending overlaps with combining. Segments that
+ * arrive early wait in the mailbox, and take less memory than the array.
  */
 final class Ring {
   /** Number of segments that a rank sends before it receives the first. */

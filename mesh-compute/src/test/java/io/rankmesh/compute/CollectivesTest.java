@@ -10,6 +10,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.Selection;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -144,6 +145,11 @@ class CollectivesTest {
           Sample large = new Sample(0, "x".repeat(200_000));
 
           assertThat(rank.allReduce(own, String::concat)).isEqualTo(all);
+          List<String> input = new ArrayList<>(List.of(own));
+          assertThat(rank.allReduce(input, CollectivesTest::append))
+              .hasSize(size)
+              .isNotSameAs(input);
+          assertThat(input).containsExactly(own);
           assertThat(rank.reduce(own, String::concat, size - 1))
               .isEqualTo(Optional.of(all).filter(text -> rank.index() == size - 1));
           assertThat(
@@ -155,6 +161,11 @@ class CollectivesTest {
               .map(Sample::from)
               .isEqualTo(IntStream.range(0, size).boxed().toList());
         });
+  }
+
+  private static List<String> append(List<String> left, List<String> right) {
+    left.addAll(right);
+    return left;
   }
 
   @Test

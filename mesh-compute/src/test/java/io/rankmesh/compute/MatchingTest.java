@@ -2,6 +2,8 @@ package io.rankmesh.compute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.compute.Matching.Wait;
 import io.rankmesh.compute.Packet.Content;
 import io.rankmesh.compute.Packet.Stream;
@@ -9,6 +11,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +41,9 @@ class MatchingTest {
   }
 
   private void arrive(int rank, int source) {
-    ranks.get(rank).onArrived(new Content(new Stream(source, "", 0), "", ByteBuffer.allocate(0)));
+    ranks
+        .get(rank)
+        .onArrived(new Content(new Stream(source, "", 0), 0, "", ByteBuffer.allocate(0)));
   }
 
   private void probe(int rank, Wait wait) {
@@ -51,7 +56,7 @@ class MatchingTest {
   @Test
   @DisplayName("CO-7: a cycle of waits is no deadlock while a message is in flight or unread")
   void waitsForAMessageInFlight() {
-    ranks.get(2).onSent(1, 0, 0);
+    ranks.get(2).onSent(1, new Stream(2, "", 0), 0);
     Wait first = receive(0, 1);
     receive(1, 2);
     receive(2, 0);
@@ -83,13 +88,76 @@ class MatchingTest {
     Matching own = ranks.get(0);
     Wait wait = receive(0, 1);
     arrive(0, 1);
-    own.onProbed(1, Optional.of("it has stopped"));
+    returnProbe(own, 1, false);
 
     assertThat(own.isOver(wait)).isTrue();
     assertThat(own.fault()).isEmpty();
 
     own.take(new Stream(1, "", 0));
     assertThat(own.isOver(wait)).isFalse();
-    assertThat(own.fault()).map(Fault::text).hasValue("w[1] is lost: it has stopped");
+    assertThat(own.fault()).map(Fault::text).hasValue("w[1] is lost: w[1].a[0] has ended");
+  }
+
+  private static void returnProbe(Matching own, int rank, boolean isFailure) {
+    var why = new ChannelClosed(new WorldId("w").proc(rank).actor("a", 0), "has ended", isFailure);
+    own.onOutcome(rank, new Signal.Probe(0, Optional.empty()), Optional.of(why));
+  }
+
+  @Test
+  @DisplayName(
+      "CO-6: a wait for any rank outlasts one that has stopped, but not one that has failed")
+  void waitsForTheRemainingPeers() {
+    for (int rank = 0; rank < 2; rank++) {
+      Matching own = ranks.get(rank);
+      Call call = new Call(Group.of(RANKS, rank), "receiveAny", 0);
+      returnProbe(own, 2, rank == 1);
+
+      own.isOver(own.begin(call, new int[] {1 - rank, 2}, () -> false, 0));
+
+      assertThat(own.fault().isPresent()).isEqualTo(rank == 1);
+    }
+  }
+
+  @Test
+  @DisplayName("CO-6: a rank that has missed the return of a peer learns of it when it probes")
+  void repeatsALostSignal() {
+    arrive(1, 0);
+    ranks.get(1).leave();
+    signalsInFlight.clear();
+    Wait wait = receive(0, 1);
+
+    probe(0, wait);
+    ranks.get(0).isOver(wait);
+
+    assertThat(ranks.get(0).fault().orElseThrow().text()).startsWith("w[1] has returned");
+  }
+
+  @Test
+  void failsIfCreditIsLost() {
+    var why = new UndeliverableReason.TimedOut(Duration.ofSeconds(30));
+
+    ranks.get(0).onOutcome(1, new Signal.Credit(1), Optional.of(why));
+
+    assertThat(ranks.get(0).fault().orElseThrow().isLoss()).isTrue();
+  }
+
+  @Test
+  @DisplayName("CO-4: a message never takes the place of an earlier one that was returned")
+  void dropsPacketsAfterAGap() {
+    Stream stream = new Stream(1, "", 0);
+
+    ranks.get(0).onArrived(new Content(stream, 1, "", ByteBuffer.allocate(0)));
+
+    assertThat(ranks.get(0).mailbox().has(stream)).isFalse();
+  }
+
+  @Test
+  void buffersTheWholeCreditAfterEarlierMessages() {
+    Stream stream = new Stream(0, "", 0);
+    ranks.get(0).onSent(1, stream, 7 << 20); // received, but too little to be credited
+
+    ranks.get(0).onSent(1, stream, Matching.CREDIT_BYTES - 1000);
+
+    assertThat(ranks.get(0).hasCredit(1)).isTrue();
   }
 }

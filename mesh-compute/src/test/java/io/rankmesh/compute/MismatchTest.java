@@ -68,7 +68,7 @@ class MismatchTest {
     assertThat(
             failureOf(start(3, r -> r.broadcast(new int[4], 0), r -> r.broadcast(new int[5], 0))))
         .hasMessageContaining(
-            "w[0] called broadcast(int[5], root 0), but w[3] called broadcast(int[4], root 0)");
+            "w[3] called broadcast(int[4], root 0), but w[0] called broadcast(int[5], root 0)");
     assertThat(failureOf(start(3, r -> r.receive(int[].class, 0), r -> r.send(new long[1], 3))))
         .hasMessageContaining(
             "w[0] called send(long[], destination 3, tag 0), but w[3] called receive(int[], source 0, tag 0)");
@@ -114,7 +114,7 @@ class MismatchTest {
         Compute.on(world.at(0))
             .execute(
                 rank -> {
-                  rank.send(new byte[(int) Matching.CREDIT_BYTES], 0);
+                  rank.send(new byte[(int) Matching.CREDIT_BYTES * 9 / 8], 0);
                   rank.send(1, 0);
                 });
 

@@ -76,8 +76,10 @@ public sealed interface UndeliverableReason {
    * The {@link Channel} of a member is closed, or will never be opened.
    *
    * @param cause continues a sentence about the actor, such as {@code has failed: ...}
+   * @param isFailure false if the member has closed the channel or was stopped
    */
-  record ChannelClosed(ActorId actor, String cause) implements UndeliverableReason {
+  record ChannelClosed(ActorId actor, String cause, boolean isFailure)
+      implements UndeliverableReason {
     @Override
     public String toString() {
       return actor + " " + cause;

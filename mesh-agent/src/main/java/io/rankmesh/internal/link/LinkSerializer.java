@@ -367,6 +367,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.octet(CHANNEL_CLOSED);
       out.text(closed.actor().toString());
       out.text(cut(closed.cause(), errorMax));
+      out.octet(closed.isFailure() ? 1 : 0);
     } else if (reason instanceof ProcLost lost) {
       out.octet(PROC_LOST);
       out.text(lost.proc().toString());
@@ -391,7 +392,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
       return new TooLarge(in.number(), in.number());
     }
     if (kind == CHANNEL_CLOSED) {
-      return new ChannelClosed(ActorId.parse(in.text()), in.text());
+      return new ChannelClosed(ActorId.parse(in.text()), in.text(), in.octet() != 0);
     }
     if (kind == PROC_LOST) {
       return new ProcLost(ProcId.parse(in.text()), in.text());

@@ -114,7 +114,8 @@ final class ChannelPort implements InboundPort {
       // A link can't return one waiting message and go on with the next.
       close(
           "has closed the channel %s, because it expected a %s and got a %s"
-              .formatted(name, current.messages().getName(), message.getClass().getName()));
+              .formatted(name, current.messages().getName(), message.getClass().getName()),
+          /* isFailure= */ true);
       return closed;
     }
     if (incoming.begin()) {
@@ -129,8 +130,8 @@ final class ChannelPort implements InboundPort {
   }
 
   /** Closes the port for a cause that continues a sentence about its actor. */
-  void close(String cause) {
-    close(new ChannelClosed(actor, cause));
+  void close(String cause, boolean isFailure) {
+    close(new ChannelClosed(actor, cause, isFailure));
   }
 
   /** Returns the waiting messages and all later ones. The first reason is kept. */

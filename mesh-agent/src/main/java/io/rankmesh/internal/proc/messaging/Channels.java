@@ -68,7 +68,8 @@ public final class Channels {
   public synchronized void onTerminated(MemberChannels channels, Cause cause) {
     Member member = channels.member();
     running.remove(member);
-    channels.close(new ChannelClosed(member.actor(), "has " + cause));
+    channels.close(
+        new ChannelClosed(member.actor(), "has " + cause, cause instanceof Cause.Failed));
     terminated.put(member, channels);
     if (terminated.size() > setup.settings().terminatedRetention()) {
       terminated.remove(terminated.keySet().iterator().next());
@@ -98,7 +99,7 @@ public final class Channels {
     MemberChannels channels = expected.remove(member);
     if (channels != null) {
       String cause = "was not spawned within %d ms (mesh.link.delivery-timeout)";
-      channels.close(new ChannelClosed(member.actor(), cause.formatted(timeout.toMillis())));
+      channels.close(new ChannelClosed(member.actor(), cause.formatted(timeout.toMillis()), true));
     }
   }
 

@@ -45,7 +45,7 @@ final class MemberChannel<M> implements Channel<M> {
 
   @Override
   public void close() {
-    port.close("has closed the channel " + id.name());
+    port.close("has closed the channel " + id.name(), /* isFailure= */ false);
   }
 
   @Override
