@@ -103,11 +103,12 @@ public final class RunningRanks {
     return Behaviors.same();
   }
 
+  /** The ranks outlive an outage of the control plane, so the wait does too. */
   private Behavior<Command> onChecked(Checked checked) {
     isChecking = false;
     if (checked.failure() != null) {
-      result.completeExceptionally(checked.failure());
-      return Behaviors.same();
+      missing = List.of(checked.failure().getMessage());
+      return checkAgain();
     }
     List<WorldSnapshot> found = checked.snapshot().worlds();
     return found.isEmpty() ? onWorldTerminated() : onSnapshot(found.get(0));
@@ -123,6 +124,10 @@ public final class RunningRanks {
       result.complete(Done.getInstance());
       return Behaviors.same();
     }
+    return checkAgain();
+  }
+
+  private Behavior<Command> checkAgain() {
     timers.startSingleTimer(new Check(), world.settings().retryInterval());
     return isCheckDue ? check() : Behaviors.same();
   }
