@@ -11,14 +11,17 @@ import java.util.Optional;
 final class Attempt {
   private final int number;
   private final Params params;
+  private final Runnable onCommitted;
   private final ClassLoader loader;
   private final Endpoint endpoint;
   private final Group group;
   private volatile boolean hasBegun;
 
-  Attempt(ActorSystem<?> system, SpawnContext spawn, Params params, int number) {
+  Attempt(
+      ActorSystem<?> system, SpawnContext spawn, Params params, int number, Runnable onCommitted) {
     this.number = number;
     this.params = params;
+    this.onCommitted = onCommitted;
     this.loader = system.dynamicAccess().classLoader();
     this.endpoint = Endpoint.open(system, spawn, "attempt-" + number, true);
     this.group = Group.of(spawn.members(), spawn.rank());
@@ -50,7 +53,9 @@ final class Attempt {
     Object function = params.function().restore(endpoint.codec(), loader);
     Communicator ranks = new Communicator(endpoint, group, Optional.of(Thread.currentThread()));
     Optional<Checkpoints> checkpoints =
-        params.checkpoints().map(path -> Checkpoints.open(ranks, endpoint, Path.of(path)));
+        params
+            .checkpoints()
+            .map(path -> Checkpoints.open(ranks, endpoint, Path.of(path), onCommitted));
     byte[] result = apply(function, new RankContext(endpoint, group, number, checkpoints));
     checkpoints.ifPresent(Checkpoints::close);
     return result;

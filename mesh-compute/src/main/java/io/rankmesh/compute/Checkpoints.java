@@ -18,6 +18,7 @@ final class Checkpoints {
   private final Communicator ranks;
   private final Endpoint endpoint;
   private final CheckpointDirectory directory;
+  private final Runnable onCommitted;
   private final String staging;
   private long number; // of the last committed checkpoint, or 0
   private Optional<Part> own;
@@ -27,17 +28,26 @@ final class Checkpoints {
       implements MeshSerializable {}
 
   private Checkpoints(
-      Communicator ranks, Endpoint endpoint, CheckpointDirectory directory, Start start) {
+      Communicator ranks,
+      Endpoint endpoint,
+      CheckpointDirectory directory,
+      Runnable onCommitted,
+      Start start) {
     this.ranks = ranks;
     this.endpoint = endpoint;
     this.directory = directory;
+    this.onCommitted = onCommitted;
     this.staging = start.staging();
     this.number = start.number();
     this.own = start.part();
   }
 
-  /** Takes over a directory. A collective. */
-  static Checkpoints open(Communicator ranks, Endpoint endpoint, Path path) {
+  /**
+   * Takes over a directory. A collective.
+   *
+   * @param onCommitted runs on the first rank after each commit
+   */
+  static Checkpoints open(Communicator ranks, Endpoint endpoint, Path path, Runnable onCommitted) {
     CheckpointDirectory directory = new CheckpointDirectory(path);
     ranks.synchronize("the start of the job"); // no rank is still in an earlier attempt
     List<Start> starts =
@@ -45,7 +55,7 @@ final class Checkpoints {
     Start start = ranks.scatter(starts, ROOT);
     directory.requireShared(start.staging());
     ranks.synchronize("the check of the checkpoint directory");
-    return new Checkpoints(ranks, endpoint, directory, start);
+    return new Checkpoints(ranks, endpoint, directory, onCommitted, start);
   }
 
   private static List<Start> starts(Claim claim, int size) {
@@ -94,6 +104,7 @@ final class Checkpoints {
     List<Part> parts = ranks.gather(part, ROOT);
     if (ranks.index() == ROOT) {
       directory.commit(staging, next, parts);
+      onCommitted.run();
     }
     ranks.synchronize("the commit of checkpoint()");
     return part;

@@ -14,6 +14,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
+import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.JobMember.Outcome;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -38,7 +39,17 @@ final class Job {
    */
   private static final Duration CHECK_PROCS = Duration.ofSeconds(1);
 
+  private static final String STUCK =
+      "%d attempts in a row have ended without a new checkpoint; remove the cause, or checkpoint more often"
+          .formatted(JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT);
+
   sealed interface Command {}
+
+  /**
+   * The first rank has committed a checkpoint. It says so at once, because an attempt that loses
+   * all ranks has no outcome. If this is lost, the attempt may count as one without a checkpoint.
+   */
+  record Committed() implements Command, MeshSerializable {}
 
   private record Replied(int attempt, int index, Reply<Outcome> reply) implements Command {}
 
@@ -110,7 +121,6 @@ final class Job {
     // In this order, because past failures are reported, but past restarts are not.
     members.onReplaced(replacement -> self.tell(new MemberRestarted(replacement.rank())));
     members.onFailure(failure -> self.tell(new MemberLost(failure)));
-    members.onReturned(abort -> {}); // for a lost member; its peers also fail without it
     context.watchWith(members.lifecycleRef(), new MembersTerminated());
     result.whenComplete(
         (results, failure) -> {
@@ -123,6 +133,7 @@ final class Job {
     }
     return Behaviors.receive(Command.class)
         .onMessage(Replied.class, this::onReplied)
+        .onMessage(Committed.class, committed -> onCommitted())
         .onMessage(MemberLost.class, lost -> onMemberLost(lost.failure()))
         .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.rank()))
         .onMessage(GraceExpired.class, expired -> onGraceExpired(expired.attempt()))
@@ -141,10 +152,11 @@ final class Job {
 
   private void ask(int index) {
     int attempt = state.attempt();
+    ActorRef<Committed> self = context.getSelf().narrow();
     CompletableFuture<Gathered<Outcome>> reply =
         members
             .at(index)
-            .ask(Outcome.class, replyTo -> new JobMember.Run(attempt, replyTo))
+            .ask(Outcome.class, replyTo -> new JobMember.Run(attempt, self, replyTo))
             .within(POLL)
             .gather();
     context.pipeToSelf(
@@ -179,6 +191,11 @@ final class Job {
       case UNDELIVERABLE, ACTOR_TERMINATED, PROC_LOST, REPLY_LOST ->
           Optional.of(Fault.lost(proc, failure.cause()));
     };
+  }
+
+  private Behavior<Command> onCommitted() {
+    state.onCommitted();
+    return Behaviors.same();
   }
 
   private Behavior<Command> onMemberLost(MemberFailure failure) {
@@ -220,7 +237,7 @@ final class Job {
       switch (state.phase()) {
         case RUNNING -> askAll();
         case ABORTING -> {
-          members.cast(new JobMember.Abort(state.attempt(), state.fault()));
+          abort(state.attempt(), state.fault());
           timers.startSingleTimer(new GraceExpired(state.attempt()), GRACE);
         }
         case RECOVERING -> {
@@ -233,11 +250,18 @@ final class Job {
           return succeed();
         }
         case FAILED -> {
-          return fail(state.fault().toException());
+          return state.isStuck() ? onCannotContinue(STUCK) : fail(state.fault().toException());
         }
       }
     }
     return Behaviors.same();
+  }
+
+  /** Ignores the replies. A cast would be returned for a lost member, and logged. */
+  private void abort(int attempt, Fault fault) {
+    members
+        .ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(attempt, fault, replyTo))
+        .gather();
   }
 
   /** The world has terminated, or no member is left, or one has failed too often. */

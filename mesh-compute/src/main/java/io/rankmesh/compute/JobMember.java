@@ -35,10 +35,13 @@ final class JobMember {
    * Starts an attempt once the previous one has ended, and replies when it has ended too. If the
    * {@link Job} repeats it, only the last one gets the reply.
    */
-  record Run(int attempt, ActorRef<Outcome> replyTo) implements Command {}
+  record Run(int attempt, ActorRef<Job.Committed> job, ActorRef<Outcome> replyTo)
+      implements Command {}
 
-  /** Fails the communication of an attempt, and then interrupts its function. No reply. */
-  record Abort(int attempt, Fault fault) implements Command {}
+  /** Fails the communication of an attempt, and then interrupts its function. Replies at once. */
+  record Abort(int attempt, Fault fault, ActorRef<Acknowledged> replyTo) implements Command {}
+
+  record Acknowledged() implements MeshSerializable {}
 
   private record Interrupt() implements Command {}
 
@@ -81,12 +84,14 @@ final class JobMember {
   private Behavior<Command> idle() {
     return Behaviors.receive(Command.class)
         .onMessage(Run.class, this::start)
+        .onMessage(Abort.class, JobMember::acknowledge)
         .onAnyMessage(stale -> Behaviors.same())
         .build();
   }
 
   private Behavior<Command> start(Run run) {
-    Attempt attempt = new Attempt(context.getSystem(), spawn, params, run.attempt());
+    Runnable onCommitted = () -> run.job().tell(new Job.Committed());
+    Attempt attempt = new Attempt(context.getSystem(), spawn, params, run.attempt(), onCommitted);
     ActorRef<Command> self = context.getSelf();
     Future<?> thread =
         spawn.runtime().runBlocking("its function", () -> self.tell(new Ended(attempt.run())));
@@ -117,6 +122,11 @@ final class JobMember {
     if (abort.attempt() == attempt.number()) {
       abort(attempt, abort.fault());
     }
+    return acknowledge(abort);
+  }
+
+  private static Behavior<Command> acknowledge(Abort abort) {
+    abort.replyTo().tell(new Acknowledged());
     return Behaviors.same();
   }
 
@@ -161,6 +171,7 @@ final class JobMember {
   private Behavior<Command> ended(Attempt attempt, Outcome outcome) {
     return Behaviors.receive(Command.class)
         .onMessage(Run.class, run -> onRunAfter(attempt, outcome, run))
+        .onMessage(Abort.class, JobMember::acknowledge)
         .onAnyMessage(stale -> Behaviors.same())
         .build();
   }

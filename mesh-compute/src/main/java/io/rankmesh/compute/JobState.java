@@ -13,13 +13,13 @@ import java.util.Optional;
  * RUNNING -- all have returned --------------------------------> SUCCEEDED
  *    | first fault
  * ABORTING -- all have ended, or the grace period has passed --> FAILED
- *    | the same, if the fault is a loss and the job recovers
+ *    | the same, if the fault is a loss, and the job recovers and is not stuck
  * RECOVERING -- all procs and members are running -------------> RUNNING, with the next attempt
  * </pre>
  */
 final class JobState {
-  /** Number of attempts in a row that may fail because of connections, with no member lost. */
-  private static final int MAX_UNCONFIRMED_LOSSES = 3;
+  /** A world's restart limit misses failed connections, and crashes that are far apart. */
+  static final int MAX_ATTEMPTS_WITHOUT_CHECKPOINT = 10;
 
   enum Phase {
     RUNNING,
@@ -40,7 +40,7 @@ final class JobState {
   private boolean hasLostMember; // in this attempt
   private boolean isGraceOver;
   private boolean canResume;
-  private int unconfirmedLosses;
+  private int attemptsWithoutCheckpoint = 1; // in a row, including this one
 
   /**
    * Creates the state of a job whose first attempt is running.
@@ -72,6 +72,15 @@ final class JobState {
 
   boolean hasFault() {
     return fault.isPresent();
+  }
+
+  /** Returns whether the job would recover from its fault, if it had made progress. */
+  boolean isStuck() {
+    return isRecoverable() && attemptsWithoutCheckpoint >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
+  }
+
+  private boolean isRecoverable() {
+    return recovers && fault().isLoss();
   }
 
   /** Returns whether no member is waiting to be restarted. */
@@ -111,6 +120,10 @@ final class JobState {
     }
   }
 
+  void onCommitted() {
+    attemptsWithoutCheckpoint = 0;
+  }
+
   void onMemberRestarted(int index) {
     down.clear(index);
   }
@@ -135,7 +148,7 @@ final class JobState {
     }
     phase = next;
     if (next == Phase.RUNNING) {
-      unconfirmedLosses = hasLostMember ? 0 : unconfirmedLosses + 1;
+      attemptsWithoutCheckpoint++;
       attempt++;
       fault = Optional.empty();
       hasLostMember = false;
@@ -161,7 +174,6 @@ final class JobState {
   }
 
   private Phase afterAbort() {
-    boolean mayRetry = hasLostMember || unconfirmedLosses < MAX_UNCONFIRMED_LOSSES;
-    return recovers && fault().isLoss() && mayRetry ? Phase.RECOVERING : Phase.FAILED;
+    return isRecoverable() && !isStuck() ? Phase.RECOVERING : Phase.FAILED;
   }
 }

@@ -8,6 +8,7 @@ import static io.rankmesh.compute.JobState.Phase.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.topology.ProcId;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** A job with two members. */
@@ -36,6 +37,11 @@ class JobStateTest {
     job.onMemberRestarted(1);
     job.onProcsRunning();
     assertThat(phase()).isEqualTo(RUNNING);
+  }
+
+  private void loseAMember() {
+    job.onMemberLost(1, KILLED);
+    fails(0, LINK_FAILED);
   }
 
   private void failByALink() {
@@ -131,20 +137,20 @@ class JobStateTest {
   }
 
   @Test
-  void givesUpWhenLinksFailFourTimesInARow() {
-    for (int i = 0; i < 3; i++) {
+  @DisplayName("CO-12: a job fails after ten attempts in a row without a new checkpoint")
+  void givesUpWithoutProgress() {
+    for (int i = 0; i < 9; i++) {
       failByALink();
       resume();
     }
-    job.onMemberLost(1, KILLED);
-    fails(0, LINK_FAILED);
-    resume();
-    for (int i = 0; i < 3; i++) {
-      failByALink();
+    job.onCommitted();
+    for (int i = 0; i < 10; i++) {
+      loseAMember();
       resume();
     }
-    failByALink();
+    loseAMember();
 
     assertThat(phase()).isEqualTo(FAILED);
+    assertThat(job.isStuck()).isTrue();
   }
 }

@@ -216,6 +216,32 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("faults")
+  @DisplayName(
+      "CO-12: a job fails ten attempts after its last checkpoint, even if no rank survives")
+  void failsWithoutProgress() {
+    world = mesh.world(WorldSpec.named("w").shape("slot=1").respawn(100, HOUR));
+    CompletableFuture<?> job =
+        compute()
+            .execute(
+                rank -> {
+                  if (rank.attempt() == 2) {
+                    rank.checkpoint("progress");
+                  }
+                  BLOCKED.add(rank.attempt());
+                  Relaxation.block();
+                });
+
+    for (int attempt = 1; attempt <= 12; attempt++) {
+      killIn(attempt, 0);
+    }
+
+    assertThat(failureOf(job))
+        .hasMessageStartingWith("w[0] is lost: ")
+        .hasMessageContaining("10 attempts in a row have ended without a new checkpoint");
+  }
+
+  @Test
   @DisplayName("CO-13: a job takes the directory over from one that is still running")
   void takesOverFromARunningJob() {
     world = mesh.world(WORLD.respawn());
