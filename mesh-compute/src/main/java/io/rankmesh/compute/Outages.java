@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * The workers of a {@link TaskFarm} that are down, by index. Decides when to try each again, and
- * when to give up. The wait for a lost proc needs no limit, because its world is evicted unless the
- * rank is restarted. Not thread-safe.
+ * when to give up. The wait for a lost proc needs no limit, because its world tells whether the
+ * rank can return. Not thread-safe.
  */
 final class Outages {
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
@@ -25,6 +25,7 @@ final class Outages {
   private final int workers;
   private final boolean areRanksRestarted;
   private final Map<Integer, Outage> outages = new HashMap<>();
+  private final Map<Integer, String> abandoned = new HashMap<>(); // why the rank can't return
   private int maxSpawns = MAX_FIRST_SPAWNS;
 
   Outages(int workers, boolean areRanksRestarted) {
@@ -44,7 +45,20 @@ final class Outages {
     return outages.size() == workers && outages.values().stream().allMatch(Outage::isHopeless);
   }
 
+  /** Returns whether the end of the map may depend on whether the rank of a worker can return. */
+  boolean dependsOn(int worker) {
+    return outages.size() == workers && !outages.get(worker).isHopeless();
+  }
+
+  /** Records that a rank can't return. That takes effect when its worker has been asked again. */
+  void onAbandoned(int worker, String why) {
+    if (isDown(worker)) {
+      abandoned.put(worker, why);
+    }
+  }
+
   void onReply(int worker) {
+    abandoned.remove(worker);
     outages.remove(worker);
     maxSpawns = MAX_SPAWNS;
   }
@@ -58,7 +72,8 @@ final class Outages {
 
   /** Returns the time until the worker is asked again. */
   Duration onProcLost(int worker, String cause) {
-    outages.put(worker, new Outage(cause, 0, !areRanksRestarted));
+    boolean isHopeless = !areRanksRestarted || abandoned.containsKey(worker);
+    outages.put(worker, new Outage(abandoned.getOrDefault(worker, cause), 0, isHopeless));
     return PROBE_INTERVAL;
   }
 

@@ -1,5 +1,6 @@
 package io.rankmesh.compute;
 
+import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -54,6 +55,11 @@ final class TaskFarm<R> {
 
   private record Replied(int worker, long number, Reply<Report> reply) implements Command {}
 
+  private record Unsent(int worker, String cause) implements Command {}
+
+  /** {@code obstacle} says why the rank of the worker can't return. */
+  private record RankAwaited(int worker, Optional<String> obstacle) implements Command {}
+
   private record BackoffElapsed(int worker, boolean needsSpawn) implements Command {}
 
   private record ProgressDue() implements Command {}
@@ -67,6 +73,7 @@ final class TaskFarm<R> {
   private final ActorMesh<TaskWorker.Command> workers;
   private final Ownership ownership;
   private final Outages outages;
+  private Optional<CompletableFuture<Done>> awaitedRank = Optional.empty();
   private long requests;
   private TaskProgress reported;
   private CompletableFuture<Void> listenerCalls = CompletableFuture.completedFuture(null);
@@ -102,6 +109,8 @@ final class TaskFarm<R> {
     return Behaviors.receive(Command.class)
         .onMessage(Spawned.class, this::onSpawned)
         .onMessage(Replied.class, this::onReplied)
+        .onMessage(Unsent.class, this::onUnsent)
+        .onMessage(RankAwaited.class, this::onRankAwaited)
         .onMessage(BackoffElapsed.class, this::onBackoffElapsed)
         .onMessage(ProgressDue.class, due -> onProgressDue())
         .onMessage(Cancelled.class, cancelled -> Behaviors.stopped())
@@ -159,12 +168,17 @@ final class TaskFarm<R> {
     context.pipeToSelf(
         reply,
         (result, unsent) ->
-            new Replied(
-                worker,
-                number,
-                unsent == null
-                    ? result
-                    : new Reply.Failure<>(FailureKind.UNDELIVERABLE, describe(unsent))));
+            unsent == null
+                ? new Replied(worker, number, result)
+                : new Unsent(worker, describe(unsent)));
+  }
+
+  private Behavior<Command> onUnsent(Unsent unsent) {
+    if (!scheduler.hasItems(unsent.worker())) {
+      return onLost(unsent.worker(), false, unsent.cause());
+    }
+    scheduler.onUnsent(unsent.worker(), unsent.cause());
+    return advance();
   }
 
   private Behavior<Command> onReplied(Replied replied) {
@@ -181,9 +195,18 @@ final class TaskFarm<R> {
         yield Behaviors.same();
       }
       case WORLD_TERMINATED -> abort(failure.cause());
-      case PROC_LOST, ACTOR_TERMINATED, UNDELIVERABLE, INVALID_REPLY, REPLY_LOST ->
+      case INVALID_REPLY -> onInvalidReply(worker, failure.cause());
+      case PROC_LOST, ACTOR_TERMINATED, UNDELIVERABLE, REPLY_LOST ->
           onLost(worker, failure.kind() == FailureKind.PROC_LOST, failure.cause());
     };
+  }
+
+  private Behavior<Command> onInvalidReply(int worker, String cause) {
+    if (!scheduler.hasItems(worker)) {
+      return onLost(worker, false, cause);
+    }
+    scheduler.onInvalidReply(worker, cause);
+    return advance();
   }
 
   private Behavior<Command> onLost(int worker, boolean isProcLost, String cause) {
@@ -206,8 +229,26 @@ final class TaskFarm<R> {
           List.of(worker));
       return Behaviors.same();
     }
+    if (awaitedRank.isEmpty() && outages.dependsOn(worker)) {
+      awaitRank(worker);
+    }
     scheduler.onStarted(worker);
     return advance();
+  }
+
+  /** One rank at a time is enough, because the map goes on while any rank can return. */
+  private void awaitRank(int worker) {
+    awaitedRank = Optional.of(work.ranks().at(worker).whenRunning());
+    context.pipeToSelf(
+        awaitedRank.get(),
+        (done, failure) ->
+            new RankAwaited(worker, Optional.ofNullable(failure).map(TaskFarm::describe)));
+  }
+
+  private Behavior<Command> onRankAwaited(RankAwaited awaited) {
+    awaitedRank = Optional.empty();
+    awaited.obstacle().ifPresent(why -> outages.onAbandoned(awaited.worker(), why));
+    return Behaviors.same();
   }
 
   private Behavior<Command> onProgressDue() {
@@ -243,6 +284,7 @@ final class TaskFarm<R> {
   }
 
   private Behavior<Command> onPostStop() {
+    awaitedRank.ifPresent(awaited -> awaited.cancel(false));
     return scheduler.isFinished() || work.results().isDone()
         ? Behaviors.same()
         : abort("the ActorSystem of its caller was terminated");

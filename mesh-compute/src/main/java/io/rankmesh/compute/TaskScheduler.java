@@ -18,12 +18,13 @@ import java.util.stream.IntStream;
  * Decides which worker runs which items of a map, and collects the results. Items and workers are
  * identified by their index. Not thread-safe.
  *
- * <p>Each worker has at most one request, and each request gets one call of {@link #onReport} or
- * {@link #onLost}. An item is therefore always in one place: queued, with a worker, or finished.
- * Batches are sized to take half a time slice at the worker's last rate. A wrong guess costs
- * little, because the worker hands back the rest.
+ * <p>Each worker has at most one request, and each request gets one report or failure. An item is
+ * therefore always in one place: queued, with a worker, or finished. Batches are sized to take half
+ * a time slice at the worker's last rate. A wrong guess costs little, because the worker hands back
+ * the rest.
  *
- * <p>Any item of a lost batch may have killed its rank, so each of them is retried alone.
+ * <p>Any item of a lost batch may have killed its rank, so each of them is retried alone. So are
+ * those of a batch whose request or reply can't be sent.
  */
 final class TaskScheduler<R> {
   /** An item that kills its rank leaves one of four ranks, and stays within the restart limit. */
@@ -59,6 +60,7 @@ final class TaskScheduler<R> {
   private final Function<byte[], R> deserializeResult;
   private final BitSet queue = new BitSet();
   private final List<TaskResult<R>> results; // null until the item is finished
+  private final BitSet runsAlone = new BitSet();
   private final int[] losses;
   private int completed;
   private int failed;
@@ -145,7 +147,7 @@ final class TaskScheduler<R> {
   }
 
   private boolean mayJoin(int item, Deque<Integer> batch) {
-    return batch.isEmpty() || losses[item] == 0 && losses[batch.element()] == 0;
+    return batch.isEmpty() || !runsAlone.get(item) && !runsAlone.get(batch.element());
   }
 
   /** Records that a worker that was down may be running now. */
@@ -203,12 +205,47 @@ final class TaskScheduler<R> {
     while (!worker.items.isEmpty()) {
       int item = worker.items.remove();
       if (++losses[item] < MAX_ATTEMPTS) {
-        queue.set(item);
+        retryAlone(item);
       } else {
         String what = "item %d has lost its rank %d times, and may be the cause";
         finish(item, failure(what.formatted(item, MAX_ATTEMPTS), Fault.lost(worker.proc, cause)));
       }
     }
+  }
+
+  boolean hasItems(int index) {
+    return !workers.get(index).items.isEmpty();
+  }
+
+  /** Records that the request for a worker can't be serialized. */
+  void onUnsent(int index, String cause) {
+    failOrSplit(
+        workers.get(index),
+        item ->
+            new TaskResult.Failure<>(new IllegalArgumentException("item " + item + ": " + cause)));
+  }
+
+  /** Records that the report of a worker can't be serialized or deserialized. */
+  void onInvalidReply(int index, String cause) {
+    Worker worker = workers.get(index);
+    Fault fault = Fault.of(worker.proc, "has no result: " + cause);
+    failOrSplit(worker, item -> failure("item " + item, fault));
+  }
+
+  /** Only an item that was alone is known to be the cause. */
+  private void failOrSplit(Worker worker, IntFunction<TaskResult<R>> failure) {
+    if (worker.items.size() == 1) {
+      finish(worker.items.element(), failure.apply(worker.items.element()));
+    } else {
+      worker.items.forEach(this::retryAlone);
+    }
+    worker.items.clear();
+    worker.state = State.UNCONFIRMED;
+  }
+
+  private void retryAlone(int item) {
+    runsAlone.set(item);
+    queue.set(item);
   }
 
   private TaskResult<R> failure(String prefix, Fault fault) {

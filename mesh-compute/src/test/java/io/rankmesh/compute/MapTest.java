@@ -16,6 +16,7 @@ import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,8 +31,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** The ranks run in this JVM, so the tasks share the static fields with the test. */
-@MeshTest
+@MeshTest(settings = "mesh.max-message-size = " + MapTest.MAX_MESSAGE_BYTES)
 class MapTest {
+  static final int MAX_MESSAGE_BYTES = 500_000;
+
   private static final AtomicInteger calls = new AtomicInteger();
   private static final AtomicInteger blocked = new AtomicInteger();
   private static volatile CountDownLatch gate;
@@ -104,6 +107,26 @@ class MapTest {
     assertThat(results.get(8).orThrow()).isEqualTo(false);
     assertThat(calls).hasValue(7);
     assertThat(log).endsWith(new TaskProgress(9, 6, 9));
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("CO-21: an item or result that does not fit into a message fails alone, and says so")
+  void failsOversizedItemsAlone() {
+    World world = mesh.world("slot=1");
+    List<Integer> sizes = List.of(1, MAX_MESSAGE_BYTES - 16, 2);
+    List<byte[]> arrays = sizes.stream().map(byte[]::new).toList();
+
+    List<TaskResult<Integer>> lengths = get(Compute.on(world).map(arrays, array -> array.length));
+    List<TaskResult<byte[]>> created = get(Compute.on(world).map(sizes, size -> new byte[size]));
+
+    assertThat(error(lengths.get(1)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("item 1: ", "TaskWorker$Run", "mesh.max-message-size");
+    assertThat(error(created.get(1)))
+        .hasMessageContainingAll("item 1: ", "has no result", "mesh.max-message-size");
+    assertThat(List.of(lengths.get(0), lengths.get(2), created.get(0), created.get(2)))
+        .allMatch(TaskResult.Value.class::isInstance);
     get(world.stop());
   }
 
@@ -226,6 +249,39 @@ class MapTest {
     get(world.stop());
 
     assertItemTwoHasFailed(get(results), "was stopped");
+  }
+
+  @Test
+  @DisplayName("CO-25: a map ends if its ranks were removed by a resize")
+  void endsIfItsRanksAreRemoved() {
+    World world = mesh.world(WorldSpec.named("shrunk").shape("slot=2").respawn());
+    CompletableFuture<List<TaskResult<Integer>>> results =
+        Compute.on(world.at(1)).map(items(1), MapTest::block);
+    awaitBlocked(1);
+
+    get(world.resize("slot", 1));
+
+    assertThat(error(get(results).get(0)))
+        .hasMessageContainingAll("no rank is left", "scaled down");
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("CO-25: a map ends at the restart limit, even if its world is never evicted")
+  void endsAtTheRestartLimit() {
+    WorldSpec spec = WorldSpec.named("spent").shape("slot=1").respawn(1, Duration.ofHours(1));
+    World world = mesh.world(spec.importance(WorldSpec.Importance.OPTIONAL));
+    CompletableFuture<List<TaskResult<Integer>>> results =
+        Compute.on(world).map(items(1), MapTest::block);
+    awaitBlocked(1);
+
+    mesh.kill(world, 0);
+    Waiting.until("the retry", () -> calls.get() == 2);
+    mesh.kill(world, 0);
+
+    assertThat(error(get(results).get(0)))
+        .hasMessageContainingAll("no rank is left", "restart limit");
+    get(world.stop());
   }
 
   private static CompletableFuture<List<TaskResult<Integer>>> finishAllButItemTwo(World world) {
