@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * checkpoint-7/rank-0, rank-1, ...   the state of each rank
  * checkpoint-7/manifest              their sizes and checksums
- * staging-UUID/8/                    the checkpoint that is being written
+ * rankmesh-staging-UUID/8/           the checkpoint that is being written
  * </pre>
  *
  * <p>A checkpoint is committed by renaming its directory, so one that has its final name was
@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
 final class CheckpointDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointDirectory.class);
   private static final Pattern COMMITTED = Pattern.compile("checkpoint-[1-9][0-9]{0,17}");
-  private static final Pattern STAGING = Pattern.compile("staging-[0-9a-f-]{36}");
+  private static final String STAGING_PREFIX = "rankmesh-staging-";
+  private static final Pattern STAGING = Pattern.compile(STAGING_PREFIX + "[0-9a-f-]{36}");
   private static final Pattern OWN_FILE = Pattern.compile("manifest|rank-[0-9]+");
   private static final String PREFIX = "checkpoint-";
   private static final String MANIFEST = "manifest";
@@ -80,7 +81,7 @@ final class CheckpointDirectory {
 
   /** Fences earlier writers, and then finds the last checkpoint. */
   Claim claim(int ranks) {
-    String staging = "staging-" + UUID.randomUUID();
+    String staging = STAGING_PREFIX + UUID.randomUUID();
     try {
       Files.createDirectories(root);
       Files.createDirectory(root.resolve(staging));

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -196,7 +197,7 @@ class CheckpointDirectoryTest {
             Files.createSymbolicLink(root.resolve("checkpoint-2"), elsewhere),
             Files.createFile(root.resolve("checkpoint-1/notes")),
             Files.createFile(root.resolve("manifest")),
-            Files.createDirectory(root.resolve("staging-area")));
+            Files.createDirectory(root.resolve("staging-" + UUID.randomUUID())));
 
     String next = directory.claim(2).staging();
     LongStream.rangeClosed(3, 5).forEach(number -> commit(next, number));
