@@ -9,6 +9,8 @@ import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.internal.ask.ActorCalls;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
@@ -64,6 +66,24 @@ class OwnedMeshTest {
     assertThat(get(next.stop())).hasToString("ranks 0-1 stopped, rank 2 was not running");
     TestProbe.<String>create(node).expectTerminated(next.lifecycleRef(), Waiting.LIMIT);
     assertThat(failures).extracting(MemberFailure::rank).containsExactly(2);
+  }
+
+  @Test
+  @DisplayName("PA-12: an open ask learns that its member was stopped because of its lease")
+  void anAskNamesAnExpiredLease() {
+    World world = get(Mesh.get(node).createWorld(WorldSpec.named("lapsed").shape("slot=1")));
+    spawnForNobody(world, "orphan", Duration.ofHours(1));
+    ActorMesh<Echo.Command> orphan = world.actors("orphan", Echo.Command.class);
+    var open = orphan.ask(Echo.Heard.class, Echo.StaySilent::new).gather();
+    get(orphan.ask(Echo.Heard.class, Echo.Recall::new).one());
+
+    world
+        .actors(ActorLedger.AGENT, KeepAlive.class)
+        .cast(new KeepAlive("orphan", Optional.empty(), Duration.ofMillis(1)));
+
+    assertThat(get(open).failures())
+        .containsExactly(
+            "lapsed[0].orphan[0]: was stopped: orphaned, because its owner has not renewed its lease");
   }
 
   @Test

@@ -54,7 +54,6 @@ record Members(
   String causeOfLoss(int index) {
     return Optional.ofNullable(receivers[index])
         .flatMap(LocalReceiver::failure)
-        .map(error -> "failed: " + error)
         .orElse("has terminated");
   }
 

@@ -41,7 +41,9 @@ public interface LinkedProc {
      */
     Optional<UndeliverableReason> hand(Object message, Delivery delivery);
 
-    /** Returns the error of the receiver if it has failed. Set before the receiver is closed. */
+    /**
+     * Describes an unexpected termination, such as {@code failed: ...}. Set before it is closed.
+     */
     Optional<String> failure();
 
     /** Returns the count of the casts in the mailbox. */

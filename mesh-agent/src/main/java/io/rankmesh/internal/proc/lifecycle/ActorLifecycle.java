@@ -337,13 +337,11 @@ public final class ActorLifecycle {
     boolean hasBegun = ledger.hasBegun(actor);
     boolean wasInterrupted = ledger.isInterrupted(actor);
     Cause cause = ledger.terminationCause(actor, failure(signal));
-    messaging.closeAll(
-        actor,
-        cause instanceof Cause.Failed failed ? Optional.of(failed.error()) : Optional.empty());
+    messaging.closeAll(actor, unexpected(cause));
     messaging.channels().onTerminated(child.channels(), cause);
     String notStarted = child.refusal().get().orElse("did not start: " + why(cause));
     String why = hasBegun ? why(cause) : text(actor.name(), notStarted);
-    boolean isExpected = cause instanceof Cause.Stopped && !why(cause).equals(ORPHANED);
+    boolean isExpected = unexpected(cause).isEmpty();
     lastTerminated = Optional.of(new TerminatedActor(actor.name() + " " + cause, isExpected));
     boolean continues =
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
@@ -362,6 +360,14 @@ public final class ActorLifecycle {
     return signal instanceof ChildFailed failed
         ? Optional.of(UserCode.failed(failed.getCause()))
         : Optional.empty();
+  }
+
+  /** Describes a termination that neither the actor nor its owner has asked for. */
+  private static Optional<String> unexpected(Cause cause) {
+    if (cause instanceof Cause.Failed failed) {
+      return Optional.of("failed: " + failed.error());
+    }
+    return why(cause).equals(ORPHANED) ? Optional.of("was stopped: " + ORPHANED) : Optional.empty();
   }
 
   private static String why(Cause cause) {

@@ -135,7 +135,7 @@ public final class ProcMessaging implements LinkedProc {
   /**
    * Closes all ports of a terminated actor or client.
    *
-   * @param failure the error of the actor, if it has failed
+   * @param failure how the actor has terminated, if that was unexpected
    */
   public void closeAll(ActorId owner, Optional<String> failure) {
     owners.remove(owner);
