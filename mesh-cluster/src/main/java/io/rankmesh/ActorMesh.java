@@ -77,13 +77,26 @@ public final class ActorMesh<M> {
   static final class Sender {
     private final Caster caster;
     private final LoadBalancer balancer;
+    private final Consumer<Sender> retain;
     private volatile Consumer<Undeliverable> onReturned;
 
-    Sender(WorldClient world, String name) {
+    /** {@code retain} keeps a sender for handles that are created later. */
+    Sender(WorldClient world, LoadBalancer balancer, Consumer<Sender> retain) {
       ActorSystem<?> system = world.controlPlaneClient().system();
-      this.balancer = LoadBalancer.start(world, name);
+      this.balancer = balancer;
+      this.retain = retain;
       this.onReturned = Links.get(system).undelivered()::add;
       this.caster = Casts.get(system).caster(this::returned);
+    }
+
+    private void onReturned(Consumer<Undeliverable> handler) {
+      retain.accept(this);
+      onReturned = handler;
+    }
+
+    private int leastBusy(Slice slice) {
+      retain.accept(this);
+      return balancer.leastBusy(slice);
     }
 
     private void returned(Undeliverable message) {
@@ -173,7 +186,7 @@ public final class ActorMesh<M> {
    * the skipped members in the background, once per {@code mesh.client.advanced.retry-interval}.
    */
   public ActorMesh<M> leastBusy() {
-    return at(shared.sender().balancer.leastBusy(slice));
+    return at(shared.sender().leastBusy(slice));
   }
 
   /**
@@ -322,7 +335,7 @@ public final class ActorMesh<M> {
    * @param consumer called on any thread; must not block
    */
   public void onReturned(Consumer<Undeliverable> consumer) {
-    shared.sender().onReturned = consumer;
+    shared.sender().onReturned(consumer);
   }
 
   /**

@@ -17,7 +17,6 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -30,16 +29,15 @@ import java.util.concurrent.CompletableFuture;
  */
 public sealed class WorldSlice permits World {
   private final WorldClient client;
-  private final Map<String, ActorMesh.Sender> senders;
+  private final Senders senders;
   private final Slice slice;
 
   /**
    * Creates a slice.
    *
-   * @param senders senders by actor name. All slices of a {@link World} object share them, so that
-   *     their casts are ordered.
+   * @param senders shared by all slices of a {@link World} object
    */
-  WorldSlice(WorldClient client, Map<String, ActorMesh.Sender> senders, Slice slice) {
+  WorldSlice(WorldClient client, Senders senders, Slice slice) {
     this.client = client;
     this.senders = senders;
     this.slice = slice;
@@ -204,8 +202,7 @@ public sealed class WorldSlice permits World {
   }
 
   <M> ActorMesh<M> mesh(String name, Optional<Owned> owned) {
-    ActorMesh.Sender sender =
-        senders.computeIfAbsent(name, absent -> new ActorMesh.Sender(client, name));
+    ActorMesh.Sender sender = senders.of(name);
     owned.ifPresent(members -> sender.onSpawned(slice, members.supervisor()));
     return new ActorMesh<>(client, new ActorMesh.Shared(name, slice, sender, owned), slice);
   }

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
+import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.testing.Waiting;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -45,6 +48,31 @@ class LeastBusyTest {
     }
 
     assertThat(lost + inFlight.stream().mapToInt(Waiting::get).sum()).isLessThanOrEqualTo(window);
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("AM-12: an unused name is forgotten, unless it has a handler or is load-balanced")
+  void forgetsUnusedNames() {
+    World world = get(local.mesh().createWorld(WorldSpec.named("names").shape("slot=2")));
+    get(spawn(world, Ownership.continueOnFailure()).at(0).stop());
+    assertThat(chosen(world.actors("echo", Command.class))).containsOnly(1);
+    CompletableFuture<Undeliverable> returned = new CompletableFuture<>();
+    world.actors("absent", Command.class).onReturned(returned::complete);
+    WeakReference<String> unused =
+        new WeakReference<>(world.actors("job-" + UUID.randomUUID(), Command.class).name());
+
+    Waiting.until(
+        "the name to be collected",
+        () -> {
+          System.gc();
+          world.actors("next", Command.class);
+          return unused.get() == null;
+        });
+
+    world.actors("absent", Command.class).at(0).cast(new Echo.Speak());
+    get(returned);
+    assertThat(chosen(world.actors("echo", Command.class))).containsOnly(1);
     get(world.stop());
   }
 

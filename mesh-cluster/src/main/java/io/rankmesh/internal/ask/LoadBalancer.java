@@ -47,6 +47,11 @@ public final class LoadBalancer implements Losses.Listener {
     return balancer;
   }
 
+  /** Stops following the failures in the world. */
+  public void stop() {
+    world.watch().losses().remove(this);
+  }
+
   /**
    * Returns the rank in the slice with the fewest outstanding requests, and an excluded one only if
    * there is no other. Ties are broken round-robin.
