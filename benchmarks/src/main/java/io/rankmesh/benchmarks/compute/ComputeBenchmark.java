@@ -51,6 +51,12 @@ public final class ComputeBenchmark implements Callable<Integer> {
       description = "Number of ranks (default: ${DEFAULT-VALUE}).")
   private int ranks;
 
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "OPTION",
+      description = "An option for the JVMs of the ranks; can be repeated.")
+  private String[] jvmOptions = {};
+
   @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
   private boolean help;
 
@@ -65,7 +71,7 @@ public final class ComputeBenchmark implements Callable<Integer> {
   public Integer call() {
     try (Mesh mesh = Mesh.connect()) {
       World world =
-          mesh.createWorld(WorldSpec.named("compute").shape("slot=" + ranks).jvm()).join();
+          mesh.createWorld(WorldSpec.named("compute").shape("slot=" + ranks).jvm(jvmOptions)).join();
       Compute compute = Compute.on(world);
       System.out.println("| measurement | result |\n|---|---:|");
       if (parts.contains(Part.MAP)) {
