@@ -71,7 +71,8 @@ public final class ComputeBenchmark implements Callable<Integer> {
   public Integer call() {
     try (Mesh mesh = Mesh.connect()) {
       World world =
-          mesh.createWorld(WorldSpec.named("compute").shape("slot=" + ranks).jvm(jvmOptions)).join();
+          mesh.createWorld(WorldSpec.named("compute").shape("slot=" + ranks).jvm(jvmOptions))
+              .join();
       Compute compute = Compute.on(world);
       System.out.println("| measurement | result |\n|---|---:|");
       if (parts.contains(Part.MAP)) {
