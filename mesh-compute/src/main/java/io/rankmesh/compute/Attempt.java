@@ -71,7 +71,11 @@ final class Attempt {
       throw new NullPointerException(
           "the function has returned null; return an Optional, or use Compute.execute");
     }
-    return endpoint.codec().serialize(result);
+    try {
+      return endpoint.codec().serialize(result);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("the result can't be sent: " + e.getMessage(), e);
+    }
   }
 
   void abort(Fault fault) {

@@ -340,7 +340,7 @@ public sealed class Communicator permits RankContext {
   private Call pointToPoint(String text, int tag) {
     requireOwner();
     if (tag < 0) {
-      throw new IllegalArgumentException(endpoint.proc() + ": a tag must be >= 0, was " + tag);
+      throw new IllegalArgumentException("a tag must be >= 0, was " + tag);
     }
     return new Call(group, text, tag);
   }
@@ -390,16 +390,14 @@ public sealed class Communicator permits RankContext {
   private void requireOneForEach(String what, int count) {
     if (count != size()) {
       throw new IllegalArgumentException(
-          "%s: needs %s %s, one for each member, but got %s"
-              .formatted(endpoint.proc(), size(), what, count));
+          "needs %s %s, one for each member, but got %s".formatted(size(), what, count));
     }
   }
 
   private int member(String role, int index) {
     if (index < 0 || index >= size()) {
       throw new IllegalArgumentException(
-          "%s: the %s must be in 0..%s, was %s"
-              .formatted(endpoint.proc(), role, size() - 1, index));
+          "the %s must be in 0..%s, was %s".formatted(role, size() - 1, index));
     }
     return index;
   }

@@ -39,7 +39,10 @@ record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thrown)
     return new Fault(proc.rank().value(), false, proc + " " + what, Optional.empty());
   }
 
+  /** Returns the exception for the driver, whose own stack would only hide the remote one. */
   RankException toException() {
-    return new RankException(text, this);
+    RankException exception = new RankException(text, this);
+    exception.setStackTrace(new StackTraceElement[0]);
+    return exception;
   }
 }

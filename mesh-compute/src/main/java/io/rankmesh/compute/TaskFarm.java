@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -56,6 +57,9 @@ final class TaskFarm<R> {
   private record Replied(int worker, long number, Reply<Report> reply) implements Command {}
 
   private record Unsent(int worker, String cause) implements Command {}
+
+  /** No further request can be sent, because the caller's ActorSystem is terminating. */
+  private record Disconnected(String cause) implements Command {}
 
   /** {@code obstacle} says why the rank of the worker can't return. */
   private record RankAwaited(int worker, Optional<String> obstacle) implements Command {}
@@ -109,6 +113,7 @@ final class TaskFarm<R> {
     return Behaviors.receive(Command.class)
         .onMessage(Spawned.class, this::onSpawned)
         .onMessage(Replied.class, this::onReplied)
+        .onMessage(Disconnected.class, disconnected -> abort(disconnected.cause()))
         .onMessage(Unsent.class, this::onUnsent)
         .onMessage(RankAwaited.class, this::onRankAwaited)
         .onMessage(BackoffElapsed.class, this::onBackoffElapsed)
@@ -168,9 +173,14 @@ final class TaskFarm<R> {
     context.pipeToSelf(
         reply,
         (result, unsent) ->
-            unsent == null
-                ? new Replied(worker, number, result)
-                : new Unsent(worker, describe(unsent)));
+            unsent == null ? new Replied(worker, number, result) : ofFailedAsk(worker, unsent));
+  }
+
+  private static Command ofFailedAsk(int worker, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof MeshException
+        ? new Disconnected(cause.getMessage())
+        : new Unsent(worker, describe(cause));
   }
 
   private Behavior<Command> onUnsent(Unsent unsent) {

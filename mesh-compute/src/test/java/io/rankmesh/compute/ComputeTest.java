@@ -11,6 +11,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
+import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.ValueMesh;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,7 +61,7 @@ class ComputeTest {
     int factor = 10;
     CompletableFuture<ValueMesh<Integer>> job =
         Compute.on(world).run(rank -> factor * rank.index());
-    List<Integer> results = get(job).values(); // [0, 10, 20, 30]
+    List<Integer> results = job.join().values(); // [0, 10, 20, 30]
 
     assertThat(results).containsExactly(0, 10, 20, 30);
     assertThat(get(Compute.on(world).run(new Scale(2))).values()).containsExactly(0, 2, 4, 6);
@@ -204,7 +205,8 @@ class ComputeTest {
     Compute one = Compute.on(world.at(3));
 
     assertThat(failureOf(one.run(rank -> null))).hasMessageContainingAll("w[3]", "Compute.execute");
-    assertThat(failureOf(one.run(rank -> new Object()))).hasMessageContaining("java.lang.Object");
+    assertThat(failureOf(one.run(rank -> new Object())))
+        .hasMessageContainingAll("the result can't be sent", "java.lang.Object");
     assertThat(failureOf(one.run(rank -> new long[Integer.MAX_VALUE])))
         .hasMessageStartingWith("w[3] threw java.lang.OutOfMemoryError");
   }
@@ -231,6 +233,24 @@ class ComputeTest {
     job.cancel(true);
 
     Waiting.until("all have ended", () -> SEEN.size() == 8);
+  }
+
+  @Test
+  void namesOnlyTheRequestedRankInTheStacks(TestMesh mesh) {
+    World hanging = mesh.world(WorldSpec.named("hanging").shape("slot=2"));
+    CompletableFuture<?> job =
+        Compute.on(hanging)
+            .execute(
+                rank -> {
+                  SEEN.add("running");
+                  new CountDownLatch(1).await();
+                });
+    Waiting.until("both are running", () -> SEEN.size() == 2);
+
+    var stacks = get(mesh.mesh().admin().stacks(SliceName.parse("hanging[0]")));
+    job.cancel(true);
+
+    assertThat(stacks.asks()).map(ask -> ask.missing().toString()).containsExactly("0");
   }
 
   @Test

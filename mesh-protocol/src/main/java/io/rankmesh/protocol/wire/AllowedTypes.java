@@ -211,7 +211,7 @@ final class AllowedTypes {
     String remedy;
     if (Throwable.class.isAssignableFrom(type)) {
       remedy = "send its text, or an exception that implements " + MeshSerializable.class.getName();
-    } else if (!isOfJdk(type)) {
+    } else if (!isOfJdk(type) && type.getModule() != Object.class.getModule()) {
       return refusal(type.getTypeName());
     } else if (Container.isContainer(type)) {
       remedy = "copy it to an ArrayList, ArrayDeque, HashSet or HashMap that fits the field";

@@ -111,6 +111,10 @@ public final class StackReader {
     this.asks =
         Casts.get(system).asks(world).stream()
             .filter(request -> !request.actor().equals(ActorLedger.AGENT))
+            .filter(
+                request ->
+                    request.missing().isEmpty()
+                        || request.missing().stream().anyMatch(requested::contains))
             .toList();
     for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
       threads.put(thread.getThreadId(), thread);
