@@ -226,7 +226,7 @@ final class CheckpointDirectory {
     return text + Long.toString(Part.of(text.toString().getBytes(ISO_8859_1)).checksum()) + "\n";
   }
 
-  /** A manifest is intact if writing what it says gives the same text. */
+  /** Verifies a manifest by regenerating it from the parsed entries. */
   private List<Part> manifest(long number, int ranks) {
     Path file = directory(number).resolve(MANIFEST);
     List<Part> parts = new ArrayList<>();
@@ -302,7 +302,7 @@ final class CheckpointDirectory {
     }
   }
 
-  /** What is left, such as a file that a fenced rank has just created, goes with a later claim. */
+  /** A later claim removes leftovers, such as a file that a fenced rank has just created. */
   private static void delete(Path tree) {
     try (Stream<Path> files = Files.walk(tree)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -75,7 +75,7 @@ final class Endpoint {
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
   private long backlogBytes;
 
-  /** A packet that may be sent, and what it adds to the backlog. */
+  /** The sequence number of an admitted packet, and its backlog cost in bytes. */
   private record Admission(int number, long cost) {}
 
   private Endpoint(

@@ -33,7 +33,7 @@ final class Matching {
   /** Credit is returned in portions of this size. */
   private static final long PORTION_BYTES = CREDIT_BYTES / 8;
 
-  /** Number of peers that are told of a return or a failure before they probe. */
+  /** Number of peers that are notified of a return or a failure without probing. */
   private static final int NOTIFIED = 16;
 
   /** What a buffered message costs in addition to its body. */
@@ -256,7 +256,7 @@ final class Matching {
     waits.removeIf(other -> other == wait);
   }
 
-  /** Returns whether a wait is over. Fails if it is not, and its peers can't end it. */
+  /** Returns whether a wait is satisfied. Records a fault if its peers can no longer satisfy it. */
   boolean isOver(Wait wait) {
     if (wait.isOver().getAsBoolean()) {
       return true;
