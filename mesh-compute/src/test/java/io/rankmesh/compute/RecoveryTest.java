@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,7 +93,7 @@ class RecoveryTest {
   }
 
   private void killIn(int attempt, int rank) {
-    Waiting.until("attempt " + attempt, () -> BLOCKED.contains(attempt));
+    Waiting.until("attempt " + attempt, () -> BLOCKED.stream().anyMatch(n -> n >= attempt));
     mesh.kill(world, rank);
   }
 
@@ -203,7 +204,10 @@ class RecoveryTest {
     for (WorldSpec spec : List.of(optional, WORLD.restartAll(1, HOUR))) {
       BLOCKED.clear();
       world = mesh.world(spec);
-      CompletableFuture<?> job = start(SMALL, 1, 1, 1);
+      // A joint restart can cost several attempts, so the victim blocks in all of them.
+      int[] blocksAt = new int[JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT];
+      Arrays.fill(blocksAt, 1);
+      CompletableFuture<?> job = start(SMALL, 1, blocksAt);
 
       killIn(1, 1);
       killIn(2, 1);
