@@ -1,0 +1,44 @@
+package io.rankmesh.admin;
+
+import io.rankmesh.topology.ProcId;
+
+/**
+ * An event in the output of a rank. The events of one stream arrive in order: its {@link Bytes},
+ * then its {@link End}. A rank that is restarted has new streams, with a higher start number.
+ */
+public sealed interface RankOutput {
+  ProcId proc();
+
+  /** One of the two output streams of a process. */
+  enum Stream {
+    STDOUT,
+    STDERR
+  }
+
+  /**
+   * Bytes as the process wrote them. They may end anywhere, also within a line or a character.
+   *
+   * @param start the start number of the process
+   * @param offset the position of the first byte in its stream, counted from 0
+   * @param bytes never empty; the receiver owns the array
+   */
+  record Bytes(ProcId proc, long start, Stream stream, long offset, byte[] bytes)
+      implements RankOutput {}
+
+  /** No more bytes of this stream follow. */
+  record End(ProcId proc, long start, Stream stream) implements RankOutput {}
+
+  /**
+   * Output of the rank is missing, or may be.
+   *
+   * @param why a full sentence with the cause
+   */
+  record Lost(ProcId proc, String why) implements RankOutput {}
+
+  /**
+   * The rank is a LOCAL proc, which has no streams of its own.
+   *
+   * @param node the address of the host whose JVM and streams it shares
+   */
+  record InHost(ProcId proc, String node) implements RankOutput {}
+}
