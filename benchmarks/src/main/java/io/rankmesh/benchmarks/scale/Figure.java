@@ -13,14 +13,6 @@ record Figure(double value, OptionalDouble cpu) {
     return new Figure(value, OptionalDouble.empty());
   }
 
-  /**
-   * Returns the value to compare with a goal. This is the CPU time, if available, because other
-   * work on the machine doesn't affect it.
-   */
-  double decisive() {
-    return cpu.orElse(value);
-  }
-
   /** Returns, for example, {@code 0.312}, {@code 451} or {@code 1.251 (CPU 0.843)}. */
   @Override
   public String toString() {

@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import org.openjdk.jmh.runner.RunnerException;
 
 /** An operation to measure. It has a row in the result table. */
-record Operation(String name, String unit, Goal goal, Measurement measurement) {
+record Operation(String name, String unit, Measurement measurement) {
   /** Measures the operation in a world with a number of procs. */
   interface Measurement {
     Figure result(int procs, boolean quick) throws RunnerException;
@@ -16,50 +16,28 @@ record Operation(String name, String unit, Goal goal, Measurement measurement) {
         new Operation(
             "create and join all, hosts first",
             "s",
-            Goal.below(1, "1 s of CPU"),
             new JmhMeasurement(CreationBenchmark.class, "hostsFirst")),
         new Operation(
             "create and join all, world first",
             "s",
-            Goal.below(1, "1 s of CPU"),
             new JmhMeasurement(CreationBenchmark.class, "worldFirst")),
         new Operation(
-            "health change",
-            "µs",
-            Goal.flat(),
-            new JmhMeasurement(HealthBenchmark.class, "healthChange")),
+            "health change", "µs", new JmhMeasurement(HealthBenchmark.class, "healthChange")),
+        new Operation("host loss", "µs", new JmhMeasurement(HostLossBenchmark.class, "hostLoss")),
         new Operation(
-            "host loss",
-            "µs",
-            Goal.flat(),
-            new JmhMeasurement(HostLossBenchmark.class, "hostLoss")),
-        new Operation(
-            "snapshot of all",
-            "ms",
-            Goal.none(),
-            new JmhMeasurement(SnapshotBenchmark.class, "snapshotAll")),
+            "snapshot of all", "ms", new JmhMeasurement(SnapshotBenchmark.class, "snapshotAll")),
         new Operation(
             "snapshot of 1 % by label",
-            "ms",
-            Goal.below(100, "100 ms"),
-            new JmhMeasurement(SnapshotBenchmark.class, "snapshotFiltered")),
+            "ms", new JmhMeasurement(SnapshotBenchmark.class, "snapshotFiltered")),
+        new Operation("eviction", "s", new JmhMeasurement(EvictionBenchmark.class, "evictWorld")),
         new Operation(
-            "eviction",
-            "s",
-            Goal.none(),
-            new JmhMeasurement(EvictionBenchmark.class, "evictWorld")),
-        new Operation(
-            "memory per proc",
-            "B",
-            Goal.below(1024, "1 KiB"),
-            (procs, quick) -> Figure.of(MemoryPerProc.bytes(procs))));
+            "memory per proc", "B", (procs, quick) -> Figure.of(MemoryPerProc.bytes(procs))));
   }
 
-  /** Returns, for example, {@code | health change, µs | 0.3 | 0.7 | 0.9 | flat: met |}. */
-  String row(List<Figure> figures, String verdict) {
+  /** Returns, for example, {@code | health change, µs | 0.3 | 0.7 | 0.9 |}. */
+  String row(List<Figure> figures) {
     return figures.stream()
         .map(Figure::toString)
-        .collect(
-            Collectors.joining(" | ", "| " + name + ", " + unit + " | ", " | " + verdict + " |"));
+        .collect(Collectors.joining(" | ", "| " + name + ", " + unit + " | ", " |"));
   }
 }

@@ -20,9 +20,7 @@ import picocli.CommandLine.Spec;
 /** Runs all benchmarks of this package and prints the results as a table. */
 @Command(
     name = "scale",
-    description =
-        "Measures the control plane's core in worlds with many procs and prints a table."
-            + " A missed goal is not an error.",
+    description = "Measures the control plane's core in worlds with many procs and prints a table.",
     sortOptions = false)
 public final class ScaleBenchmark implements Callable<Integer> {
   private static final int STEP = 1_000;
@@ -62,13 +60,11 @@ public final class ScaleBenchmark implements Callable<Integer> {
     }
     List<String> rows = new ArrayList<>();
     for (Operation operation : Operation.all()) {
-      List<Figure> figures = measure(operation);
-      Goal goal = operation.goal();
-      rows.add(operation.row(figures, quick ? goal.text() : goal.verdict(figures)));
+      rows.add(operation.row(measure(operation)));
     }
     out.println();
     out.println(header());
-    out.println("|---|" + "---:|".repeat(sizes.size()) + "---|");
+    out.println("|---|" + "---:|".repeat(sizes.size()));
     rows.forEach(out::println);
     out.println(machine());
     return 0;
@@ -107,6 +103,6 @@ public final class ScaleBenchmark implements Callable<Integer> {
   private String header() {
     return sizes.stream()
         .map(size -> String.format(Locale.ROOT, " %,d procs |", size))
-        .collect(Collectors.joining("", "| operation |", " goal |"));
+        .collect(Collectors.joining("", "| operation |", ""));
   }
 }

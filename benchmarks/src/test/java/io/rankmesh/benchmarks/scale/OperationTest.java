@@ -12,36 +12,14 @@ class OperationTest {
 
   @Test
   void isOneLineOfAMarkdownTable() {
-    Operation joins =
-        new Operation("join all", "s", Goal.none(), (procs, quick) -> Figure.of(procs));
+    Operation joins = new Operation("join all", "s", (procs, quick) -> Figure.of(procs));
 
-    assertThat(joins.row(FIGURES, "< 1 s"))
-        .isEqualTo("| join all, s | 0.031 | 2.500 | 1234 | < 1 s |");
+    assertThat(joins.row(FIGURES)).isEqualTo("| join all, s | 0.031 | 2.500 | 1234 |");
   }
 
   @Test
-  void meetsItsLimitInTheLargestWorld() {
-    assertThat(Goal.below(1235, "limit").verdict(FIGURES)).isEqualTo("< limit: met");
-    assertThat(Goal.below(1234, "limit").verdict(FIGURES)).isEqualTo("< limit: MISSED");
-  }
-
-  @Test
-  void isFlatIfALargeWorldCostsLittleMoreThanASmallOne() {
-    assertThat(Goal.flat().verdict(figures(1, 3, 4.9))).isEqualTo("flat: met");
-    assertThat(Goal.flat().verdict(figures(1, 3, 5))).isEqualTo("flat: MISSED");
-  }
-
-  @Test
-  void isJudgedByItsCpuTimeIfKnown() {
-    Figure slow = new Figure(4.2, OptionalDouble.of(0.5));
-
-    assertThat(slow).hasToString("4.200 (CPU 0.500)");
-    assertThat(Goal.below(1, "1 s").verdict(List.of(slow))).isEqualTo("< 1 s: met");
-  }
-
-  @Test
-  void hasNoVerdictWithoutAGoal() {
-    assertThat(Goal.none().verdict(FIGURES)).isEmpty();
+  void showsItsCpuTimeIfKnown() {
+    assertThat(new Figure(4.2, OptionalDouble.of(0.5))).hasToString("4.200 (CPU 0.500)");
   }
 
   private static List<Figure> figures(double... values) {
