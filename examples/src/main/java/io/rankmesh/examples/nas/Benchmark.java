@@ -4,6 +4,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.compute.Compute;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -56,7 +57,7 @@ abstract class Benchmark implements Callable<Integer> {
       List<Result> results = run(Compute.on(world), problemClass);
       double seconds = (System.nanoTime() - start) / 1e9;
       world.stop().join();
-      return report(results, world.shape().size(), seconds);
+      return report(results, world.shape().size(), seconds, System.out);
     } catch (CompletionException failure) {
       System.err.println(failure.getCause().getMessage());
       return ExitCode.SOFTWARE;
@@ -64,12 +65,12 @@ abstract class Benchmark implements Callable<Integer> {
   }
 
   /** Prints the results, and returns the exit code. */
-  int report(List<Result> results, int ranks, double seconds) {
+  int report(List<Result> results, int ranks, double seconds, PrintStream out) {
     for (Result result : results) {
-      System.out.printf("%s: %s, published: %s%n", result.name, result.value, result.published);
+      out.printf("%s: %s, published: %s%n", result.name, result.value, result.published);
     }
     boolean verified = results.stream().allMatch(Result::isCorrect);
-    System.out.printf(
+    out.printf(
         Locale.ROOT,
         "RESULT class=%s ranks=%d seconds=%.2f verified=%s%n",
         problemClass,

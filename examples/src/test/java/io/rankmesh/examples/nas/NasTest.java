@@ -1,5 +1,6 @@
 package io.rankmesh.examples.nas;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.compute.Compute;
@@ -7,6 +8,8 @@ import io.rankmesh.examples.nas.Benchmark.ProblemClass;
 import io.rankmesh.examples.nas.Benchmark.Result;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +37,10 @@ class NasTest {
   @CsvSource({"8.05, 0", "8.2, 1", "7.8, 1", "NaN, 1"})
   void exitsWithOneIfAnyResultIsOutsideItsTolerance(double value, int exitCode) {
     List<Result> results = List.of(new Result("a", 1, 1, 0), new Result("b", value, 8, 0.1));
+    var output = new ByteArrayOutputStream();
 
-    assertThat(new Cg().report(results, 1, 0)).isEqualTo(exitCode);
+    assertThat(new Cg().report(results, 1, 0, new PrintStream(output, true, UTF_8)))
+        .isEqualTo(exitCode);
+    assertThat(output.toString(UTF_8)).contains("verified=" + (exitCode == 0));
   }
 }
