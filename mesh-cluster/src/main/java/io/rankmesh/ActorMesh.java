@@ -29,6 +29,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -459,6 +460,18 @@ public final class ActorMesh<M> {
    */
   public void onFailure(Consumer<MemberFailure> listener) {
     supervisor().onFailure(listener);
+  }
+
+  /**
+   * Returns the failures of the members that have not been restarted. After {@link
+   * WorldSlice#whenRunning}, they include each member whose proc was replaced. The listeners of
+   * {@link #onFailure} are called before the future completes.
+   *
+   * @return empty if the actor mesh has terminated; see {@link #whenFailed}
+   * @throws IllegalStateException if another node or application spawned the actor mesh
+   */
+  public CompletableFuture<List<MemberFailure>> failures() {
+    return supervisor().failures(world.watch());
   }
 
   /**

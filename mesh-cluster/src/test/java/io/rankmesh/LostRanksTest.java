@@ -164,13 +164,15 @@ class LostRanksTest {
   void waitsForRanksThatCanReturn() {
     WorldSpec spec = WorldSpec.named("once").shape("slot=2").respawn(1, Duration.ofHours(1));
     World world = get(local.mesh().createWorld(spec.importance(WorldSpec.Importance.OPTIONAL)));
-    spawn(world, Ownership.continueOnFailure());
+    ActorMesh<Echo.Command> mesh = spawn(world, Ownership.continueOnFailure());
+    assertThat(get(mesh.failures())).isEmpty();
     ProcInfo first = world.procs().get(1);
 
     LostProcs.end(local.system(), first);
     Waiting.until("the loss", () -> failures.size() == 1);
     get(world.whenRunning());
     assertThat(world.procs().get(1).incarnation()).isNotEqualTo(first.incarnation());
+    assertThat(get(mesh.failures())).extracting(MemberFailure::rank).containsExactly(1);
 
     LostProcs.end(local.system(), world.procs().get(1));
     Waiting.untilAsserted(
@@ -183,6 +185,7 @@ class LostRanksTest {
     assertThatThrownBy(() -> get(world.whenRunning())).hasMessageContaining("scaled down");
     get(world.stop());
     assertThatThrownBy(() -> get(world.whenRunning())).hasMessageStartingWith("world once: it ");
+    assertThat(get(mesh.failures())).isEmpty();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.rankmesh.compute;
 
+import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
+
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 /**
@@ -200,7 +203,12 @@ final class Job {
 
   private Behavior<Command> onMemberLost(MemberFailure failure) {
     Fault fault = Fault.lost(failure.actor().owner(), failure.cause());
-    state.onMemberLost(members.slice().rankOf(failure.rank()), fault);
+    int index = members.slice().rankOf(failure.rank());
+    if (failure.proc().equals(Optional.of(SUPERSEDED))) {
+      state.onMemberSuperseded(index, fault);
+    } else {
+      state.onMemberLost(index, fault);
+    }
     return advance();
   }
 
@@ -209,15 +217,23 @@ final class Job {
     return state.hasAllMembers() ? checkProcs() : Behaviors.same();
   }
 
+  /**
+   * A proc may have been replaced although the loss of its member is not reported yet. Asking for
+   * the failures puts each such {@link MemberLost} ahead of {@link ProcsRunning}.
+   */
   private Behavior<Command> checkProcs() {
     if (state.phase() == JobState.Phase.RECOVERING && procsRunning.isEmpty()) {
       procsRunning = Optional.of(ranks.whenRunning());
       context.pipeToSelf(
-          procsRunning.get(),
-          (done, failure) ->
-              failure == null ? new ProcsRunning() : new CannotContinue(failure.getMessage()));
+          procsRunning.get().thenCompose(running -> members.failures()),
+          (reported, failure) -> failure == null ? new ProcsRunning() : cannotContinue(failure));
     }
     return Behaviors.same();
+  }
+
+  private static CannotContinue cannotContinue(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return new CannotContinue(cause.getMessage());
   }
 
   private Behavior<Command> onProcsRunning() {

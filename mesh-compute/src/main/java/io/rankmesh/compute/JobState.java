@@ -120,6 +120,15 @@ final class JobState {
     }
   }
 
+  /** Records a member that was replaced without a cause of its own, as in a joint restart. */
+  void onMemberSuperseded(int index, Fault loss) {
+    down.set(index);
+    if (results[index] == null) {
+      ended.set(index);
+      fault = fault.or(() -> Optional.of(loss));
+    }
+  }
+
   void onCommitted() {
     attemptsWithoutCheckpoint = 0;
   }

@@ -191,7 +191,7 @@ final class TaskScheduler<R> {
   }
 
   /**
-   * Retries the items of a worker. Ranks are often lost together, so the idle workers must answer
+   * Retries the items of a worker. Ranks are often lost together, so the idle workers must reply
    * before an item spends an attempt on them.
    */
   void onLost(int index, String cause) {

@@ -105,6 +105,19 @@ class JobStateTest {
   }
 
   @Test
+  @DisplayName("CO-12: a rank that was only restarted with the others is not the cause")
+  void doesNotBlameASupersededMember() {
+    job = new JobState(2, false);
+    job.onMemberSuperseded(0, Fault.lost(ProcId.parse("w[0]"), "replaced"));
+    fails(1, LINK_FAILED);
+    assertThat(phase()).isEqualTo(ABORTING);
+    job.onMemberLost(1, KILLED);
+
+    assertThat(phase()).isEqualTo(FAILED);
+    assertThat(job.fault()).isEqualTo(KILLED);
+  }
+
+  @Test
   void resumesOnlyWhenAllMembersAndThenAllProcsAreRunning() {
     job.onMemberLost(1, KILLED);
     fails(0, LINK_FAILED);

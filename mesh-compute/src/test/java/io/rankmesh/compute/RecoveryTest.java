@@ -6,8 +6,12 @@ import static io.rankmesh.compute.Relaxation.SMALL;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.Props;
+import io.rankmesh.ActorMesh;
+import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.actor.ValueCodec;
 import io.rankmesh.compute.Relaxation.State;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
@@ -17,9 +21,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -93,7 +97,7 @@ class RecoveryTest {
   }
 
   private void killIn(int attempt, int rank) {
-    Waiting.until("attempt " + attempt, () -> BLOCKED.stream().anyMatch(n -> n >= attempt));
+    Waiting.until("attempt " + attempt, () -> BLOCKED.contains(attempt));
     mesh.kill(world, rank);
   }
 
@@ -137,6 +141,51 @@ class RecoveryTest {
     killIn(1, 2);
 
     assertUndisturbed(job, LARGE);
+    assertThat(STARTS.keySet()).allMatch(start -> start.get(0) <= 2, "of attempt 1 or 2");
+  }
+
+  /** In a joint restart, the loss of a surviving rank is reported only when its new proc joins. */
+  @Test
+  @DisplayName("CO-11: no attempt starts before the loss of a replaced rank has been reported")
+  void wastesNoAttemptOnALateReport() {
+    world = mesh.world(WORLD.respawn());
+    ValueCodec codec = ValueCodec.of(world.system());
+    RankFunction<Integer> function =
+        rank -> {
+          if (rank.index() == 1 && rank.attempt() == 1) {
+            BLOCKED.add(1);
+            Relaxation.block();
+          }
+          return rank.attempt();
+        };
+    var params = new JobMember.Params(Closure.of(function, codec), true, Optional.empty());
+    var members = get(world.spawn("job", JobMember.TYPE, params, Ownership.restartOnFailure()));
+    var results = new CompletableFuture<List<byte[]>>();
+
+    // These listeners block the supervisor before and after it tells the job that rank 1 is back.
+    whenRank1IsBack(members, () -> get(world.at(0).restart()));
+    world.system().systemActorOf(Job.create(world, members, true, results), "job", Props.empty());
+    Waiting.until("attempt 1", () -> BLOCKED.contains(1));
+    whenRank1IsBack(
+        members,
+        () -> {
+          get(world.whenRunning());
+          get(Compute.on(world).execute(RankContext::barrier));
+        });
+    mesh.kill(world, 1);
+
+    assertThat(get(results))
+        .map(result -> codec.deserialize(result, Object.class))
+        .containsExactly(2, 2, 2);
+  }
+
+  private static void whenRank1IsBack(ActorMesh<?> members, Runnable action) {
+    members.onReplaced(
+        replacement -> {
+          if (replacement.rank() == 1) {
+            action.run();
+          }
+        });
   }
 
   @Test
@@ -204,10 +253,7 @@ class RecoveryTest {
     for (WorldSpec spec : List.of(optional, WORLD.restartAll(1, HOUR))) {
       BLOCKED.clear();
       world = mesh.world(spec);
-      // A joint restart can cost several attempts, so the victim blocks in all of them.
-      int[] blocksAt = new int[JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT];
-      Arrays.fill(blocksAt, 1);
-      CompletableFuture<?> job = start(SMALL, 1, blocksAt);
+      CompletableFuture<?> job = start(SMALL, 1, 1, 1);
 
       killIn(1, 1);
       killIn(2, 1);

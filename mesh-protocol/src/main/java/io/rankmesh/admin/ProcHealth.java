@@ -54,6 +54,13 @@ public sealed interface ProcHealth {
 
   /** The proc is not responding, for the given reason. */
   record ConnectionFailure(String why) implements ProcHealth {
+    /**
+     * The proc was not reported as lost before its next incarnation joined, such as when all ranks
+     * restart because of another one.
+     */
+    public static final ConnectionFailure SUPERSEDED =
+        new ConnectionFailure("it was replaced by a newer incarnation");
+
     @Override
     public String toString() {
       return "is unreachable: " + why;

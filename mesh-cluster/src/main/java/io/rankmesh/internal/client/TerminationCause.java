@@ -19,10 +19,6 @@ public record TerminationCause(String how) {
   /** The world no longer exists, and no event has given the reason. */
   public static final TerminationCause GONE = new TerminationCause("no longer exists");
 
-  /** Health of a proc whose loss was not reported before its next incarnation started. */
-  public static final ProcHealth SUPERSEDED =
-      new ProcHealth.ConnectionFailure("it was replaced by a newer incarnation");
-
   public boolean isRequested() {
     return equals(STOPPED);
   }

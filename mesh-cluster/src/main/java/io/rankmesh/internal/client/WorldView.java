@@ -1,5 +1,7 @@
 package io.rankmesh.internal.client;
 
+import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
+
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
@@ -176,7 +178,7 @@ final class WorldView {
       Proc known = procs.get(proc.proc());
       if (known == null || proc.incarnation().isNewerThan(known.incarnation())) {
         if (known != null && known.health() instanceof ProcHealth.Alive) {
-          missed.add(new WorldEvent.ProcLost(proc.proc(), TerminationCause.SUPERSEDED));
+          missed.add(new WorldEvent.ProcLost(proc.proc(), SUPERSEDED));
         }
         missed.add(
             new WorldEvent.ProcJoined(

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.client;
 
+import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
+
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -78,6 +80,12 @@ public final class WorldWatch {
     }
   }
 
+  /**
+   * Completes the future on the watch's thread. By then, each change of the {@link Placement} that
+   * the sender has seen is in the mailboxes of the listeners.
+   */
+  public record Flush(CompletableFuture<Done> flushed) implements Command {}
+
   private record Forget(ActorRef<News> listener) implements Command {}
 
   private record Received(WorldSubscription.Message message) implements Command {}
@@ -146,6 +154,7 @@ public final class WorldWatch {
   private Behavior<Command> behavior() {
     return Behaviors.receive(Command.class)
         .onMessage(Listen.class, this::onListen)
+        .onMessage(Flush.class, WorldWatch::onFlush)
         .onMessage(Forget.class, this::onForget)
         .onMessage(
             Received.class,
@@ -188,6 +197,11 @@ public final class WorldWatch {
 
   private static <T> List<T> only(Class<T> type, List<?> changes) {
     return changes.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private static Behavior<Command> onFlush(Flush flush) {
+    flush.flushed().complete(Done.getInstance());
+    return Behaviors.same();
   }
 
   private Behavior<Command> onForget(Forget forget) {
@@ -239,7 +253,7 @@ public final class WorldWatch {
     boolean isReported = !awaitedExits.remove(proc) && known.isPresent();
     if (world.update(joined)) {
       if (!isReported) {
-        news.add(known.orElseGet(() -> new WorldEvent.ProcLost(proc, TerminationCause.SUPERSEDED)));
+        news.add(known.orElseGet(() -> new WorldEvent.ProcLost(proc, SUPERSEDED)));
       }
       replaced.put(proc, joined);
       news.add(joined);

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.supervision;
 
+import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
+
 import io.rankmesh.FailurePolicy;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
@@ -202,7 +204,7 @@ final class MeshSupervision {
       return;
     }
     if (member.stage == MemberStage.RUNNING) {
-      lost(member, TerminationCause.SUPERSEDED, news);
+      lost(member, SUPERSEDED, news);
     }
     member.incarnation = incarnation;
     member.lost = Optional.empty();

@@ -88,6 +88,18 @@ public final class MeshSupervisor {
     }
 
     /**
+     * Returns the failures of the members that are down, once the supervisor has handled all that
+     * its watch knows. The list is empty if the supervisor has terminated.
+     */
+    public CompletableFuture<List<MemberFailure>> failures(WorldWatch.Handle world) {
+      CompletableFuture<List<MemberFailure>> result = new CompletableFuture<>();
+      CompletableFuture<Done> flushed = new CompletableFuture<>();
+      flushed.thenRun(() -> ref.tell(new GetFailures(result)));
+      world.watch().tell(new WorldWatch.Flush(flushed));
+      return CompletableFuture.anyOf(result, terminated).thenApply(any -> result.getNow(List.of()));
+    }
+
+    /**
      * Notifies the supervisor that {@code stop} stops the whole mesh gracefully. The supervisor
      * then no longer renews the leases.
      */
@@ -135,6 +147,8 @@ public final class MeshSupervisor {
 
   private record Extended(Resize resize, List<MeshMember> members, Throwable failure)
       implements Command {}
+
+  private record GetFailures(CompletableFuture<List<MemberFailure>> result) implements Command {}
 
   private record Renew() implements Command {}
 
@@ -216,6 +230,7 @@ public final class MeshSupervisor {
         .onMessage(BackoffElapsed.class, elapsed -> onBackoffElapsed(elapsed.proc()))
         .onMessage(ListenToFailures.class, listen -> onListen(listen.listener()))
         .onMessage(ListenToReplacements.class, listen -> onListenToReplacements(listen.listener()))
+        .onMessage(GetFailures.class, this::onGetFailures)
         .onMessage(Resize.class, this::onResize)
         .onMessage(Extended.class, this::onExtended)
         .onMessage(Stops.class, this::onStops)
@@ -313,6 +328,11 @@ public final class MeshSupervisor {
 
   private Behavior<Command> onListenToReplacements(Consumer<MemberReplacement> listener) {
     replacementListeners.add(listener);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onGetFailures(GetFailures get) {
+    get.result().complete(mesh.failures());
     return Behaviors.same();
   }
 

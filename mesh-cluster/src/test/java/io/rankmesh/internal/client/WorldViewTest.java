@@ -1,5 +1,6 @@
 package io.rankmesh.internal.client;
 
+import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 import static io.rankmesh.internal.client.Events.ALIVE;
 import static io.rankmesh.internal.client.Events.KILLED;
 import static io.rankmesh.internal.client.Events.TRAIN;
@@ -66,9 +67,9 @@ class WorldViewTest {
       "SA-19: a rank that was restarted between two states is reported as lost, then as joined")
   void aRankThatWasStartedAgain() {
     assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), proc(1, 2, ALIVE))))
-        .containsExactly(lost(1, TerminationCause.SUPERSEDED), joined(1));
+        .containsExactly(lost(1, SUPERSEDED), joined(1));
     assertThat(known.apply(state(LIVE, proc(0, 2, KILLED), proc(1, 2, ALIVE))))
-        .containsExactly(lost(0, TerminationCause.SUPERSEDED), joined(0), lost(0, KILLED));
+        .containsExactly(lost(0, SUPERSEDED), joined(0), lost(0, KILLED));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.client;
 
+import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 import static io.rankmesh.internal.client.Events.ALIVE;
 import static io.rankmesh.internal.client.Events.KILLED;
 import static io.rankmesh.internal.client.Events.REMOVED;
@@ -252,7 +253,7 @@ class WorldWatchTest {
     TestProbe<News> listener = listener();
     answer();
     events.tell(joined(1));
-    listener.expectMessage(news(lost(1, TerminationCause.SUPERSEDED)));
+    listener.expectMessage(news(lost(1, SUPERSEDED)));
 
     events.tell(lost(1, REMOVED)); // the watch waits for the exit of the process
     events.tell(Events.joined(1, 3));

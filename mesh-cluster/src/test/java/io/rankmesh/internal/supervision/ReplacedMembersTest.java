@@ -1,5 +1,6 @@
 package io.rankmesh.internal.supervision;
 
+import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 import static io.rankmesh.internal.supervision.SupervisedMesh.RETRY;
 import static io.rankmesh.internal.supervision.SupervisedMesh.member;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -72,7 +73,7 @@ class ReplacedMembersTest {
   void anUnreportedLossIsDetected() {
     mesh.replace(Ownership.restartOnFailure());
     mesh.place(0, 2);
-    assertThat(mesh.reported.receiveMessage().proc()).contains(TerminationCause.SUPERSEDED);
+    assertThat(mesh.reported.receiveMessage().proc()).contains(SUPERSEDED);
     mesh.expectStart(0);
   }
 
