@@ -8,6 +8,7 @@ import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.ProcLog;
 import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStacks;
@@ -16,6 +17,7 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.HostDrain;
 import io.rankmesh.internal.client.RankRestart;
+import io.rankmesh.internal.client.RankSignal;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldResize;
 import io.rankmesh.internal.diagnosis.Inspector;
@@ -167,6 +169,17 @@ public final class MeshAdmin {
    */
   public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
     return RankRestart.start(client, ranks, Optional.of(new Move(node)));
+  }
+
+  /**
+   * Sends a signal once to each of these ranks that is running, even if its world is stopping.
+   *
+   * @return completes when the hosts have sent the signal; fails with {@link MeshException} if the
+   *     world or a rank does not exist, or if a host does not reply within {@code
+   *     mesh.client.control-plane-timeout}. The other hosts send the signal regardless.
+   */
+  public CompletableFuture<Done> signal(SliceName ranks, Signal signal) {
+    return RankSignal.send(client, ranks, signal);
   }
 
   /**

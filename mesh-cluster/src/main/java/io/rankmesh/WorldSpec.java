@@ -33,6 +33,7 @@ public final class WorldSpec {
   private Labels labels = Labels.none();
   private Labels procLabels = Labels.none();
   private Optional<Duration> timeout = Optional.empty();
+  private Optional<Duration> gracePeriod = Optional.empty();
   private Importance importance = Importance.NORMAL;
   private boolean stopsWithCreator;
   private boolean isRespawned;
@@ -67,6 +68,7 @@ public final class WorldSpec {
     copy.labels = labels;
     copy.procLabels = procLabels;
     copy.timeout = timeout;
+    copy.gracePeriod = gracePeriod;
     copy.importance = importance;
     copy.stopsWithCreator = stopsWithCreator;
     copy.isRespawned = isRespawned;
@@ -179,6 +181,18 @@ public final class WorldSpec {
   }
 
   /**
+   * Sets how long each rank may take to stop before it is killed, whatever stops it. A program gets
+   * one SIGTERM when this period begins. Other procs stop their actors, and a JVM then runs its
+   * shutdown hooks. The default is {@code mesh.client.grace-period}.
+   *
+   * @param gracePeriod from 0 to 10 days
+   */
+  public WorldSpec gracePeriod(Duration gracePeriod) {
+    Timeouts.check(gracePeriod);
+    return with(copy -> copy.gracePeriod = Optional.of(gracePeriod));
+  }
+
+  /**
    * Restarts lost ranks instead of evicting the world. A rank restarts on the same host, or on a
    * spare host if its host is lost.
    *
@@ -279,6 +293,11 @@ public final class WorldSpec {
   /** Returns whether the loss of one rank restarts all ranks. */
   public boolean restartsAll() {
     return restartsAll;
+  }
+
+  /** Returns the grace period, if it is not the default. */
+  public Optional<Duration> gracePeriod() {
+    return gracePeriod;
   }
 
   /** Returns the timeout for the world to become LIVE, if it is not the default. */

@@ -175,6 +175,7 @@ public final class TestSystemActor {
             Labels.none(),
             new Recovery.Evict(),
             ProcLifecycle.MANAGED_BY_SYSTEM,
+            Duration.ofSeconds(30),
             Optional.empty());
     TestProbe<UpsertWorldReply> caller = kit.createTestProbe(UpsertWorldReply.class);
     ref.tell(new SystemMessage.UpsertWorld(request, caller.ref()));

@@ -187,6 +187,7 @@ final class TestPlane {
                 Labels.none(),
                 new Recovery.Evict(),
                 lifecycle,
+                Duration.ofSeconds(2),
                 Optional.empty()),
             caller);
   }
@@ -207,6 +208,7 @@ final class TestPlane {
                     Labels.none(),
                     new Recovery.Evict(),
                     ProcLifecycle.MANAGED_BY_SYSTEM,
+                    Duration.ofSeconds(2),
                     Optional.of(address)),
                 caller));
   }

@@ -86,6 +86,7 @@ final class LiveWorld {
             Labels.none(),
             new Recovery.Evict(),
             ProcLifecycle.MANAGED_BY_SYSTEM,
+            Duration.ofSeconds(30),
             Optional.empty());
     worlds.upsert(spec, NOW);
     heed();

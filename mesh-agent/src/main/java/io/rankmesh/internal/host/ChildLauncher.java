@@ -19,6 +19,7 @@ import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.agent.ProcAgent;
@@ -356,6 +357,7 @@ final class ChildLauncher {
       throws IOException {
     JvmCommand jvm = setup.settings().jvmCommand(setup.procMain());
     variables.put(ProcConfig.FILE, config.file().toString());
+    variables.putAll(Signals.FREE_USR2);
     return new ArrayList<>(jvm.with(template.jars()).command(template.environment().options()));
   }
 

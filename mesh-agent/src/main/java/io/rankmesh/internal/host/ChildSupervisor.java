@@ -3,6 +3,7 @@ package io.rankmesh.internal.host;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -11,6 +12,7 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.host.HostAgent.ChildExited;
 import io.rankmesh.internal.host.HostAgent.ChildLaunched;
 import io.rankmesh.internal.host.HostAgent.Command;
@@ -42,6 +44,7 @@ import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostMessage.InputWritten;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;
+import io.rankmesh.protocol.host.HostMessage.SignalProcs;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
 import io.rankmesh.protocol.host.HostMessage.StopProcs;
 import io.rankmesh.protocol.host.HostMessage.TerminateProcs;
@@ -95,6 +98,7 @@ final class ChildSupervisor {
   private final ProcMonitor monitor;
   private final LeasedProcs leased;
   private final HostStacks stacks;
+  private final ProcSignals signals;
   private final Map<ProcId, RunningChild> running = new HashMap<>();
   private final Map<ProcStart, Exec> programs = new HashMap<>();
   private final Map<ProcStart, ProgramInput> inputs = new HashMap<>();
@@ -132,6 +136,8 @@ final class ChildSupervisor {
     this.leased = new LeasedProcs(timers, setup, controlPlane.narrow(), this::onLeaseExpired);
     this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), leased);
     this.stacks = new HostStacks(context.getSystem(), context.getExecutionContext());
+    this.signals =
+        new ProcSignals(context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
     this.monitor =
         new ProcMonitor(
             timers, setup.detection(), controlPlane.narrow(), proc -> end(proc, Step.KILLED));
@@ -314,6 +320,27 @@ final class ChildSupervisor {
       }
     }
     stacks.read(read, RankSet.of(local), processes);
+  }
+
+  void signal(SignalProcs request) {
+    if (signals.isNew(request)) {
+      table.procs().stream()
+          .filter(proc -> proc.proc().world().equals(request.world()))
+          .filter(proc -> request.ranks().contains(proc.proc().rank().value()))
+          .forEach(proc -> signal(proc, request.signal()));
+    }
+    signals.acknowledge(request);
+  }
+
+  /** A JVM would die of a user signal until it has installed its handlers, before it joins. */
+  private void signal(ProcStart proc, Signal signal) {
+    boolean isUserSignal = signal == Signal.USR1 || signal == Signal.USR2;
+    if (signal == Signal.KILL) {
+      onLeaseExpired(proc);
+    } else if (running.get(proc.proc()) instanceof ProcessChild child
+        && (programs.containsKey(proc) || isUserSignal && rejoins.agent(proc).isPresent())) {
+      child.process().ifPresent(process -> signals.send(process, signal));
+    }
   }
 
   void writeInput(WriteInput write) {

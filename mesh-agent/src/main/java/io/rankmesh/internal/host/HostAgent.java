@@ -307,6 +307,8 @@ public final class HostAgent {
       children.readStacks(read);
     } else if (message instanceof HostMessage.WriteInput write) {
       children.writeInput(write);
+    } else if (message instanceof HostMessage.SignalProcs signal) {
+      children.signal(signal);
     }
     return Behaviors.same();
   }

@@ -117,9 +117,14 @@ sealed interface RunningChild {
 
     @Override
     public List<String> stderrTail() {
+      return process().map(ChildProcess::stderrTail).orElse(List.of());
+    }
+
+    /** Returns the process, if it has been launched. */
+    Optional<ChildProcess> process() {
       return launched.isDone() && !launched.isCompletedExceptionally()
-          ? launched.join().stderrTail()
-          : List.of();
+          ? Optional.of(launched.join())
+          : Optional.empty();
     }
   }
 }

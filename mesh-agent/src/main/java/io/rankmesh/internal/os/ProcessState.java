@@ -20,6 +20,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
 
   // Positions in /proc/PID/stat after the name, which may contain spaces.
   private static final int STATE = 0;
+  private static final int GROUP = 2;
   private static final int USER_TIME = 11;
   private static final int SYSTEM_TIME = 12;
 
@@ -32,6 +33,13 @@ public record ProcessState(long pid, String command, char state, long ticks) {
   /** Returns the state of a process; empty if it has exited or the system has no {@code /proc}. */
   public static Optional<ProcessState> of(long pid) {
     return of(pid, MAX_DEPTH);
+  }
+
+  /** Returns whether a process is in this process group; false without {@code /proc}. */
+  public static boolean isInGroup(long pid, long group) {
+    String stat = read(pid, "stat");
+    int nameEnd = stat.lastIndexOf(')');
+    return nameEnd >= 0 && Long.parseLong(stat.substring(nameEnd + 2).split(" ")[GROUP]) == group;
   }
 
   private static Optional<ProcessState> of(long pid, int depth) {

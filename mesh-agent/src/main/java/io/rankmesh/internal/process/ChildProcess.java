@@ -5,7 +5,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.os.OomKills;
+import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.topology.ProcId;
@@ -16,11 +18,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +33,6 @@ public final class ChildProcess {
   /** Time that orphans get to write their last output after the process has exited. */
   private static final long OUTPUT_GRACE_MS = 1000;
 
-  private static final long CHECK_MS = 50;
   private static final int SIGNAL_BASE = 128;
   private static final int LAST_SIGNAL = 31;
   private static final Outcome SIGKILL = new Outcome.Signaled(9);
@@ -42,6 +40,7 @@ public final class ChildProcess {
   // Signals are sent through the handle. Process.destroy would also close the pipes, and the last
   // output of the child would be lost.
   private final ProcessHandle handle;
+  private final ProcessTree tree;
   private final Process process;
   private final String mark;
   private final CompletionStage<ProcExit> exit;
@@ -50,10 +49,6 @@ public final class ChildProcess {
   private final OomKills oomKills;
   private final long oomKillsBefore;
 
-  /** Descendants that were terminated with the process, and may outlive it. */
-  private final Queue<ProcessHandle> terminated = new ConcurrentLinkedQueue<>();
-
-  private volatile boolean killed;
   private volatile boolean isStoppedByHost;
   private volatile Optional<Instant> exitedAt = Optional.empty();
   private volatile boolean isWritten;
@@ -84,6 +79,7 @@ public final class ChildProcess {
     this.oomKillsBefore = oomKills.count();
     this.owner = owner;
     this.handle = process.toHandle();
+    this.tree = new ProcessTree(handle);
     this.tail = tail;
     this.exit =
         process
@@ -94,7 +90,7 @@ public final class ChildProcess {
                   if (!isWritten) { // otherwise a blocked write would block this thread, too
                     closeInput(exited);
                   }
-                  return whenTerminatedHaveExited();
+                  return tree.whenStopped();
                 })
             .thenCompose(
                 exited -> output.copy().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
@@ -111,22 +107,6 @@ public final class ChildProcess {
       outcome = new Outcome.OutOfMemory();
     }
     return new ProcExit(outcome, tail.lines(), !owner.log().isUnused(), exitedAt);
-  }
-
-  /** Completes when the terminated descendants have exited, at the latest when they are killed. */
-  private CompletableFuture<Void> whenTerminatedHaveExited() {
-    if (killed || terminated.stream().noneMatch(ChildProcess::isRunning)) {
-      return CompletableFuture.completedFuture(null);
-    }
-    // ProcessHandle.onExit polls too rarely for processes that are not children of this JVM.
-    Executor later = CompletableFuture.delayedExecutor(CHECK_MS, MILLISECONDS);
-    return CompletableFuture.runAsync(() -> {}, later)
-        .thenCompose(checked -> whenTerminatedHaveExited());
-  }
-
-  /** Returns false for a zombie, which lingers if a container's init process does not reap it. */
-  private static boolean isRunning(ProcessHandle process) {
-    return process.isAlive() && process.info().command().isPresent();
   }
 
   public boolean isAlive() {
@@ -225,27 +205,32 @@ public final class ChildProcess {
 
   /**
    * Sends SIGTERM to the process and its descendants, so that a program behind a shell receives it
-   * too. The exit is reported when all of them have exited. Has no effect after the process has
-   * exited. Takes milliseconds, because all processes of the system are inspected.
+   * too. The exit is reported when all of them have exited. Only the first call has an effect.
+   * Blocks for a few milliseconds.
    */
   public void terminate() {
     isStoppedByHost = isStoppedByHost || handle.isAlive();
-    List<ProcessHandle> descendants = handle.descendants().toList();
-    terminated.addAll(descendants);
-    handle.destroy();
-    descendants.forEach(ProcessHandle::destroy);
+    tree.terminate();
+  }
+
+  /** Sends SIGKILL to the process and its descendants. Blocks for a few milliseconds. */
+  public void kill() {
+    isStoppedByHost = isStoppedByHost || handle.isAlive();
+    tree.kill();
   }
 
   /**
-   * Sends SIGKILL to the process and its descendants. Takes milliseconds, like {@link #terminate}.
+   * Sends a signal to the process or its whole tree, as {@link Signal} specifies. Blocks for a few
+   * milliseconds.
+   *
+   * @throws IOException if the system cannot create the process that sends it
    */
-  public void kill() {
-    killed = true;
-    isStoppedByHost = isStoppedByHost || handle.isAlive();
-    List<ProcessHandle> descendants = handle.descendants().toList();
-    handle.destroyForcibly();
-    descendants.forEach(ProcessHandle::destroyForcibly);
-    terminated.forEach(ProcessHandle::destroyForcibly);
+  public void signal(Signal signal) throws IOException {
+    if (signal == Signal.STOP || signal == Signal.CONT || signal == Signal.KILL) {
+      tree.signal(signal.name());
+    } else if (handle.isAlive()) {
+      Signals.send(List.of(pid()), signal.name());
+    }
   }
 
   /**

@@ -226,6 +226,7 @@ class ManyLocalProcsTest {
             Shape.of(PROCS),
             Optional.empty(),
             false,
+            TestHost.LONG,
             caller.getRef()));
     caller.expectMessage(new SpawnProcReply.Starting(TestHost.TRAIN));
   }

@@ -213,7 +213,7 @@ final class TestHost implements AutoCloseable {
     ProcStarts starts = ProcStarts.of(procs).get(0);
     agent.tell(
         new HostMessage.SpawnProc(
-            epoch, environment, starts, SHAPE, rendezvous, isLeased, caller.getRef()));
+            epoch, environment, starts, SHAPE, rendezvous, isLeased, LONG, caller.getRef()));
     return caller.receiveMessage();
   }
 

@@ -17,7 +17,8 @@ import java.util.List;
  * @param castWidth maximum number of nodes that a cast contacts directly, and to which each of
  *     these forwards it
  * @param spawnTimeout how long a spawn may take on any rank
- * @param stopTimeout how long actors may take to stop
+ * @param gracePeriod how long the procs of a world may take to stop
+ * @param stopTimeout how long the members of an actor mesh may take to stop
  * @param stopMargin how long to wait for the outcome of a stop, in addition to {@code stopTimeout}
  * @param actorLease how long members of actor meshes keep running without a renewal by their owner
  * @param attachTimeout how long an application outside the cluster waits for its contacts
@@ -37,6 +38,7 @@ public record ClientSettings(
     Duration askTimeout,
     int castWidth,
     Duration spawnTimeout,
+    Duration gracePeriod,
     Duration stopTimeout,
     Duration stopMargin,
     Duration actorLease,
@@ -67,6 +69,7 @@ public record ClientSettings(
         in.positiveDuration("ask-timeout"),
         in.integer("advanced.cast-width", 1, 10_000),
         in.positiveDurationOrAuto("advanced.spawn-timeout", derivedSpawnTimeout(root)),
+        in.duration("grace-period"),
         in.duration("stop-timeout"),
         in.duration("advanced.stop-margin"),
         in.positiveDuration("actor-lease"),

@@ -225,6 +225,7 @@ public final class ControlPlaneClient {
             spec.procLabels(),
             recovery(spec),
             lifecycle(spec),
+            spec.gracePeriod().orElse(settings.gracePeriod()),
             owner.map(this::addressOf));
     forgetStop(spec.id());
     return request(
@@ -239,7 +240,7 @@ public final class ControlPlaneClient {
    * Returns a unique id that all retries of a request share. It need not be cryptographically
    * secure, and initializing SecureRandom takes longer than creating a small world.
    */
-  private static String newId() {
+  static String newId() {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     return new UUID(random.nextLong(), random.nextLong()).toString();
   }

@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.host.HostAgent;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.process.ParentWatch;
 import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.internal.process.environment.ProcConfig;
@@ -65,6 +66,8 @@ public final class ProcMain {
     ParentWatch.listen(
         new FileInputStream(FileDescriptor.in), new HostListener(variables, sendHeartbeat));
     System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages
+    Signals.handle("USR1", () -> {}); // until user code installs its own handlers
+    Signals.handle("USR2", () -> {});
     boolean isSpare = List.of(args).equals(List.of(JvmCommand.SPARE));
     try {
       if (!isSpare) {

@@ -52,6 +52,7 @@ final class Records {
             Labels.of("gpu", "a100"),
             new Recovery.Respawn(3, Duration.ofMinutes(10)),
             ProcLifecycle.MANAGING_SYSTEM,
+            Duration.ofSeconds(30),
             Optional.of(new ProcAddress("akka://driver@10.0.0.9:25520/system/mesh-create-1#7"))),
         new WorldStatus.Unhealthy(NOW),
         IntStream.range(0, hosts).mapToObj(rank -> host(world, rank)).toList(),

@@ -6,6 +6,7 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.NodeLinks;
 import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
@@ -90,6 +91,7 @@ public sealed interface HostMessage extends MeshSerializable {
    *     not {@link Environment.Exec}
    * @param isLeased whether the ranks can be restarted elsewhere, and so may run only while the
    *     host holds its lease
+   * @param gracePeriod how long a proc may take to stop before it is killed
    */
   record SpawnProc(
       Epoch epoch,
@@ -98,9 +100,11 @@ public sealed interface HostMessage extends MeshSerializable {
       Shape shape,
       Optional<Rendezvous> rendezvous,
       boolean isLeased,
+      Duration gracePeriod,
       ActorRef<SpawnProcReply> replyTo)
       implements HostMessage, OfEpoch {
     public SpawnProc {
+      Timeouts.check(gracePeriod);
       int end = procs.ranks().end();
       if (end > 0 && !shape.contains(new Rank(end - 1))) {
         throw new IllegalArgumentException(
@@ -296,6 +300,17 @@ public sealed interface HostMessage extends MeshSerializable {
    */
   record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}
+
+  /**
+   * Sends a signal to the running procs of a world. A client sends this message, and repeats it
+   * until it receives an {@link Ack}. The host replies when it has sent the signal, and does not
+   * send it again for a repetition.
+   *
+   * @param id unique id of the request
+   * @param ranks ranks that the host does not run are ignored
+   */
+  record SignalProcs(String id, WorldId world, RankSet ranks, Signal signal, ActorRef<Ack> replyTo)
+      implements HostMessage {}
 
   /** What a {@link Stop} is part of. */
   enum Extent {

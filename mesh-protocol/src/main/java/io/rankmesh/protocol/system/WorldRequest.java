@@ -1,10 +1,12 @@
 package io.rankmesh.protocol.system;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -18,6 +20,7 @@ import java.util.stream.IntStream;
  * @param procLabels labels of every proc, in addition to those that a proc brings when it joins
  * @param recovery what happens when the world has lost procs
  * @param lifecycle how the lifecycles of the procs and of the system depend on each other
+ * @param gracePeriod how long a proc may take to stop before it is killed
  * @param owner subscriber to world events whose subscription keeps the world running; empty if the
  *     world runs until it is stopped
  */
@@ -31,7 +34,11 @@ public record WorldRequest(
     Labels procLabels,
     Recovery recovery,
     ProcLifecycle lifecycle,
+    Duration gracePeriod,
     Optional<ProcAddress> owner) {
+  public WorldRequest {
+    Timeouts.check(gracePeriod);
+  }
 
   /** Returns the same request for programs with an empty standard input. */
   public WorldRequest withoutInput() {
@@ -46,6 +53,7 @@ public record WorldRequest(
             procLabels,
             recovery,
             lifecycle,
+            gracePeriod,
             owner)
         : this;
   }
@@ -62,6 +70,7 @@ public record WorldRequest(
         procLabels,
         recovery,
         lifecycle,
+        gracePeriod,
         owner);
   }
 

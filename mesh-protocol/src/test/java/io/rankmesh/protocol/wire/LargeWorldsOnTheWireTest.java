@@ -63,6 +63,7 @@ class LargeWorldsOnTheWireTest {
             Shape.of(RANKS),
             Optional.empty(),
             true,
+            Duration.ofSeconds(30),
             someone.unsafeUpcast()));
   }
 

@@ -155,6 +155,7 @@ final class EffectRunner {
                 spawn.shape(),
                 spawn.rendezvous(),
                 spawn.isLeased(),
+                spawn.gracePeriod(),
                 reply),
         reply -> new SpawnReplied(spawn, reply));
   }

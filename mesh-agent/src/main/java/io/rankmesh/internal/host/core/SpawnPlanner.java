@@ -9,6 +9,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,8 @@ public final class SpawnPlanner {
       Environment environment,
       Shape shape,
       Optional<Rendezvous> rendezvous,
-      boolean isLeased) {
+      boolean isLeased,
+      Duration gracePeriod) {
     /** Returns one launch per proc, in the order of ranks. */
     public static List<Launch> of(SpawnProc spawn) {
       return spawn.procs().stream()
@@ -41,7 +43,8 @@ public final class SpawnPlanner {
                       spawn.environment(),
                       spawn.shape(),
                       spawn.rendezvous(),
-                      spawn.isLeased()))
+                      spawn.isLeased(),
+                      spawn.gracePeriod()))
           .toList();
     }
 

@@ -213,6 +213,11 @@ class SpawnPlannerTest {
   private static Launch launch(WorldId world, int rank, long start) {
     Environment sleep = new Environment.Exec("sleep", List.of("600"));
     return new Launch(
-        new ProcStart(world.proc(rank), start), sleep, Shape.of(1000), Optional.empty(), false);
+        new ProcStart(world.proc(rank), start),
+        sleep,
+        Shape.of(1000),
+        Optional.empty(),
+        false,
+        Duration.ZERO);
   }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Creates hosts, procs and requests for tests. Each proc has its own node and a known address. */
 final class Given {
+  public static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
   private static final AtomicLong REQUESTS = new AtomicLong();
 
   private Given() {}
@@ -70,6 +71,7 @@ final class Given {
         Labels.none(),
         new Recovery.Evict(),
         ProcLifecycle.MANAGED_BY_SYSTEM,
+        GRACE_PERIOD,
         Optional.empty());
   }
 
@@ -102,6 +104,7 @@ final class Given {
         procLabels,
         recovery,
         lifecycle,
+        spec.gracePeriod(),
         spec.owner());
   }
 
@@ -117,6 +120,7 @@ final class Given {
         spec.procLabels(),
         spec.recovery(),
         spec.lifecycle(),
+        spec.gracePeriod(),
         Optional.of(owner));
   }
 

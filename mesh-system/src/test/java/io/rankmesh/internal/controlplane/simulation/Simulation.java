@@ -168,6 +168,7 @@ final class Simulation {
         Labels.none(),
         recovery,
         ProcLifecycle.MANAGED_BY_SYSTEM,
+        Duration.ofSeconds(2),
         Optional.empty());
   }
 

@@ -252,7 +252,8 @@ public record RankPlacement(MeshState state, Evictions evictions) {
               request.environment(),
               request.shape(),
               world.rendezvous(),
-              world.respawns()));
+              world.respawns(),
+              request.gracePeriod()));
     }
   }
 

@@ -30,7 +30,8 @@ public sealed interface Effect {
       Environment environment,
       Shape shape,
       Optional<Rendezvous> rendezvous,
-      boolean isLeased)
+      boolean isLeased,
+      Duration gracePeriod)
       implements Effect {}
 
   /** Asks the host for a free port for the programs of this world. */

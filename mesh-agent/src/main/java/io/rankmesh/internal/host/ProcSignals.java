@@ -1,0 +1,57 @@
+package io.rankmesh.internal.host;
+
+import io.rankmesh.admin.Signal;
+import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.host.HostMessage.SignalProcs;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the signals that clients request: each once, and in the order of their arrival. */
+final class ProcSignals {
+  private static final Logger LOG = LoggerFactory.getLogger(HostAgent.class);
+
+  /** Number of requests whose repetitions are recognized. */
+  private static final int REMEMBERED = 1000;
+
+  private final Executor blocking;
+  private final Set<String> seen = new LinkedHashSet<>();
+  private CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
+
+  /**
+   * @param blocking executor for blocking calls
+   */
+  ProcSignals(Executor blocking) {
+    this.blocking = blocking;
+  }
+
+  /** Records a request. Returns false for a repetition. */
+  boolean isNew(SignalProcs request) {
+    if (seen.size() > REMEMBERED) {
+      seen.remove(seen.iterator().next());
+    }
+    return seen.add(request.id());
+  }
+
+  void send(ChildProcess process, Signal signal) {
+    sent = sent.thenRunAsync(() -> sendNow(process, signal), blocking);
+  }
+
+  private static void sendNow(ChildProcess process, Signal signal) {
+    try {
+      process.signal(signal);
+    } catch (IOException e) {
+      LOG.warn("{}: SIG{} could not be sent: {}", process, signal, e.getMessage());
+    }
+  }
+
+  /** Replies as soon as all signals so far have been sent. */
+  void acknowledge(SignalProcs request) {
+    sent.thenRun(() -> request.replyTo().tell(new Ack()));
+  }
+}

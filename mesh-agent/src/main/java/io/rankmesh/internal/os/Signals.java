@@ -1,0 +1,69 @@
+package io.rankmesh.internal.os;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Sends and handles the signals for which the JDK has no API. Names have no prefix: {@code USR1}.
+ */
+public final class Signals {
+  /**
+   * The environment of a JVM that may receive SIGUSR2. HotSpot suspends its threads with that
+   * signal, and crashes if it comes from outside, unless it is given another one: 16 is SIGSTKFLT
+   * on Linux and SIGURG on macOS.
+   */
+  public static final Map<String, String> FREE_USR2 = Map.of("_JAVA_SR_SIGNUM", "16");
+
+  private Signals() {}
+
+  /**
+   * Sends signals in order, with the shell's {@code kill}. Blocks for a few milliseconds.
+   *
+   * @param targets process IDs, or negated IDs of process groups; those that are gone are ignored
+   * @throws IOException if the system cannot create another process
+   */
+  public static void send(List<Long> targets, String... names) throws IOException {
+    if (targets.isEmpty()) {
+      return;
+    }
+    String script = "for name in $0; do kill -s $name -- \"$@\"; done";
+    List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", script));
+    command.add(String.join(" ", names));
+    targets.forEach(target -> command.add(target.toString()));
+    try {
+      new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start().waitFor();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Runs the handler on a new thread whenever this JVM receives the signal. Uses reflection,
+   * because the compiler's warning about {@code sun.misc.Signal} can't be suppressed.
+   */
+  public static void handle(String name, Runnable handler) {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
+      Object proxy =
+          Proxy.newProxyInstance(
+              Signals.class.getClassLoader(),
+              new Class<?>[] {handlerType},
+              (self, method, arguments) -> {
+                if (method.getDeclaringClass() == Object.class) {
+                  return method.invoke(handler, arguments);
+                }
+                handler.run();
+                return null;
+              });
+      signal
+          .getMethod("handle", signal, handlerType)
+          .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("this JVM can't handle SIG" + name, e);
+    }
+  }
+}
