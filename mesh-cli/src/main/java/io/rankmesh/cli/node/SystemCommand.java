@@ -9,9 +9,9 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.NodeOptions;
+import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.http.MeshHttp;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -134,19 +134,9 @@ public final class SystemCommand extends NodeCommand {
 
   /** Reveals the token only to a terminal, because other users may read logs and job output. */
   private static String loginUrl(MeshHttp server) {
-    return isOutputATerminal()
+    return StandardStream.STDOUT.isTerminal()
         ? server.loginUrl().toString()
         : server.loginUrl().resolve("/") + "#token=$(cat " + server.tokenFile() + ")";
-  }
-
-  /** {@link System#console} can't tell: on some JDKs, it also exists for redirected output. */
-  private static boolean isOutputATerminal() {
-    try {
-      Process test = new ProcessBuilder("test", "-t", "1").redirectOutput(Redirect.INHERIT).start();
-      return test.onExit().join().exitValue() == 0;
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   @Override

@@ -1,0 +1,30 @@
+package io.rankmesh.cli.output;
+
+import java.nio.channels.WritableByteChannel;
+
+/**
+ * The command's stdout or stderr.
+ *
+ * @param name its name in error messages
+ * @param writer writes to it
+ */
+record Console(String name, LineWriter writer, Kind kind) {
+  /** What the stream is connected to. */
+  enum Kind {
+    TERMINAL,
+    PIPE,
+    FILE
+  }
+
+  static Console of(StandardStream stream, WritableByteChannel channel) {
+    Kind kind = stream.isTerminal() ? Kind.TERMINAL : stream.isPipe() ? Kind.PIPE : Kind.FILE;
+    return new Console(stream.toString(), new LineWriter(channel), kind);
+  }
+
+  /** Returns the layout for any number of ranks. */
+  Layout lines(boolean hasPrefixes) {
+    return kind == Kind.TERMINAL
+        ? new TerminalLines(writer, hasPrefixes)
+        : new WholeLines(writer, hasPrefixes);
+  }
+}

@@ -1,0 +1,27 @@
+package io.rankmesh.cli.output;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.Objects;
+
+/** Words for I/O errors. The messages of some exceptions consist of a path alone. */
+final class FileErrors {
+  private FileErrors() {}
+
+  /** Returns the cause as the operating system words it, without a path. */
+  static String reason(IOException error) {
+    if (error instanceof AccessDeniedException) {
+      return "Permission denied";
+    } else if (error instanceof NoSuchFileException) {
+      return "No such file or directory";
+    } else if (error instanceof FileAlreadyExistsException) {
+      return "File exists";
+    }
+    String reason =
+        error instanceof FileSystemException onFile ? onFile.getReason() : error.getMessage();
+    return Objects.requireNonNullElse(reason, error.toString());
+  }
+}

@@ -1,0 +1,259 @@
+package io.rankmesh.cli.output;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.rankmesh.admin.RankOutput;
+import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Writes the output of ranks, and the command's own messages between its lines. Each stream of a
+ * rank goes to the same stream of the command, or to a file.
+ *
+ * <p>{@link #accept} and {@link #close} block while the reader is behind. Messages don't wait for
+ * it. Thread-safe.
+ */
+public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable {
+  private static final Duration TERMINAL_TICK = Duration.ofMillis(100);
+  private static final Duration MAX_REPORT_DELAY = Duration.ofSeconds(2);
+
+  private final String command;
+  private final Console stdout;
+  private final Console stderr;
+  private final boolean hasPrefixes;
+  private final Map<Console, Destination> consoles = new LinkedHashMap<>();
+  private final Optional<Destination> files;
+  private final Reports reports = new Reports(this::printReport, MAX_REPORT_DELAY);
+  private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private volatile boolean isClosedByReader;
+  private volatile boolean isIncomplete;
+  private volatile boolean hostsShareStreams;
+  private volatile boolean isClosed;
+
+  // Guarded by this.
+  private final Map<ProcId, Set<Source>> openSources = new LinkedHashMap<>();
+  private final Set<WorldId> worldsInHosts = new HashSet<>();
+
+  /**
+   * @param command the name in front of the command's own messages
+   * @param stderr the same as {@code stdout} if both lead to the same place
+   * @param directory where the output of ranks goes instead
+   */
+  OutputPrinter(
+      String command,
+      Console stdout,
+      Console stderr,
+      boolean hasPrefixes,
+      Optional<Path> directory) {
+    this.command = command;
+    this.stdout = stdout;
+    this.stderr = stderr;
+    this.hasPrefixes = hasPrefixes;
+    consoles.computeIfAbsent(stdout, this::open);
+    consoles.computeIfAbsent(stderr, this::open);
+    files = directory.map(this::open);
+  }
+
+  private Destination open(Console console) {
+    Destination destination = new Destination(console.lines(hasPrefixes));
+    destination.whenFailed().thenAccept(error -> onFailure(console, error));
+    if (console.kind() == Console.Kind.TERMINAL) {
+      destination.tickEvery(TERMINAL_TICK);
+    }
+    return destination;
+  }
+
+  private Destination open(Path directory) {
+    Destination destination = new Destination(new RankFiles(directory, reports::add));
+    destination.whenFailed().thenAccept(error -> onFailure(directory.toString(), error));
+    return destination;
+  }
+
+  /**
+   * Declares, before any output, that there is only one rank. Without prefixes, its bytes then pass
+   * through without waiting for the ends of lines.
+   */
+  public void expectOneRank() {
+    if (!hasPrefixes) {
+      consoles.forEach((console, destination) -> destination.use(new RawBytes(console.writer())));
+    }
+  }
+
+  /** Declares that the hosts are in this JVM, so the user sees what LOCAL procs print. */
+  public void hostsShareStreams() {
+    hostsShareStreams = true;
+  }
+
+  /** Writes output. Discards it if its destination has failed, or if the printer is closed. */
+  @Override
+  public synchronized void accept(RankOutput output) {
+    if (isClosed) {
+      return;
+    }
+    if (output instanceof RankOutput.Bytes bytes) {
+      onBytes(new Source(bytes.proc(), bytes.start(), bytes.stream()), bytes.bytes());
+    } else if (output instanceof RankOutput.End end) {
+      onEnd(new Source(end.proc(), end.start(), end.stream()));
+    } else if (output instanceof RankOutput.Lost lost) {
+      onLost(lost);
+    } else if (output instanceof RankOutput.InHost inHost) {
+      onInHost(inHost);
+    }
+  }
+
+  private void onBytes(Source source, byte[] bytes) {
+    openSourcesOf(source).add(source);
+    write(source, layout -> layout.add(source, bytes));
+  }
+
+  private void onEnd(Source source) {
+    write(source, layout -> layout.end(source));
+    Set<Source> open = openSourcesOf(source);
+    open.remove(source);
+    if (open.isEmpty()) {
+      openSources.remove(source.proc());
+      reports.onEnded(source.proc());
+    }
+  }
+
+  /** Returns the open streams of a rank. The first event of a process opens both of its streams. */
+  private Set<Source> openSourcesOf(Source source) {
+    Set<Source> open = openSources.computeIfAbsent(source.proc(), first -> new LinkedHashSet<>());
+    if (open.stream().noneMatch(known -> known.start() == source.start())) {
+      for (Stream stream : Stream.values()) {
+        open.add(new Source(source.proc(), source.start(), stream));
+      }
+      reports.onStarted(source.proc());
+    }
+    return open;
+  }
+
+  private void onLost(RankOutput.Lost lost) {
+    isIncomplete = true;
+    endSourcesOf(lost.proc());
+    report("warning: the output of " + lost.proc() + " is incomplete: " + lost.why());
+  }
+
+  private void endSourcesOf(ProcId proc) {
+    List.copyOf(openSources.getOrDefault(proc, Set.of())).forEach(this::onEnd);
+  }
+
+  private void onInHost(RankOutput.InHost inHost) {
+    WorldId world = inHost.proc().world();
+    if (!hostsShareStreams && worldsInHosts.add(world)) {
+      report(
+          "the ranks of %s are LOCAL procs, so their output stays with their hosts, such as %s"
+              .formatted(world, inHost.node()));
+    }
+  }
+
+  private void write(Source source, Destination.Write write) {
+    Console console = source.stream() == Stream.STDOUT ? stdout : stderr;
+    files.orElse(consoles.get(console)).submit(write).join();
+  }
+
+  /**
+   * Prints a message on stderr, after the name of the command. After {@link #close}, it waits until
+   * the message has been written.
+   */
+  public void report(String message) {
+    reports.add(message);
+    if (isClosed) {
+      awaitReports();
+    }
+  }
+
+  /**
+   * Like {@link #report}, but first waits briefly for the last output of a rank that has exited.
+   * Later messages wait with it.
+   */
+  public void reportAfter(ProcId proc, String message) {
+    reports.addAfter(proc, message);
+    if (isClosed) {
+      awaitReports();
+    }
+  }
+
+  private void awaitReports() {
+    reports.flush();
+    consoles.get(stderr).submit(Layout::flush).join();
+  }
+
+  private void printReport(String message) {
+    byte[] line = (command + ": " + message + "\n").getBytes(UTF_8);
+    Destination destination = consoles.get(stderr);
+    destination.submit(Layout::flush);
+    destination.submit(layout -> writeReport(line));
+  }
+
+  private void writeReport(byte[] line) {
+    try {
+      stderr.writer().endLine();
+      stderr.writer().write(line);
+      stderr.writer().flush();
+    } catch (IOException e) {
+      // There is nowhere to say so, and no output of a rank was lost.
+    }
+  }
+
+  private void onFailure(Console console, IOException error) {
+    if (console.kind() == Console.Kind.PIPE
+        && !(error instanceof UnfinishedLine.OverflowException)) {
+      isClosedByReader = true;
+      failure.complete(console.name() + " was closed by its reader");
+    } else {
+      onFailure(console.name(), error);
+    }
+  }
+
+  private void onFailure(String destination, IOException error) {
+    String reason = "can't write the output to " + destination + ": " + FileErrors.reason(error);
+    isIncomplete = true;
+    reports.add(reason);
+    failure.complete(reason);
+  }
+
+  /**
+   * Completes with the reason when output can't be written. The reason has been printed, unless it
+   * is a closed pipe. Dependent actions must not block.
+   */
+  public CompletableFuture<String> whenFailed() {
+    return failure.copy();
+  }
+
+  /** Returns whether the reader of a pipe has closed it, as {@code head} does. */
+  public boolean isClosedByReader() {
+    return isClosedByReader;
+  }
+
+  /** Returns whether output was lost, other than to a closed pipe. The reason has been printed. */
+  public boolean isIncomplete() {
+    return isIncomplete;
+  }
+
+  /** Writes unfinished lines and waiting messages, and returns when all has been written. */
+  @Override
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    List.copyOf(openSources.keySet()).forEach(this::endSourcesOf);
+    files.ifPresent(Destination::close);
+    consoles.values().forEach(Destination::close);
+    isClosed = true;
+    awaitReports();
+  }
+}

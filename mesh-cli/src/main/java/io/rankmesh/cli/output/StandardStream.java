@@ -1,0 +1,90 @@
+package io.rankmesh.cli.output;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.OptionalInt;
+
+/** The file descriptors 1 and 2 of this process, and what they are connected to. */
+public enum StandardStream {
+  STDOUT(1, FileDescriptor.out),
+  STDERR(2, FileDescriptor.err);
+
+  // File types of stat(2).
+  private static final int S_IFMT = 0170000;
+  private static final int S_IFIFO = 0010000;
+  private static final int S_IFCHR = 0020000;
+  private static final int S_IFSOCK = 0140000;
+
+  private final int number;
+  private final FileDescriptor descriptor;
+
+  StandardStream(int number, FileDescriptor descriptor) {
+    this.number = number;
+    this.descriptor = descriptor;
+  }
+
+  /** Returns whether both streams lead to the same file, pipe or terminal. */
+  static boolean areMerged() {
+    try {
+      return Files.isSameFile(STDOUT.path(), STDERR.path());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns whether this is a terminal. {@link System#console} can't tell: it also depends on
+   * stdin, and on some JDKs it exists for redirected output.
+   */
+  public boolean isTerminal() {
+    if (fileType().orElse(S_IFCHR) != S_IFCHR) {
+      return false;
+    }
+    try {
+      Process test =
+          new ProcessBuilder("/bin/sh", "-c", "test -t " + number)
+              .redirectOutput(Redirect.INHERIT)
+              .redirectError(Redirect.INHERIT)
+              .start();
+      return test.onExit().join().exitValue() == 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Returns whether this is a pipe or a socket. Writes to those fail when the reader is gone. */
+  boolean isPipe() {
+    return fileType().stream().anyMatch(type -> type == S_IFIFO || type == S_IFSOCK);
+  }
+
+  /**
+   * Returns an unbuffered channel. Unlike a stream, it tells how much a non-blocking descriptor has
+   * accepted. An interrupt of the writing thread closes the descriptor.
+   */
+  WritableByteChannel channel() {
+    return new FileOutputStream(descriptor).getChannel();
+  }
+
+  private OptionalInt fileType() {
+    try {
+      return OptionalInt.of((int) Files.getAttribute(path(), "unix:mode") & S_IFMT);
+    } catch (IOException | UnsupportedOperationException e) {
+      return OptionalInt.empty();
+    }
+  }
+
+  private Path path() {
+    return Path.of("/dev/fd/" + number);
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
