@@ -54,6 +54,11 @@ public final class MeshAdmin {
     this.client = client;
   }
 
+  /** Completes when the control plane has replied. Cheap enough for a readiness check. */
+  public CompletableFuture<Done> ping() {
+    return client.ping();
+  }
+
   /**
    * Returns the state of the matching worlds, together with reports from their hosts and procs.
    * Hosts and procs that do not reply within {@code mesh.client.inspect-timeout} are omitted.

@@ -3,8 +3,6 @@ package io.rankmesh.bootstrap;
 import akka.actor.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.Mesh;
-import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.topology.WorldId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -15,9 +13,6 @@ import java.util.function.Supplier;
  * akka.management.health-checks.check-timeout}. Thread-safe.
  */
 public final class MeshReady implements Supplier<CompletionStage<Boolean>> {
-  /** Matches no world, which gives the shortest reply. */
-  private static final SnapshotFilter NOTHING = SnapshotFilter.world(WorldId.SYSTEM);
-
   private final Mesh mesh;
   private CompletableFuture<Boolean> latest = CompletableFuture.completedFuture(false);
 
@@ -30,7 +25,7 @@ public final class MeshReady implements Supplier<CompletionStage<Boolean>> {
   @Override
   public synchronized CompletionStage<Boolean> get() {
     if (latest.isDone()) {
-      latest = mesh.snapshot(NOTHING).handle((reply, failure) -> failure == null);
+      latest = mesh.admin().ping().handle((reply, failure) -> failure == null);
     }
     return latest.copy();
   }

@@ -29,6 +29,7 @@ import akka.http.javadsl.server.Route;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rankmesh.Mesh;
+import io.rankmesh.internal.feed.SharedRequest;
 import io.rankmesh.metrics.MeshMetrics;
 import io.rankmesh.report.Json;
 import io.rankmesh.report.Report;
@@ -36,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import scala.jdk.javaapi.DurationConverters;
 
@@ -61,7 +63,7 @@ public final class MeshRoute implements AutoCloseable {
   private final HttpSettings settings;
   private final TokenFile tokenFile;
   private final RequestGuard guard;
-  private final ReadinessCheck ready;
+  private final SharedRequest<Done> ping;
   private final MeshMetrics metrics;
   private final EventStreams events;
   private final Route api;
@@ -72,7 +74,7 @@ public final class MeshRoute implements AutoCloseable {
     this.settings = settings;
     this.tokenFile = TokenFile.open(settings.tokenFile());
     this.guard = new RequestGuard(tokenFile.token(), settings.hosts());
-    this.ready = new ReadinessCheck(mesh, settings.readyTimeout());
+    this.ping = new SharedRequest<>(mesh.admin()::ping, System::nanoTime);
     this.metrics = MeshMetrics.onDemand(system);
     this.events = new EventStreams(mesh, settings);
     this.api = new ApiRoutes(new ApiHandlers(mesh), events, settings).route();
@@ -167,7 +169,9 @@ public final class MeshRoute implements AutoCloseable {
     String detail =
         "control plane: no reply; check that a majority of the `mesh system` nodes is running";
     return onSuccess(
-        ready.get(),
+        ping.get()
+            .handle((reply, failure) -> failure == null)
+            .completeOnTimeout(false, settings.readyTimeout().toMillis(), TimeUnit.MILLISECONDS),
         isReady ->
             isReady
                 ? status("ready")

@@ -53,6 +53,9 @@ import java.util.function.Supplier;
 
 /** Sends requests of the public API to the control plane. Thread-safe. */
 public final class ControlPlaneClient {
+  /** Matches no world, which gives the shortest reply. */
+  private static final SnapshotFilter NOTHING = SnapshotFilter.world(WorldId.SYSTEM);
+
   /** Maximum number of worlds for which {@link #hasStopped} remembers a stop. */
   private static final int MAX_STOPPED = 1_000;
 
@@ -182,14 +185,17 @@ public final class ControlPlaneClient {
         replyTo -> new SystemMessage.Snapshot(filter, replyTo));
   }
 
+  /** Completes when the control plane has replied. */
+  public CompletableFuture<Done> ping() {
+    return snapshot(NOTHING).thenApply(reply -> Done.getInstance());
+  }
+
   /**
    * Completes when the control plane has replied. Sends ten requests within the timeout, because a
    * node that is starting loses the first ones.
    */
   CompletableFuture<?> ping(Duration timeout) {
-    // A world that never exists yields the shortest reply.
-    SnapshotFilter nothing = SnapshotFilter.world(WorldId.SYSTEM);
-    return request(snapshotRequest(nothing, timeout), timeout.dividedBy(10));
+    return request(snapshotRequest(NOTHING, timeout), timeout.dividedBy(10));
   }
 
   /**
