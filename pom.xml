@@ -345,7 +345,7 @@
       <id>release</id>
       <properties>
         <!-- Modules without a public API document all their packages, because Central requires Javadoc. -->
-        <mesh.javadoc.excluded>io.rankmesh.internal.*:io.rankmesh.protocol.code:io.rankmesh.protocol.settings:io.rankmesh.protocol.wire</mesh.javadoc.excluded>
+        <mesh.javadoc.excluded>io.rankmesh.internal.*:io.rankmesh.protocol.code:io.rankmesh.protocol.settings:io.rankmesh.protocol.time:io.rankmesh.protocol.wire</mesh.javadoc.excluded>
       </properties>
       <build>
         <plugins>

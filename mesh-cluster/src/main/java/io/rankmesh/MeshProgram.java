@@ -13,6 +13,7 @@ import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.ClusterEntry;
 import io.rankmesh.internal.launch.NodeTermination;
 import io.rankmesh.internal.process.ParentWatch;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.net.BindException;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,7 +112,12 @@ public final class MeshProgram {
     AtomicBoolean wasUp = new AtomicBoolean();
     Behavior<SelfUp> announcer = announcer(name, wasUp);
     ActorSystem<SelfUp> system =
-        start(name, announcer, systemName(config), entry.config(), Instant.now().plus(portTimeout));
+        start(
+            name,
+            announcer,
+            systemName(config),
+            entry.config(),
+            AwakeClock.instant().plus(portTimeout));
     NodeTermination termination = NodeTermination.of(system, NodeTermination.phaseTimeout(system));
     Mesh mesh = mesh(system, parts.andThen(started -> join(name, system, entry, termination)));
     warnIfInit(name, config);
@@ -150,7 +156,7 @@ public final class MeshProgram {
   /**
    * Starts the ActorSystem.
    *
-   * @param waitForPort deadline for retries while the port is in use
+   * @param waitForPort deadline for retries while the port is in use, on the {@link AwakeClock}
    * @throws IllegalStateException if the node cannot start; the message states the reason
    */
   static ActorSystem<SelfUp> start(
@@ -164,7 +170,7 @@ public final class MeshProgram {
         return ActorSystem.create(announcer, systemName, config);
       } catch (RuntimeException e) {
         Throwable cause = rootCause(e);
-        if (!(cause instanceof BindException) || Instant.now().isAfter(waitForPort)) {
+        if (!(cause instanceof BindException) || AwakeClock.instant().isAfter(waitForPort)) {
           String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
           throw new IllegalStateException(name + " can't start: " + reason, e);
         }

@@ -12,6 +12,7 @@ import akka.cluster.typed.SelfUp;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -79,7 +80,7 @@ class MeshProgramTest {
     ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     Config config =
         NodeConfig.withRoles(MeshRoles.HOST).address("127.0.0.1", socket.getLocalPort()).load();
-    Instant latest = Instant.now().plus(Duration.ofHours(1));
+    Instant latest = AwakeClock.instant().plus(Duration.ofHours(1));
 
     CompletableFuture<ActorSystem<SelfUp>> start =
         CompletableFuture.supplyAsync(

@@ -3,14 +3,18 @@ package io.rankmesh.it;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.AndFullName.Predicates.fullNameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.javadsl.TimerScheduler;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -20,10 +24,12 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.cli.Main;
 import io.rankmesh.internal.launch.ProcMain;
 import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.time.WallClock;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +44,18 @@ class ArchitectureTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .withImportOption(location -> !location.contains("-tests.jar"))
           .importPackages("io.rankmesh");
+
+  /** Methods and constructors that read the wall clock, or wait until it shows a time. */
+  private static final String WALL_CLOCK =
+      String.join(
+          "|",
+          "java.lang.System.currentTimeMillis.*",
+          "java.time.*[.]now[(].*",
+          "java.time.(Clock|InstantSource).(system|tick).*",
+          "java.util.(Date|GregorianCalendar).<init>[(][)]",
+          "java.util.Calendar.getInstance.*",
+          "java.util.Timer[.].*",
+          "java.util.concurrent.*[.](awaitUntil|parkUntil).*");
 
   /** Packages of each module, under io.rankmesh. */
   private static final Map<String, String[]> MODULES =
@@ -165,7 +183,9 @@ class ArchitectureTest {
                 .and(
                     not(
                         resideInAnyPackage(
-                            "io.rankmesh.protocol.settings", "io.rankmesh.internal.feed"))))
+                            "io.rankmesh.protocol.settings",
+                            "io.rankmesh.protocol.time",
+                            "io.rankmesh.internal.feed"))))
         .check(MAIN);
   }
 
@@ -251,7 +271,12 @@ class ArchitectureTest {
   void showsOnlyDocumentedTypesInProtocolsAndTheTestKit() {
     var undocumented =
         resideInAnyPackage(
-            packages("internal..", "protocol.code", "protocol.settings", "protocol.wire"));
+            packages(
+                "internal..",
+                "protocol.code",
+                "protocol.settings",
+                "protocol.time",
+                "protocol.wire"));
     var documented = resideInAnyPackage(packages("protocol..", "testkit")).and(not(undocumented));
     assertThat(
             MAIN.that(documented).stream()
@@ -319,6 +344,30 @@ class ArchitectureTest {
   @Test
   void neverSleeps() {
     noClasses().should().callMethodWhere(target(name("sleep"))).check(MAIN);
+  }
+
+  @Test
+  @DisplayName("TM-1: only WallClock reads the wall clock, and nothing waits for a time of day")
+  void readsTheWallClockInOnePlace() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(WallClock.class)
+        .should()
+        .accessTargetWhere(target(fullNameMatching(WALL_CLOCK)))
+        .check(MAIN);
+  }
+
+  /** The exceptions use single timers as short delays, for each few messages. */
+  @Test
+  @DisplayName("TM-2: the timeouts of actors leave out the pauses of their JVM")
+  void startsTimeoutsWithTimers() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*[.](Timers|LinkEndpoint|TaskWorker)")
+        .should()
+        .accessTargetWhere(
+            target(name("startSingleTimer")).and(targetOwner(type(TimerScheduler.class))))
+        .check(MAIN);
   }
 
   @Test

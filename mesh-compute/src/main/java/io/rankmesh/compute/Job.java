@@ -8,7 +8,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
 import io.rankmesh.MemberFailure;
@@ -18,6 +17,7 @@ import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.JobMember.Outcome;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +76,7 @@ final class Job {
   private record Stopped() implements Command {}
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final WorldSlice ranks;
   private final boolean recovers;
   private final ActorMesh<JobMember.Command> members;
@@ -87,7 +87,7 @@ final class Job {
 
   private Job(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       WorldSlice ranks,
       ActorMesh<JobMember.Command> members,
       boolean recovers,
@@ -115,7 +115,7 @@ final class Job {
       CompletableFuture<List<byte[]>> result) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers -> new Job(context, timers, ranks, members, recovers, result).start()));
   }
 
@@ -260,7 +260,8 @@ final class Job {
           context
               .getLog()
               .warn("{}\n  so the job will resume from its last checkpoint", state.fault().text());
-          timers.startTimerWithFixedDelay(new CheckProcs(), Duration.ZERO, CHECK_PROCS);
+          timers.startTimerWithFixedDelay(
+              CheckProcs.class, new CheckProcs(), Duration.ZERO, CHECK_PROCS);
         }
         case SUCCEEDED -> {
           return succeed();

@@ -5,7 +5,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.FailurePolicy;
 import io.rankmesh.MeshException;
@@ -14,6 +13,7 @@ import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.compute.TaskWorker.Report;
+import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +71,7 @@ final class TaskFarm<R> {
   private record Cancelled() implements Command {}
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final Work<R> work;
   private final TaskScheduler<R> scheduler;
   private final ActorMesh<TaskWorker.Command> workers;
@@ -82,7 +82,7 @@ final class TaskFarm<R> {
   private TaskProgress reported;
   private CompletableFuture<Void> listenerCalls = CompletableFuture.completedFuture(null);
 
-  private TaskFarm(ActorContext<Command> context, TimerScheduler<Command> timers, Work<R> work) {
+  private TaskFarm(ActorContext<Command> context, Timers<Command> timers, Work<R> work) {
     this.context = context;
     this.timers = timers;
     this.work = work;
@@ -100,7 +100,7 @@ final class TaskFarm<R> {
   /** Creates the behavior. It serializes the items and results, which may take long. */
   static <R> Behavior<Command> create(Work<R> work) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new TaskFarm<>(context, timers, work).start()));
+        context -> Timers.withTimers(timers -> new TaskFarm<>(context, timers, work).start()));
   }
 
   private Behavior<Command> start() {

@@ -23,8 +23,8 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.http.EventBuffer.Entry;
 import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.SharedRequest;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.report.EventReport;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +57,7 @@ final class EventStreams implements AutoCloseable {
   private final SharedKillSwitch closing = KillSwitches.shared("mesh-events");
 
   /** Prefixes event IDs, because positions from an earlier run of the server are meaningless. */
-  private final String run = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
+  private final String run = Long.toString(WallClock.now().toEpochMilli(), Character.MAX_RADIX);
 
   EventStreams(Mesh mesh, HttpSettings settings) {
     this.mesh = mesh;
@@ -165,7 +165,7 @@ final class EventStreams implements AutoCloseable {
   }
 
   private static String json(WorldEvent event) {
-    return EventReport.of(event, Instant.now().atZone(ZoneOffset.UTC)).jsonLine();
+    return EventReport.of(event, WallClock.now().atZone(ZoneOffset.UTC)).jsonLine();
   }
 
   /** Completes all streams. */

@@ -13,8 +13,8 @@ import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.SharedRequest;
 import io.rankmesh.metrics.Metric.Series;
 import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.protocol.time.WallClock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -127,7 +127,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
     samples = new HashMap<>(rankCounters.samples());
     samples.putAll(linkCounters.samples());
     samples.put(Metric.CONTROL_PLANE_UP.with(), state.isPresent() ? 1.0 : 0.0);
-    state.ifPresent(current -> samples.putAll(SnapshotGauges.of(current, Instant.now())));
+    state.ifPresent(current -> samples.putAll(SnapshotGauges.of(current, WallClock.now())));
     traffic.ifPresent(current -> samples.putAll(LinkCounters.gauges(current)));
     registries.values().forEach(meters -> meters.update(samples));
     refreshedAtNanos = System.nanoTime();

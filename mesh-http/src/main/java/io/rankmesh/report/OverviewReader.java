@@ -5,10 +5,10 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ public final class OverviewReader {
         .thenApply(
             system -> {
               readStacks(system);
-              return new OverviewReport(system, stacks, Instant.now());
+              return new OverviewReport(system, stacks, WallClock.now());
             });
   }
 
@@ -50,7 +50,7 @@ public final class OverviewReader {
         .thenCompose(
             system ->
                 readStacks(system)
-                    .thenApply(done -> new OverviewReport(system, stacks, Instant.now())));
+                    .thenApply(done -> new OverviewReport(system, stacks, WallClock.now())));
   }
 
   private synchronized CompletableFuture<?> readStacks(SystemSnapshot system) {

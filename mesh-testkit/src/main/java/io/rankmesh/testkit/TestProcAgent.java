@@ -88,6 +88,7 @@ public final class TestProcAgent {
             controlPlane.ref(),
             settings,
             lockstep::now,
+            lockstep::now,
             this::onExit);
     this.ref = lockstep.spawn(ProcAgent.create(setup));
   }

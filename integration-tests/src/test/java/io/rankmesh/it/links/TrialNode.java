@@ -23,6 +23,8 @@ import io.rankmesh.protocol.proc.ConfigureReply;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Configure;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
@@ -32,7 +34,6 @@ import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.WorldId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +87,8 @@ final class TrialNode {
             Optional.empty(),
             nobody,
             ProcSettings.from(system.settings().config()),
-            InstantSource.system(),
+            WallClock::now,
+            AwakeClock::instant,
             code -> {});
     agent = system.systemActorOf(ProcAgent.create(setup), AGENT, ProcSettings.AGENT_DISPATCHER);
     proc = Waiting.present("the proc " + id, () -> LocalProcs.get(system).find(id));

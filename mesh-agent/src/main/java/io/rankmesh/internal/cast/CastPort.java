@@ -10,6 +10,7 @@ import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +82,7 @@ final class CastPort implements InboundPort, DeliveryRoute {
     }
     fanout.cameFrom(envelope.relay().orElse(envelope.origin()));
     add(Optional.of(fanout), from);
-    oldestIfBlocked().ifPresent(oldest -> unblock(oldest, System.nanoTime()));
+    oldestIfBlocked().ifPresent(oldest -> unblock(oldest, AwakeClock.nanos()));
     fanout.handOut(this);
     return Optional.empty();
   }

@@ -12,6 +12,7 @@ import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ final class LocalFanout implements CastHop.Source {
   private final AtomicIntegerArray settled; // one bit per member
   private final AtomicInteger left;
   private final CastReports reports;
-  private final long since = System.nanoTime();
+  private final long since = AwakeClock.nanos();
   private final Queue<DeliveryRoute> routes = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isForwarded = new AtomicBoolean();
   private volatile String upstream; // the node from which the cast came last

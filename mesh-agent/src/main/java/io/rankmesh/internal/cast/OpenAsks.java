@@ -15,6 +15,7 @@ import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Replies;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -99,7 +100,8 @@ final class OpenAsks {
 
   /** Starts the transfer of a cast, if it is an ask, to the members in its envelope and below. */
   Optional<Transfer> startTransfer(CastEnvelope cast) {
-    return cast.ask().map(ask -> transfers.start(ask, System.nanoTime(), () -> onMoved(cast, ask)));
+    return cast.ask()
+        .map(ask -> transfers.start(ask, AwakeClock.nanos(), () -> onMoved(cast, ask)));
   }
 
   private void onMoved(CastEnvelope request, CastAsk ask) {
@@ -165,7 +167,7 @@ final class OpenAsks {
     synchronized (latest) {
       closed = List.copyOf(latest);
     }
-    long now = System.nanoTime();
+    long now = AwakeClock.nanos();
     return Stream.concat(
             closed.stream()
                 .filter(times -> times.world().equals(world))

@@ -6,6 +6,7 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.protocol.cast.CastId;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -86,7 +87,7 @@ final class OpenCasts {
   private Behavior<Object> onStopped() {
     fanouts.values().stream()
         .filter(fanout -> !fanout.isOver())
-        .forEach(fanout -> fanout.sweep(System.nanoTime()));
+        .forEach(fanout -> fanout.sweep(AwakeClock.nanos()));
     return Behaviors.same();
   }
 
@@ -149,7 +150,7 @@ final class OpenCasts {
    * terminated are reported when the cast arrives again.
    */
   void tick() {
-    long now = System.nanoTime();
+    long now = AwakeClock.nanos();
     for (LocalFanout fanout : fanouts.values()) {
       if (fanout.overFor(now) > forgetAfter) {
         remember(expired, fanout.envelope.id());

@@ -12,6 +12,7 @@ import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Replies;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.BitSet;
@@ -48,7 +49,7 @@ final class ReplyCollector {
   private final ReplySender sender;
   private final int[] positions; // of the members on this node, by the caller's rank
   private final BitSet gone = new BitSet(); // only used by tick
-  private final long arrived = System.nanoTime();
+  private final long arrived = AwakeClock.nanos();
   private volatile long movedAt = arrived; // last progress of a downstream node
 
   /**
@@ -178,10 +179,10 @@ final class ReplyCollector {
     awaited.clear(positions[index]);
     replied++;
     if (replied == (positions.length + 1) / 2) {
-      medianTime = System.nanoTime() - arrived;
+      medianTime = AwakeClock.nanos() - arrived;
     }
     if (replied == positions.length) {
-      asks.keep(times(members.ranks()[index], System.nanoTime() - arrived));
+      asks.keep(times(members.ranks()[index], AwakeClock.nanos() - arrived));
     }
     return true;
   }
@@ -231,7 +232,7 @@ final class ReplyCollector {
 
   /** Starts the timeout again, because a transfer to or from a downstream node has advanced. */
   void extend() {
-    movedAt = System.nanoTime();
+    movedAt = AwakeClock.nanos();
   }
 
   /** Stops waiting for members on a downstream node. The caller has been notified. */

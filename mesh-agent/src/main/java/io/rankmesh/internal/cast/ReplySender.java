@@ -10,6 +10,7 @@ import io.rankmesh.protocol.cast.BranchMessage.Replied;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Replies;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,7 +40,7 @@ final class ReplySender {
    * Creates a sender.
    *
    * @param self receives the confirmations
-   * @param arrived when the request arrived, by {@link System#nanoTime}
+   * @param arrived when the request arrived, by {@link AwakeClock#nanos}
    */
   ReplySender(OpenAsks asks, CastAsk ask, ActorRef<BranchMessage> self, long arrived) {
     this.asks = asks;
@@ -154,7 +155,7 @@ final class ReplySender {
   void onForwarding(long number) {
     Unconfirmed sent = unconfirmed.get(number);
     if (sent != null) {
-      sent.forwardedAt = System.nanoTime();
+      sent.forwardedAt = AwakeClock.nanos();
     }
   }
 
@@ -186,7 +187,7 @@ final class ReplySender {
     private final Replies replies;
     private final Batch batch;
     private final Transfer transfer;
-    private volatile long forwardedAt = System.nanoTime();
+    private volatile long forwardedAt = AwakeClock.nanos();
 
     Unconfirmed(Replies replies, Batch batch, Transfer transfer) {
       this.replies = replies;

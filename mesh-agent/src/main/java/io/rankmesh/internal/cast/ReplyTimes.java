@@ -1,6 +1,7 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.admin.AskProgress;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -9,7 +10,7 @@ import java.util.Optional;
 
 /**
  * How the members on this node have replied to an ask. Times are in nanoseconds; {@code arrived} is
- * a value of {@link System#nanoTime}.
+ * a value of {@link AwakeClock#nanos}.
  *
  * @param id identifies the ask in the whole mesh
  * @param slowest the rank that replied last; -1 if some have not replied

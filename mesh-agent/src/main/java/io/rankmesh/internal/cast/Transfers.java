@@ -3,6 +3,7 @@ package io.rankmesh.internal.cast;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.protocol.cast.CastAsk;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -10,7 +11,7 @@ import java.util.function.LongSupplier;
 /**
  * The requests and replies that this node is serializing, deserializing or sending. While one of
  * them advances, those who wait for it are notified, so that their timeouts measure a lack of
- * progress. Thread-safe. Times are in nanoseconds, of {@link System#nanoTime}.
+ * progress. Thread-safe. Times are in nanoseconds, of {@link AwakeClock#nanos}.
  */
 final class Transfers {
   /** Number of notices that are sent before a node gives up waiting for a confirmation. */
@@ -68,13 +69,13 @@ final class Transfers {
       this.interval = interval;
       this.notice = notice;
       this.noticed = since;
-      long start = System.nanoTime();
-      this.movedAt = () -> start + Math.min(System.nanoTime() - start, settings.delivery());
+      long start = AwakeClock.nanos();
+      this.movedAt = () -> start + Math.min(AwakeClock.nanos() - start, settings.delivery());
     }
 
     /** From now on, the transfer advances when this message does. */
     void follow(Outgoing message) {
-      long posted = System.nanoTime();
+      long posted = AwakeClock.nanos();
       movedAt = () -> Math.max(posted, message.movedAt());
     }
 

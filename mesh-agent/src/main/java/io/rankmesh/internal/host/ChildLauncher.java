@@ -37,6 +37,7 @@ import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
@@ -148,6 +149,7 @@ final class ChildLauncher {
             Optional.of(host.unsafeUpcast()),
             controlPlane,
             setup.procSettings(),
+            WallClock::now,
             setup.clock(),
             onTerminated);
     Optional<LeaseTerm> term = leased.term(proc);

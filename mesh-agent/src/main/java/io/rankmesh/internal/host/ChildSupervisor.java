@@ -6,7 +6,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit;
@@ -55,6 +54,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
@@ -87,7 +87,7 @@ final class ChildSupervisor {
   private static final Duration LOGS_KEPT = Duration.ofMinutes(1);
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final HostSetup setup;
   private final ChildTable table;
   private final SpawnPlanner planner;
@@ -119,7 +119,7 @@ final class ChildSupervisor {
    */
   ChildSupervisor(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       HostSetup setup,
       ChildTable table,
       ProcLogs logs,

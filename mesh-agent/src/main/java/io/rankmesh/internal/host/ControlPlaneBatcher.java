@@ -5,7 +5,6 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
@@ -17,6 +16,7 @@ import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.protocol.system.SystemMessage.JoinLocal;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
@@ -46,7 +46,7 @@ final class ControlPlaneBatcher {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
 
   private final HostSetup setup;
-  private final TimerScheduler<Object> timers;
+  private final Timers<Object> timers;
   private final ActorContext<Object> context;
   private final MessageBatch batch;
   private final EpochGuard epochs = new EpochGuard();
@@ -75,10 +75,7 @@ final class ControlPlaneBatcher {
   private record JoinsPending() {}
 
   private ControlPlaneBatcher(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
-      HostSetup setup,
-      ActorRef<?> hostAgent) {
+      ActorContext<Object> context, Timers<Object> timers, HostSetup setup, ActorRef<?> hostAgent) {
     this.context = context;
     this.setup = setup;
     this.timers = timers;
@@ -95,7 +92,7 @@ final class ControlPlaneBatcher {
   static Behavior<Object> create(HostSetup setup, ActorRef<?> hostAgent) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers -> new ControlPlaneBatcher(context, timers, setup, hostAgent).running()));
   }
 

@@ -8,7 +8,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.remote.PriorityMessage;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.ProcExit;
@@ -32,6 +31,7 @@ import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
@@ -126,8 +126,7 @@ public final class HostAgent {
   /** Procs that have not rejoined yet must be notified again. */
   record NotifyAgain(Duration thenWait) implements Command {}
 
-  private HostAgent(
-      ActorContext<Command> context, TimerScheduler<Command> timers, HostSetup setup) {
+  private HostAgent(ActorContext<Command> context, Timers<Command> timers, HostSetup setup) {
     context.setLoggerName(HostAgent.class);
     this.context = context;
     this.setup = setup;
@@ -169,7 +168,7 @@ public final class HostAgent {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
-                Behaviors.withTimers(timers -> new HostAgent(context, timers, setup).running()));
+                Timers.withTimers(timers -> new HostAgent(context, timers, setup).running()));
     return Behaviors.transformMessages(
         HostMessage.class, behavior, builder -> builder.match(HostMessage.class, Received::new));
   }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * @param output receives the output of the host's processes
  * @param detection how long procs may be silent
  * @param lease permits the host to run ranks that can be restarted elsewhere
- * @param clock measures the age of procs
+ * @param clock monotonic; measures the age of procs, and leases that the host grants
  * @param onTerminated called once when the host was asked to stop and its procs have exited
  */
 public record HostSetup(

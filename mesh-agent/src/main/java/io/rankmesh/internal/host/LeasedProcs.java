@@ -1,7 +1,6 @@
 package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.host.HostAgent.CheckLease;
@@ -9,6 +8,7 @@ import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 import java.util.Collections;
@@ -44,7 +44,7 @@ final class LeasedProcs {
   /** Reports for thousands of waiting LOCAL procs would overflow the queue of the connection. */
   private static final int MAX_REPORTED = 100;
 
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final HostSetup setup;
   private final ActorRef<SystemMessage> controlPlane;
   private final Consumer<ProcStart> kill;
@@ -57,7 +57,7 @@ final class LeasedProcs {
    * @param kill kills a proc whose term has expired
    */
   LeasedProcs(
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
       Consumer<ProcStart> kill) {

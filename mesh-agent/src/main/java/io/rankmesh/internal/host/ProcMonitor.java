@@ -1,7 +1,6 @@
 package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.HostAgent.NextHeartbeat;
@@ -9,6 +8,7 @@ import io.rankmesh.internal.host.core.Heartbeats;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcStart;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * and killed if it stays unresponsive.
  */
 final class ProcMonitor {
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final FailureDetection detection;
   private final ActorRef<SystemMessage> controlPlane;
   private final Consumer<ProcStart> kill;
@@ -34,7 +34,7 @@ final class ProcMonitor {
    * @param kill kills a proc that stays unresponsive
    */
   ProcMonitor(
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       FailureDetection detection,
       ActorRef<SystemMessage> controlPlane,
       Consumer<ProcStart> kill) {

@@ -3,12 +3,12 @@ package io.rankmesh.internal.host;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.HostAgent.NotifyAgain;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import java.util.Optional;
  * one. Repeats the notification until each proc has rejoined.
  */
 final class RejoinCoordinator {
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ProcSettings settings;
   private final Map<ProcStart, Joined> joined = new HashMap<>();
   private Epoch newest = new Epoch(0);
@@ -29,7 +29,7 @@ final class RejoinCoordinator {
   /** The agent of a running proc, and the epoch of the control plane that the proc has joined. */
   private record Joined(ActorRef<ProcMessage> agent, Epoch epoch) {}
 
-  RejoinCoordinator(TimerScheduler<Command> timers, ProcSettings settings) {
+  RejoinCoordinator(Timers<Command> timers, ProcSettings settings) {
     this.timers = timers;
     this.settings = settings;
   }

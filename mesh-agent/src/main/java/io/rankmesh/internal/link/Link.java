@@ -17,6 +17,7 @@ import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Sender;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,6 +155,7 @@ public final class Link {
     private final String self;
     private final ActorRef<FrameMessage> endpoint;
     private final List<Drain> drains = new ArrayList<>();
+    private long pausedNanos = AwakeClock.pausedNanos();
 
     sealed interface Command permits AckMessage, Posted, Tick, GetStats, Drain, Forget {}
 
@@ -183,7 +185,7 @@ public final class Link {
               links.settings(),
               links.sendMemory,
               links.firstEpoch(),
-              System.nanoTime());
+              AwakeClock.nanos());
     }
 
     static Behavior<Command> create(Links links, Link link) {
@@ -205,9 +207,17 @@ public final class Link {
           .build();
     }
 
+    /** Returns the time, after telling the sender of a pause since the last call. */
+    private long now() {
+      long paused = AwakeClock.pausedNanos();
+      sender.onPaused(paused - pausedNanos);
+      pausedNanos = paused;
+      return AwakeClock.nanos();
+    }
+
     private Behavior<Command> onPosted() {
       link.awake.set(false); // the next post wakes this actor again
-      long now = System.nanoTime();
+      long now = now();
       for (int taken = 0; taken < MAX_BATCH; taken++) {
         Outgoing message = link.posted.poll();
         for (var event = link.nodeEvents.poll(); event != null; event = link.nodeEvents.poll()) {
@@ -223,13 +233,13 @@ public final class Link {
     }
 
     private Behavior<Command> onAck(AckMessage message) {
-      long now = System.nanoTime();
+      long now = now();
       sender.onAck(message.ack(), now);
       return flush(now);
     }
 
     private Behavior<Command> onTick() {
-      long now = System.nanoTime();
+      long now = now();
       sender.tick(now);
       return flush(now);
     }
@@ -246,12 +256,12 @@ public final class Link {
     }
 
     private Behavior<Command> onForget() {
-      boolean isUnused = !sender.isBusy(System.nanoTime()) && links.forget(link, sender.epoch());
+      boolean isUnused = !sender.isBusy(AwakeClock.nanos()) && links.forget(link, sender.epoch());
       return isUnused ? Behaviors.stopped() : Behaviors.same();
     }
 
     private Behavior<Command> onStopped() {
-      sender.terminate(new SenderTerminated(), System.nanoTime());
+      sender.terminate(new SenderTerminated(), AwakeClock.nanos());
       link.isTerminated = true;
       link.returnPosted();
       return Behaviors.same();

@@ -14,6 +14,7 @@ import io.rankmesh.internal.link.core.LinkAck;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.ReassemblyMemory;
 import io.rankmesh.internal.link.core.Receiver;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,6 +73,7 @@ final class LinkEndpoint {
     private ActorRef<AckMessage> sender;
     private String address;
     private boolean hasExited;
+    private long heardAt = AwakeClock.nanos();
     private long received; // as last counted
     private long duplicates;
 
@@ -144,6 +146,7 @@ final class LinkEndpoint {
     } else {
       Peer peer = peers.computeIfAbsent(frame.from(), Peer::new);
       peer.setAckTo(message.ackTo());
+      peer.heardAt = AwakeClock.nanos();
       poll(peer, () -> peer.receiver.onFrame(frame, System.nanoTime()));
     }
     return Behaviors.same();
@@ -223,7 +226,7 @@ final class LinkEndpoint {
   private Behavior<Command> onForget() {
     long limit = Math.max(Links.FORGET_AFTER.toNanos(), 2 * node.limits().delivery());
     for (Peer peer : List.copyOf(peers.values())) {
-      if (peer.receiver.silence(System.nanoTime()) >= limit) {
+      if (AwakeClock.nanos() - peer.heardAt >= limit) {
         if (peer.receiver.isBusy()) {
           forget(peer);
         } else {

@@ -23,7 +23,8 @@ import java.util.function.IntConsumer;
  * @param host agent of the host that started the proc, which is notified when the proc has joined;
  *     empty if no host started the proc
  * @param controlPlane the control plane, wherever it runs
- * @param clock clock for event times and leases; must be monotonic, such as {@link SteadyClock}
+ * @param wallClock the time of events
+ * @param awakeClock measures the uptime, and the silence of the owners of actors
  * @param onTerminated called once with the exit code when the proc has terminated. The callback
  *     exits the process, unless the proc runs inside another program.
  */
@@ -39,14 +40,21 @@ public record ProcSetup(
     Optional<ActorRef<HostMessage>> host,
     ActorRef<SystemMessage> controlPlane,
     ProcSettings settings,
-    InstantSource clock,
+    InstantSource wallClock,
+    InstantSource awakeClock,
     IntConsumer onTerminated) {
   /** Returns whether the proc's own node is a member of the cluster. */
   public boolean isOnMember() {
     return member.address().equals(node);
   }
 
+  /** Returns the time of day. */
   public Instant now() {
-    return clock.instant();
+    return wallClock.instant();
+  }
+
+  /** Returns the monotonic time, without the pauses of this JVM. */
+  public Instant awakeTime() {
+    return awakeClock.instant();
   }
 }

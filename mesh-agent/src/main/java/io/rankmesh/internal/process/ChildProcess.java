@@ -10,6 +10,7 @@ import io.rankmesh.internal.os.OomKills;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -86,7 +87,7 @@ public final class ChildProcess {
             .onExit()
             .thenCompose(
                 exited -> {
-                  exitedAt = isStoppedByHost ? Optional.empty() : Optional.of(Instant.now());
+                  exitedAt = isStoppedByHost ? Optional.empty() : Optional.of(WallClock.now());
                   if (!isWritten) { // otherwise a blocked write would block this thread, too
                     closeInput(exited);
                   }

@@ -3,6 +3,7 @@ package io.rankmesh.internal.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rankmesh.protocol.time.WallClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -96,7 +97,7 @@ final class GuardProcess {
     long nowTicks =
         HAS_UPTIME
             ? Long.parseLong(Files.readString(UPTIME).split(" ")[0].replace(".", ""))
-            : System.currentTimeMillis() / TICK_MS;
+            : WallClock.now().toEpochMilli() / TICK_MS;
     Duration remaining = lease.get();
     return remaining.compareTo(FOREVER) >= 0
         ? "never"

@@ -64,6 +64,7 @@ final class NodeProc {
             system.getRef(),
             ProcSettings.from(node.kit.system().settings().config()),
             () -> clock.instant(),
+            () -> clock.instant(),
             exitCodes::add);
     this.agent = node.kit.spawn(ProcAgent.create(setup), ProcSettings.AGENT_DISPATCHER);
   }

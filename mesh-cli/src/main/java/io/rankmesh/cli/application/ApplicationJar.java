@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.protocol.time.WallClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -155,7 +156,7 @@ final class ApplicationJar implements AutoCloseable {
     use(unpacked);
     Path target = unpacked.resolve(Path.of(version, name));
     if (Files.exists(target)) {
-      Files.setLastModifiedTime(target, FileTime.from(Instant.now()));
+      Files.setLastModifiedTime(target, FileTime.from(WallClock.now()));
     } else {
       Files.createDirectories(target.getParent(), PRIVATE);
       Path part = Files.createTempFile(target.getParent(), name, ".part");
@@ -192,7 +193,7 @@ final class ApplicationJar implements AutoCloseable {
 
   /** Deletes the files that have not been used recently. */
   static void deleteOld(Path unpacked) throws IOException {
-    Instant oldest = Instant.now().minus(RETENTION);
+    Instant oldest = WallClock.now().minus(RETENTION);
     try (Stream<Path> files = Files.walk(unpacked, 2)) {
       for (Path file : files.filter(path -> path.toString().matches(".*\\.(jar|part)")).toList()) {
         if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {

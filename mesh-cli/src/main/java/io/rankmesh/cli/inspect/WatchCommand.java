@@ -10,10 +10,11 @@ import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.OutputWatch;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.report.EventReport;
 import io.rankmesh.topology.Labels;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +81,7 @@ public final class WatchCommand extends MeshCommand {
   }
 
   private void onEvent(WorldEvent event) {
-    print(EventReport.of(event, Instant.now().atZone(ZoneId.systemDefault())));
+    print(EventReport.of(event, WallClock.now().atZone(ZoneId.systemDefault())));
     if (out().checkError()) {
       done.complete(Done.getInstance());
     }
@@ -92,8 +93,8 @@ public final class WatchCommand extends MeshCommand {
    */
   private static Optional<Mesh> reattach(Connection connection) {
     long deadline =
-        System.nanoTime() + connection.settings().getDuration("control-plane-timeout").toNanos();
-    while (connection.isAnySeedListening() && System.nanoTime() - deadline < 0) {
+        AwakeClock.nanos() + connection.settings().getDuration("control-plane-timeout").toNanos();
+    while (connection.isAnySeedListening() && AwakeClock.nanos() - deadline < 0) {
       try {
         return Optional.of(connection.attach());
       } catch (MeshException noReply) {

@@ -8,11 +8,11 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.cli.client.RankOutput;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.report.ProblemsReport;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -120,7 +120,7 @@ final class RankFailures {
         RankFailure.ofProc(
             lost.proc(),
             lost.health(),
-            Instant.now(),
+            WallClock.now(),
             start.map(WorldEvent.ProcJoined::node).orElse(""),
             start.map(WorldEvent.ProcJoined::pid).orElse(0L));
     failures.putIfAbsent(lost.proc(), failure);

@@ -8,12 +8,12 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.report.OverviewReader;
 import io.rankmesh.report.OverviewReport;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ final class TopSession {
    */
   void run(Mesh mesh) {
     OverviewReport first =
-        new OverviewReport(Await.value(mesh.snapshot(worlds)), Map.of(), Instant.now());
+        new OverviewReport(Await.value(mesh.snapshot(worlds)), Map.of(), WallClock.now());
     TopView view =
         new TopView(
             new OverviewPane(first, OverviewPane.hasColours()),

@@ -14,6 +14,7 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -78,7 +79,7 @@ public final class Gather<R> implements Losses.Listener {
   /**
    * How a gather measures time.
    *
-   * @param clock monotonic time in nanoseconds, which advances with the scheduler
+   * @param clock monotonic time in nanoseconds, which advances at most as fast as the scheduler
    * @param lateReports how long replies and causes may arrive after a loss is known
    */
   record Timing(LongSupplier clock, Duration lateReports) {}
@@ -128,7 +129,7 @@ public final class Gather<R> implements Losses.Listener {
 
   private static <R> CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> send(
       WorldClient world, Request<R, ?> request) {
-    Timing timing = new Timing(System::nanoTime, world.settings().lateReportTimeout());
+    Timing timing = new Timing(AwakeClock::nanos, world.settings().lateReportTimeout());
     ActorSystem<?> system = world.controlPlaneClient().system();
     Gather<R> gather = new Gather<>(system, timing, request, world.controlPlaneClient().pending());
     if (!gather.settled.isDone()) { // otherwise the ActorSystem has terminated

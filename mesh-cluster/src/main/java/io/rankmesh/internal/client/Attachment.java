@@ -10,8 +10,8 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.settings.UnknownSettings;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +83,7 @@ public final class Attachment {
       ActorSystem<?> system, String contact, List<String> contacts) {
     List<String> others = contacts.stream().filter(other -> !other.equals(contact)).toList();
     List<String> all = Stream.concat(Stream.of(contact), others.stream()).toList();
-    return new ControlPlaneClient(system, new ContactPoints(all, InstantSource.system()));
+    return new ControlPlaneClient(system, new ContactPoints(all, AwakeClock::instant));
   }
 
   private static MeshException noMesh(

@@ -6,7 +6,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.CodeJar;
@@ -19,6 +18,7 @@ import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.code.CodeMessage.Keepers;
 import io.rankmesh.protocol.code.CodeMessage.Kept;
 import io.rankmesh.protocol.code.CodeMessage.Piece;
+import io.rankmesh.protocol.time.Timers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +44,7 @@ public final class CodeUpload {
   private static final long MEGABYTE = 1_000_000;
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final WorldSpec spec;
   private final ClassPathJars code;
   private final Duration idleTimeout;
@@ -73,7 +73,7 @@ public final class CodeUpload {
    */
   private CodeUpload(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ControlPlaneClient client,
       WorldSpec spec,
       ClassPathJars code,
@@ -154,13 +154,14 @@ public final class CodeUpload {
       CompletableFuture<WorldSpec> sent) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers -> new CodeUpload(context, timers, client, spec, code, sent).start(client)));
   }
 
   private Behavior<Command> start(ControlPlaneClient client) {
     awaitProgress();
-    timers.startTimerWithFixedDelay(new Retry(), Duration.ZERO, client.settings().retryInterval());
+    timers.startTimerWithFixedDelay(
+        Retry.class, new Retry(), Duration.ZERO, client.settings().retryInterval());
     return Behaviors.receive(Command.class)
         .onMessage(Retry.class, retry -> onRetry())
         .onMessage(Found.class, found -> onFound(found.keepers()))

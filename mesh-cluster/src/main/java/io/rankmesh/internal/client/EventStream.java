@@ -4,10 +4,11 @@ import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.WorldSubscription.Update;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.protocol.time.WallClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class EventStream {
    */
   private static final int SILENT_RENEWALS = 6;
 
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final WorldSubscription<Command> subscription;
   private final Duration maxSilence;
   private final Consumer<WorldEvent> consumer;
@@ -43,7 +44,7 @@ public final class EventStream {
   private record TimedOut(Instant since) implements Command {}
 
   private EventStream(
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       WorldSubscription<Command> subscription,
       Duration maxSilence,
       Consumer<WorldEvent> consumer,
@@ -64,7 +65,7 @@ public final class EventStream {
     Duration maxSilence = client.settings().subscriptionRenewal().multipliedBy(SILENT_RENEWALS);
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers -> {
                   WorldSubscription<Command> subscription =
                       new WorldSubscription<>(context, timers, client, filter, Received::new);
@@ -84,7 +85,7 @@ public final class EventStream {
   }
 
   private void startTimeout() {
-    timers.startSingleTimer(TimedOut.class, new TimedOut(Instant.now()), maxSilence);
+    timers.startSingleTimer(TimedOut.class, new TimedOut(WallClock.now()), maxSilence);
   }
 
   /** Changes that precede the first state are skipped, because that state includes them. */

@@ -4,8 +4,8 @@ import akka.Done;
 import io.rankmesh.MeshException;
 import io.rankmesh.protocol.system.DrainReply;
 import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -17,7 +17,7 @@ public final class HostDrain {
   private final String node;
   private final Duration idleTimeout;
   private List<String> remaining = List.of();
-  private Instant changedAt = Instant.now();
+  private long changedAtNanos = AwakeClock.nanos();
 
   private HostDrain(ControlPlaneClient client, String node) {
     this.client = client;
@@ -59,8 +59,8 @@ public final class HostDrain {
     List<String> now = ((DrainReply.Draining) reply).remaining();
     if (!now.equals(remaining)) {
       remaining = now;
-      changedAt = Instant.now();
-    } else if (changedAt.plus(idleTimeout).isBefore(Instant.now())) {
+      changedAtNanos = AwakeClock.nanos();
+    } else if (AwakeClock.since(changedAtNanos).compareTo(idleTimeout) > 0) {
       return failed(
           "host on %s: it is still being drained; no progress for %s ms%s"
               .formatted(node, idleTimeout.toMillis(), TerminationCause.lines(now)));

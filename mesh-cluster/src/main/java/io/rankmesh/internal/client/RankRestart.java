@@ -3,7 +3,6 @@ package io.rankmesh.internal.client;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
@@ -13,6 +12,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -30,7 +30,7 @@ import java.util.function.Function;
 /** Restarts ranks of a world, and waits until they have joined again. */
 public final class RankRestart {
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ControlPlaneClient client;
   private final WorldId world;
   private final long newestStart;
@@ -58,7 +58,7 @@ public final class RankRestart {
 
   private RankRestart(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ControlPlaneClient client,
       WorldSnapshot before,
       RankSet requested,
@@ -109,7 +109,7 @@ public final class RankRestart {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
-                Behaviors.withTimers(
+                Timers.withTimers(
                     timers ->
                         new RankRestart(context, timers, client, before, ranks, result)
                             .request(move)));

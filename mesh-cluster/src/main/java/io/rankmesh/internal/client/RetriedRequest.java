@@ -3,11 +3,12 @@ package io.rankmesh.internal.client;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.protocol.time.WallClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -27,12 +28,12 @@ final class RetriedRequest<T> {
    */
   private static final int MAX_RETURNED = 3;
 
-  private final TimerScheduler<Object> timers;
+  private final Timers<Object> timers;
   private final ActorRef<SystemMessage> controlPlane;
   private final Request<T> request;
   private final SystemMessage message;
   private final CompletableFuture<T> result;
-  private final Instant sentAt = Instant.now();
+  private final Instant sentAt = WallClock.now();
   private int returned;
 
   /**
@@ -53,7 +54,7 @@ final class RetriedRequest<T> {
 
   private RetriedRequest(
       ActorRef<Object> self,
-      TimerScheduler<Object> timers,
+      Timers<Object> timers,
       ActorRef<SystemMessage> controlPlane,
       Request<T> request,
       CompletableFuture<T> result) {
@@ -77,7 +78,7 @@ final class RetriedRequest<T> {
       CompletableFuture<T> result) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers ->
                     new RetriedRequest<>(context.getSelf(), timers, controlPlane, request, result)
                         .start(retry)));

@@ -5,7 +5,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
@@ -13,6 +12,7 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class RunningRanks {
   private static final Duration REMINDER = Duration.ofSeconds(30);
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final WorldClient world;
   private final Ranks ranks;
   private final CompletableFuture<Done> result;
@@ -49,7 +49,7 @@ public final class RunningRanks {
 
   private RunningRanks(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       WorldClient world,
       Ranks ranks,
       CompletableFuture<Done> result) {
@@ -67,7 +67,7 @@ public final class RunningRanks {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
-                Behaviors.withTimers(
+                Timers.withTimers(
                     timers -> new RunningRanks(context, timers, world, ranks, result).start()));
     world.controlPlaneClient().start(behavior, "running");
     return result;

@@ -8,7 +8,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Environment.Exec;
@@ -20,6 +19,8 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -42,7 +43,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class WorldCreation {
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ControlPlaneClient client;
   private final WorldSpec spec;
   private final Duration idleTimeout;
@@ -73,7 +74,7 @@ public final class WorldCreation {
 
   private WorldCreation(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ControlPlaneClient client,
       WorldSpec spec,
       Optional<CompletableFuture<Done>> accepted,
@@ -114,7 +115,7 @@ public final class WorldCreation {
       CompletableFuture<WorldSnapshot> result) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers ->
                     new WorldCreation(context, timers, client, spec, accepted, result).start()));
   }
@@ -125,7 +126,7 @@ public final class WorldCreation {
     timers.startSingleTimer(
         "total", new TimedOut("not live after " + total.toMillis() + " ms"), total);
     awaitProgress();
-    Instant since = Instant.now();
+    Instant since = WallClock.now();
     Optional<ActorRef<WorldEvent>> owner =
         Optional.of(subscription.subscriber()).filter(any -> spec.stopsWithCreator());
     context.pipeToSelf(client.upsert(spec, owner), Upserted::new);
@@ -266,7 +267,7 @@ public final class WorldCreation {
           || started.contains(lost.proc())) {
         return Optional.empty();
       }
-      RankFailure loss = RankFailure.ofProc(lost.proc(), lost.health(), Instant.now(), "", 0);
+      RankFailure loss = RankFailure.ofProc(lost.proc(), lost.health(), WallClock.now(), "", 0);
       losses.add(loss);
       if (!loss.isAboutPeer()) {
         return Optional.of(RootCauses.of(losses).toString());

@@ -3,13 +3,13 @@ package io.rankmesh.internal.client;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.system.ResizeReply;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.Dimension;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class WorldResize {
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ControlPlaneClient client;
   private final WorldId world;
   private final Shape before;
@@ -58,7 +58,7 @@ public final class WorldResize {
 
   private WorldResize(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ControlPlaneClient client,
       WorldSnapshot known,
       int size,
@@ -119,7 +119,7 @@ public final class WorldResize {
       CompletableFuture<WorldSnapshot> result) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers -> new WorldResize(context, timers, client, known, size, result).start()));
   }
 

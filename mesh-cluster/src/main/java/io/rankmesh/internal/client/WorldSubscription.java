@@ -6,12 +6,14 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,15 +34,15 @@ import java.util.function.Function;
  * @param <C> messages of the actor, which passes each {@link Message} to {@link #on}
  */
 final class WorldSubscription<C> {
-  private final TimerScheduler<C> timers;
+  private final Timers<C> timers;
   private final ActorRef<SystemMessage> controlPlane;
   private final ClientSettings settings;
   private final C renew;
   private final SystemMessage.Subscribe subscribe;
   private final SystemMessage isAlive;
   private final WorldView view = new WorldView();
-  private Instant lastMessage = Instant.now();
-  private long lastMessageNanos = System.nanoTime();
+  private Instant lastMessage = WallClock.now();
+  private long lastMessageNanos = AwakeClock.nanos();
   private boolean isAwaitingReply;
 
   /** A message for the subscription. */
@@ -69,7 +71,7 @@ final class WorldSubscription<C> {
   /** Subscribes. The control plane replies with its state. */
   WorldSubscription(
       ActorContext<C> context,
-      TimerScheduler<C> timers,
+      Timers<C> timers,
       ControlPlaneClient client,
       SnapshotFilter filter,
       Function<Message, C> wrap) {
@@ -111,8 +113,8 @@ final class WorldSubscription<C> {
       awaitReply();
       return Optional.empty();
     }
-    lastMessage = Instant.now();
-    lastMessageNanos = System.nanoTime();
+    lastMessage = WallClock.now();
+    lastMessageNanos = AwakeClock.nanos();
     if (isAwaitingReply) {
       isAwaitingReply = false;
       renewAfter(settings.subscriptionRenewal());
@@ -133,9 +135,9 @@ final class WorldSubscription<C> {
     return lastMessage;
   }
 
-  /** Returns the monotonic time since {@link #lastMessage}. */
+  /** Returns how long this JVM has run since {@link #lastMessage}. */
   Duration silence() {
-    return Duration.ofNanos(System.nanoTime() - lastMessageNanos);
+    return AwakeClock.since(lastMessageNanos);
   }
 
   /** Returns the reference that identifies this subscription. */

@@ -8,12 +8,12 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.WorldSubscription.Update;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class WorldWatch {
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final WorldClient world;
   private final Handle handle;
   private final WorldSubscription<Command> subscription;
@@ -104,10 +104,7 @@ public final class WorldWatch {
   }
 
   private WorldWatch(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      WorldClient world,
-      Handle handle) {
+      ActorContext<Command> context, Timers<Command> timers, WorldClient world, Handle handle) {
     this.context = context;
     this.timers = timers;
     this.world = world;
@@ -140,7 +137,7 @@ public final class WorldWatch {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
-                Behaviors.withTimers(
+                Timers.withTimers(
                     timers ->
                         new WorldWatch(
                                 context,

@@ -7,13 +7,14 @@ import akka.actor.typed.MailboxSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.JournalEntry;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
 import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.protocol.time.WallClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -36,7 +37,7 @@ public final class EventJournal {
   private static final int MAX_WAITING = 10_000;
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ControlPlaneClient client;
   private final Path path;
   private final JournalFile file;
@@ -61,7 +62,7 @@ public final class EventJournal {
 
   private EventJournal(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ControlPlaneClient client,
       Path path,
       JournalFile file) {
@@ -98,7 +99,7 @@ public final class EventJournal {
   private static Behavior<Command> create(ControlPlaneClient client, Path path, JournalFile file) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers -> new EventJournal(context, timers, client, path, file).running()));
   }
 
@@ -125,7 +126,7 @@ public final class EventJournal {
                 event ->
                     self.tell(
                         new Received(
-                            subscription, numbers.getAndIncrement(), Instant.now(), event)),
+                            subscription, numbers.getAndIncrement(), WallClock.now(), event)),
                 terminated));
     terminated.whenComplete((done, failure) -> self.tell(new StreamTerminated(subscription)));
     return Behaviors.same();

@@ -6,7 +6,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.ProcLog;
@@ -23,6 +22,8 @@ import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.protocol.host.HostMessage.HostLog;
 import io.rankmesh.protocol.host.HostMessage.LogPosition;
 import io.rankmesh.protocol.host.HostMessage.ReadLogs;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
 import java.time.Duration;
@@ -57,7 +58,7 @@ public final class LogStream {
   private static final Duration LAST_LINES = Duration.ofSeconds(5);
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ControlPlaneClient client;
   private final SliceName where;
   private final int lastLines;
@@ -71,7 +72,7 @@ public final class LogStream {
   private Optional<MeshException> unknown = Optional.empty();
 
   /** When the control plane became unresponsive; empty while it responds. */
-  private Optional<Instant> silentSince = Optional.of(Instant.now());
+  private Optional<Instant> silentSince = Optional.of(AwakeClock.instant());
 
   private boolean isOver;
   private boolean isExpired;
@@ -117,7 +118,7 @@ public final class LogStream {
 
   private LogStream(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ControlPlaneClient client,
       SliceName where,
       int lastLines,
@@ -154,7 +155,7 @@ public final class LogStream {
       CompletableFuture<Done> terminated) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers ->
                     new LogStream(
                             context,
@@ -204,7 +205,7 @@ public final class LogStream {
       return Behaviors.same();
     }
     if (silentSince.isEmpty()) {
-      silentSince = Optional.of(Instant.now());
+      silentSince = Optional.of(AwakeClock.instant());
       context
           .getLog()
           .warn(
@@ -213,7 +214,7 @@ public final class LogStream {
               where.world());
     }
     Duration timeout = client.settings().controlPlaneTimeout();
-    boolean isOverdue = silentSince.get().plus(timeout).isBefore(Instant.now());
+    boolean isOverdue = silentSince.get().plus(timeout).isBefore(AwakeClock.instant());
     if (isOverdue && hosts.values().stream().allMatch(host -> host.silence >= MAX_SILENCE)) {
       return fail(end.failure().get());
     }

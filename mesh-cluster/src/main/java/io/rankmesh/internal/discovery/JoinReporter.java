@@ -5,11 +5,11 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class JoinReporter {
   private static final int BACKOFF = 3;
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final Cluster cluster;
   private final String name;
   private final DiscoverySettings settings;
@@ -46,10 +46,7 @@ public final class JoinReporter {
   }
 
   private JoinReporter(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      String name,
-      WaitingReason reason) {
+      ActorContext<Command> context, Timers<Command> timers, String name, WaitingReason reason) {
     this.context = context;
     this.timers = timers;
     this.cluster = Cluster.get(context.getSystem());
@@ -75,7 +72,7 @@ public final class JoinReporter {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
-                Behaviors.withTimers(
+                Timers.withTimers(
                     timers -> new JoinReporter(context, timers, name, reason).running()));
     system.systemActorOf(behavior, "mesh-join-reporter", Props.empty());
   }

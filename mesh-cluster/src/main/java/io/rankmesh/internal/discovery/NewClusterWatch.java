@@ -4,12 +4,12 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
@@ -48,10 +48,10 @@ public final class NewClusterWatch {
   public static void start(ActorSystem<?> system, String name, DiscoverySettings settings) {
     NewClusterWatch watch = new NewClusterWatch(Cluster.get(system), name, settings);
     system.systemActorOf(
-        Behaviors.withTimers(watch::joining), "mesh-new-cluster-watch", Props.empty());
+        Timers.withTimers(watch::joining), "mesh-new-cluster-watch", Props.empty());
   }
 
-  private Behavior<Tick> joining(TimerScheduler<Tick> timers) {
+  private Behavior<Tick> joining(Timers<Tick> timers) {
     timers.startTimerWithFixedDelay(Tick.CHECK, INTERVAL);
     return Behaviors.receiveMessage(
         check -> {
@@ -63,7 +63,7 @@ public final class NewClusterWatch {
         });
   }
 
-  private Behavior<Tick> awaitingMajority(TimerScheduler<Tick> timers) {
+  private Behavior<Tick> awaitingMajority(Timers<Tick> timers) {
     timers.startSingleTimer(Tick.DEADLINE, settings.silence());
     return Behaviors.receive(Tick.class)
         .onMessage(Tick.class, tick -> hasMajority(), tick -> Behaviors.stopped())

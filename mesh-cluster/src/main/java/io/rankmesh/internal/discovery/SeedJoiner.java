@@ -16,6 +16,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.downing.ProcessProbe;
 import io.rankmesh.internal.downing.ProcessProbe.Result;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -147,7 +148,7 @@ public final class SeedJoiner {
   private ClusterReturn.Survivors survivors() {
     Map<String, Result> ports = new HashMap<>();
     probes.forEach((node, probe) -> ports.put(node, hasTcpPorts ? probe.ask() : Result.OPEN));
-    return clusterReturn.survivors(ports, node -> probes.get(node).hasExited(), System.nanoTime());
+    return clusterReturn.survivors(ports, node -> probes.get(node).hasExited(), AwakeClock.nanos());
   }
 
   private List<Address> seedNodes(ClusterReturn.Survivors survivors) {

@@ -16,6 +16,7 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.protocol.ProtocolMessage;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -113,7 +114,7 @@ final class DowningActor extends AbstractActorWithTimers {
     DowningStrategy.Verdict verdict =
         strategy.at(
             new DowningStrategy.Observation(view.roster(), view.members().keySet(), losses, exited),
-            System.nanoTime());
+            AwakeClock.nanos());
     verdict.exit().ifPresent(this::exit);
     downed.retainAll(view.members().keySet());
     verdict.down().stream()

@@ -3,8 +3,14 @@ package io.rankmesh.internal.downing;
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.event.EventStream;
+import akka.remote.FailureDetector;
 import akka.remote.PhiAccrualFailureDetector;
 import com.typesafe.config.Config;
+import io.rankmesh.protocol.time.AwakeClock;
+import java.util.concurrent.TimeUnit;
+import scala.Option;
+import scala.concurrent.duration.FiniteDuration;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * Suspects a node that refuses connections within one check, and a silent node after {@code
@@ -18,13 +24,32 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
   private static final String LOCAL_PAUSE = "acceptable-pause-on-same-machine";
 
   private final long localPauseNs;
-  private long lastHeartbeatNs = System.nanoTime();
+  private long lastHeartbeatNs = AwakeClock.nanos();
   private ProcessProbe probe;
 
   /** Called by Akka. */
   public ProbingFailureDetector(Config config, EventStream events) {
-    super(config, events);
+    super(
+        config.getDouble("threshold"),
+        config.getInt("max-sample-size"),
+        duration(config, "min-std-deviation"),
+        duration(config, "acceptable-heartbeat-pause"),
+        duration(config, "heartbeat-interval"),
+        Option.apply(events),
+        new AwakeMillis());
     this.localPauseNs = config.hasPath(LOCAL_PAUSE) ? config.getDuration(LOCAL_PAUSE).toNanos() : 0;
+  }
+
+  private static FiniteDuration duration(Config config, String path) {
+    return DurationConverters.toScala(config.getDuration(path));
+  }
+
+  /** With Akka's own clock, a node that resumes suspects all others. */
+  private static final class AwakeMillis extends FailureDetector.Clock {
+    @Override
+    public Long apply() {
+      return TimeUnit.NANOSECONDS.toMillis(AwakeClock.nanos());
+    }
   }
 
   @Override
@@ -39,13 +64,13 @@ public final class ProbingFailureDetector extends PhiAccrualFailureDetector {
     boolean isRefused = probe.ask() == ProcessProbe.Result.REFUSED;
     boolean hasHeartbeat = super.isAvailable();
     if (hasHeartbeat) {
-      lastHeartbeatNs = System.nanoTime();
+      lastHeartbeatNs = AwakeClock.nanos();
     }
     return !isRefused && (hasHeartbeat || canBePaused());
   }
 
   /** No network separates nodes on one machine, so a silent one is paused or starved of CPU. */
   private boolean canBePaused() {
-    return probe.isOnThisMachine() && System.nanoTime() - lastHeartbeatNs < localPauseNs;
+    return probe.isOnThisMachine() && AwakeClock.nanos() - lastHeartbeatNs < localPauseNs;
   }
 }

@@ -29,9 +29,10 @@ import io.rankmesh.internal.store.Replicas;
 import io.rankmesh.internal.store.StoreSettings;
 import io.rankmesh.internal.store.WorldCode;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.protocol.time.WallClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -60,7 +61,7 @@ final class ControlPlaneNode {
             system.systemActorOf(
                 RecordCopier.create(settings), "mesh-record-copier", ProcSettings.AGENT_DISPATCHER),
             settings,
-            InstantSource.system());
+            WallClock::now);
     replicas.subscribe(
         LeadershipTerm.NAME,
         system
@@ -112,7 +113,7 @@ final class ControlPlaneNode {
                 : SystemActor.create(
                     new ControlPlaneSetup(
                         store,
-                        InstantSource.system(),
+                        WallClock::now,
                         new ClusterMembership(system, Cluster.get(system)),
                         LinkTransport.get(system),
                         settings,
@@ -131,7 +132,7 @@ final class ControlPlaneNode {
 
   private void terminateEverywhere() {
     isTerminatingLast.set(true);
-    Instant latest = Instant.now().plus(NodeTermination.phaseTimeout(system));
+    Instant latest = AwakeClock.instant().plus(NodeTermination.phaseTimeout(system));
     store.end().thenAccept(done -> terminateLast(latest));
   }
 
@@ -140,7 +141,7 @@ final class ControlPlaneNode {
    * them to take over the control plane, and none does after the system has stopped.
    */
   private void terminateLast(Instant latest) {
-    if (Instant.now().isAfter(latest) || !members.hasOthers()) {
+    if (AwakeClock.instant().isAfter(latest) || !members.hasOthers()) {
       terminated.complete(Done.getInstance());
     } else {
       Duration soon = Duration.ofMillis(100);

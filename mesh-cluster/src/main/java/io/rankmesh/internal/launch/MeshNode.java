@@ -33,14 +33,14 @@ import io.rankmesh.internal.membership.MeshVersion;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.proc.SteadyClock;
 import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.settings.UnknownSettings;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Incarnation;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +71,7 @@ public final class MeshNode implements Extension {
         system.systemActorOf(
             CodeAgent.create(
                 CodeSettings.from(system.settings().config()),
-                InstantSource.system(),
+                WallClock::now,
                 () -> codeKeepers(system)),
             NodeActors.CODE_AGENT,
             CodeAgent.DISPATCHER);
@@ -192,7 +192,7 @@ public final class MeshNode implements Extension {
     HostSetup setup =
         new HostSetup(
             address(),
-            new Incarnation(System.currentTimeMillis(), uid()),
+            new Incarnation(WallClock.now().toEpochMilli(), uid()),
             MeshRoles.dedicated(self.getRoles()),
             ProcessHandle.current().pid(),
             actorTypes,
@@ -204,7 +204,7 @@ public final class MeshNode implements Extension {
             FailureDetection.from(system.settings().config()),
             Leases.get(system),
             ProcSettings.from(system.settings().config()),
-            SteadyClock.start(),
+            AwakeClock::instant,
             this::onHostStopped);
     system.systemActorOf(
         HostAgent.create(setup), NodeActors.HOST_AGENT, ProcSettings.AGENT_DISPATCHER);

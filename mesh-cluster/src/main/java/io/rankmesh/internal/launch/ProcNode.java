@@ -19,12 +19,13 @@ import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.FreePort;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
-import io.rankmesh.internal.proc.SteadyClock;
 import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
@@ -151,7 +152,8 @@ final class ProcNode {
             Optional.of(NodeActors.hostAgent(system, environment.host().address())),
             NodeActors.receptionist(system, environment.host().address()),
             settings,
-            SteadyClock.start(),
+            WallClock::now,
+            AwakeClock::instant,
             onTerminated);
     return system.systemActorOf(ProcAgent.create(setup), name, ProcSettings.AGENT_DISPATCHER);
   }

@@ -8,8 +8,8 @@ import akka.cluster.typed.Cluster;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.discovery.DiscoverySettings;
 import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.StreamSupport;
@@ -28,7 +28,7 @@ public final class ControlPlaneMembers {
   private final Duration interval;
   private final int nodes;
   private volatile List<String> awaited = List.of();
-  private volatile Instant nextWarning = Instant.MIN;
+  private volatile long nextWarningNanos = AwakeClock.nanos();
 
   public ControlPlaneMembers(ActorSystem<?> system, Duration interval) {
     this.system = system;
@@ -78,8 +78,8 @@ public final class ControlPlaneMembers {
 
   /** Records an attempt that found no majority. */
   public void missed() {
-    if (Instant.now().isAfter(nextWarning)) {
-      nextWarning = Instant.now().plus(interval);
+    if (AwakeClock.nanos() - nextWarningNanos >= 0) {
+      nextWarningNanos = AwakeClock.nanos() + interval.toNanos();
       Set<Member> unreachable = cluster.state().getUnreachable();
       List<Member> all = controlPlane();
       LOG.warn(

@@ -6,7 +6,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
@@ -20,6 +19,7 @@ import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
 import io.rankmesh.internal.downing.ProcessProbe;
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ final class MembershipFeed {
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
   private final ActorContext<Object> context;
-  private final TimerScheduler<Object> timers;
+  private final Timers<Object> timers;
   private final ActorRef<MembershipEvent> subscriber;
   private final Leases leases;
   private final Duration expiry;
@@ -51,9 +51,7 @@ final class MembershipFeed {
   private record Expired(ClusterNode host) {}
 
   private MembershipFeed(
-      ActorContext<Object> context,
-      TimerScheduler<Object> timers,
-      ActorRef<MembershipEvent> subscriber) {
+      ActorContext<Object> context, Timers<Object> timers, ActorRef<MembershipEvent> subscriber) {
     context.setLoggerName(MembershipFeed.class);
     this.context = context;
     this.timers = timers;
@@ -74,7 +72,7 @@ final class MembershipFeed {
   static Behavior<Object> create(ActorRef<MembershipEvent> subscriber, Set<ClusterNode> stored) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers -> new MembershipFeed(context, timers, subscriber).running(stored)));
   }
 

@@ -8,7 +8,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.FailurePolicy;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
@@ -21,6 +20,7 @@ import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ import org.slf4j.Logger;
  */
 public final class MeshSupervisor {
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final Logger log;
   private final WorldWatch.Handle world;
   private final ActorRef<WorldWatch.News> changes;
@@ -166,7 +166,7 @@ public final class MeshSupervisor {
 
   private MeshSupervisor(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       Settings settings,
       CompletableFuture<MeshFailure> failure,
       CompletableFuture<Done> terminated) {
@@ -207,7 +207,7 @@ public final class MeshSupervisor {
       CompletableFuture<Done> terminated) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
+            Timers.withTimers(
                 timers ->
                     new MeshSupervisor(context, timers, settings, failure, terminated).start()));
   }
@@ -222,7 +222,7 @@ public final class MeshSupervisor {
         .ownership()
         .owner()
         .ifPresent(owner -> context.watchWith(owner, new Stops(this::stopWithOwner)));
-    timers.startTimerWithFixedDelay(new Renew(), Duration.ZERO, settings.renewal());
+    timers.startTimerWithFixedDelay(Renew.class, new Renew(), Duration.ZERO, settings.renewal());
     return Behaviors.receive(Command.class)
         .onMessage(Renew.class, renew -> onRenew())
         .onMessage(Changed.class, changed -> onFailures(mesh.changed(changed.news().changes())))

@@ -3,7 +3,6 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
@@ -23,6 +22,7 @@ import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class EffectRunner {
   private static final int LOGGED = 100;
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ControlPlaneSetup setup;
   private final Epoch epoch;
   private final Subscriptions subscriptions;
@@ -48,7 +48,7 @@ final class EffectRunner {
 
   EffectRunner(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ControlPlaneSetup setup,
       Epoch epoch,
       Subscriptions subscriptions) {

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -10,6 +9,7 @@ import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
+import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,12 +23,12 @@ import java.util.Map;
  */
 final class Subscriptions {
   private final ActorRef<Command> self;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ControlTransport transport;
   private final Duration lease;
   private final Map<ActorRef<WorldEvent>, SnapshotFilter> filters = new LinkedHashMap<>();
 
-  Subscriptions(ActorRef<Command> self, TimerScheduler<Command> timers, ControlPlaneSetup setup) {
+  Subscriptions(ActorRef<Command> self, Timers<Command> timers, ControlPlaneSetup setup) {
     this.self = self;
     this.timers = timers;
     this.transport = setup.transport();

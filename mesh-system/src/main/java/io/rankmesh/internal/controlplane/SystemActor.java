@@ -7,7 +7,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.StashBuffer;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.pattern.Patterns;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
@@ -53,6 +52,7 @@ import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
@@ -76,7 +76,7 @@ import java.util.function.Consumer;
  */
 public final class SystemActor {
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final StashBuffer<Command> waiting;
   private final ControlPlaneSetup setup;
   private final WorldStore.StoredState previous;
@@ -88,7 +88,7 @@ public final class SystemActor {
 
   private SystemActor(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       StashBuffer<Command> waiting,
       ControlPlaneSetup setup,
       WorldStore.StoredState previous) {
@@ -111,7 +111,7 @@ public final class SystemActor {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
-                Behaviors.withTimers(
+                Timers.withTimers(
                     timers ->
                         Behaviors.withStash(
                             setup.settings().waitingRequests(),
@@ -124,7 +124,7 @@ public final class SystemActor {
 
   private static Behavior<Command> loading(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       StashBuffer<Command> waiting,
       ControlPlaneSetup setup) {
     Duration retry = setup.settings().limits().retry();

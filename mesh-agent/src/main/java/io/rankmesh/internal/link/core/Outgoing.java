@@ -4,6 +4,7 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.Labels;
 import java.util.Map;
 
@@ -76,7 +77,7 @@ public final class Outgoing {
   }
 
   /**
-   * Returns the {@link System#nanoTime} at which the transfer of this message, or of one ahead of
+   * Returns the {@link AwakeClock#nanos} at which the transfer of this message, or of one ahead of
    * it in its lane, last made progress. The time stops changing when the message has arrived, and
    * while it waits for the receiver to handle earlier messages. It is {@link Long#MIN_VALUE} until
    * the link has queued the message. Thread-safe.

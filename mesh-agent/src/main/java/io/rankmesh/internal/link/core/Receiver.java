@@ -220,11 +220,6 @@ public final class Receiver {
     return !buffer.isEmpty();
   }
 
-  /** Returns the time since the last frame arrived. */
-  public long silence(long now) {
-    return now - frameAt;
-  }
-
   public long epoch() {
     return epoch;
   }

@@ -22,7 +22,8 @@ import java.util.function.Predicate;
  * The sending side of a link. Each posted message has exactly one outcome: the receiver begins to
  * handle it, or it is returned.
  *
- * <p>Times are in nanoseconds of any monotonic clock. Not thread-safe.
+ * <p>Times are in nanoseconds of a monotonic clock, which may leave out {@linkplain #onPaused
+ * pauses}: the sender only waits for leases, and holds none. Not thread-safe.
  */
 public final class Sender {
   /** How long after the last message a link that is down keeps probing. */
@@ -176,6 +177,11 @@ public final class Sender {
     movedAt = now;
     healthyAt = now;
     probes.restart(now);
+  }
+
+  /** Records a pause that the clock has left out. For the other node, the link was idle then. */
+  public void onPaused(long length) {
+    lastAckAt -= length;
   }
 
   /** Processes timeouts. Must be called every few milliseconds while {@link #isBusy}. */

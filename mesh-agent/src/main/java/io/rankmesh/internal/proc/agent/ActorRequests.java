@@ -65,7 +65,7 @@ record ActorRequests(
 
   private GspawnResult began(Gspawn spawn, ActorRef<?> reference, Instant startedAt) {
     ActorId actor = setup.proc().actor(spawn.actorName(), 0);
-    spawn.expiresAfter().ifPresent(lease -> ledger.lease(actor, lease, setup.now()));
+    spawn.expiresAfter().ifPresent(lease -> ledger.lease(actor, lease, setup.awakeTime()));
     return new GspawnResult.Success(configuration.rank(), actor, reference, startedAt);
   }
 
@@ -91,7 +91,7 @@ record ActorRequests(
   void onKeepAlive(KeepAlive keep) {
     if (ActorId.isActorName(keep.actorName())) {
       ActorId actor = setup.proc().actor(keep.actorName(), 0);
-      ledger.renew(actor, keep.owner(), keep.expiresAfter(), setup.now());
+      ledger.renew(actor, keep.owner(), keep.expiresAfter(), setup.awakeTime());
     }
   }
 
@@ -108,7 +108,7 @@ record ActorRequests(
     } else if (message instanceof ResourceMessage.GetState get) {
       get.replyTo().tell(ledger.state(get.name(), setup.now()));
     } else if (message instanceof ResourceMessage.KeepaliveGetState keep) {
-      ledger.lease(actor(keep.name()), keep.expiresAfter(), setup.now());
+      ledger.lease(actor(keep.name()), keep.expiresAfter(), setup.awakeTime());
       keep.replyTo().tell(ledger.state(keep.name(), setup.now()));
     } else if (message instanceof ResourceMessage.StreamState stream) {
       watchers.subscribe(stream, ledger.state(stream.name(), setup.now()));

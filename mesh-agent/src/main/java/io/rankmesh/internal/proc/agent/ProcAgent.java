@@ -9,7 +9,6 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.japi.function.Function;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.internal.link.LinkTransport;
@@ -43,6 +42,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
@@ -84,7 +84,7 @@ public final class ProcAgent {
 
   private ProcAgent(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ActorRef<ProcMessage> self,
       ProcSetup setup,
       Epoch known,
@@ -94,7 +94,7 @@ public final class ProcAgent {
     this.self = self;
     this.setup = setup;
     epochs = new EpochGuard(known);
-    startedAt = setup.now();
+    startedAt = setup.awakeTime();
     configuration = new Configuration(setup.proc(), setup.mode());
     messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf());
     int retention = setup.settings().terminatedRetention();
@@ -137,7 +137,7 @@ public final class ProcAgent {
           Behavior<Command> agent =
               Behaviors.setup(
                   context ->
-                      Behaviors.withTimers(
+                      Timers.withTimers(
                           timers ->
                               new ProcAgent(context, timers, self, setup, known, mayRun).start()));
           return Behaviors.transformMessages(
@@ -337,7 +337,7 @@ public final class ProcAgent {
         setup.proc(),
         setup.incarnation(),
         setup.pid(),
-        Duration.between(startedAt, setup.now()),
+        Duration.between(startedAt, setup.awakeTime()),
         introspection.liveActors(),
         events.failedActors(),
         introspection.actors(setup.now()));

@@ -5,7 +5,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -17,6 +16,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.HostReport;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
  */
 record ProcStop(
     ActorContext<Command> context,
-    TimerScheduler<Command> timers,
+    Timers<Command> timers,
     ProcSetup setup,
     ActorLedger ledger,
     ActorLifecycle actors,

@@ -6,7 +6,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.Resume;
@@ -17,6 +16,7 @@ import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ final class Supervisor {
   private static final int MAX_KEPT = 1000;
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ProcSetup setup;
   private final SupervisionEvents events;
   private final Resume report = new Resume(this::report);
@@ -48,7 +48,7 @@ final class Supervisor {
 
   Supervisor(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ProcSetup setup,
       SupervisionEvents events) {
     this.context = context;

@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -15,6 +14,7 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 
@@ -27,7 +27,7 @@ import java.time.Duration;
  */
 final class SystemJoin {
   private final ActorContext<Object> context;
-  private final TimerScheduler<Object> timers;
+  private final Timers<Object> timers;
   private final ProcSetup setup;
   private final EpochGuard epochs;
   private final ActorRef<ProcMessage> agent;
@@ -39,7 +39,7 @@ final class SystemJoin {
 
   private SystemJoin(
       ActorContext<Object> context,
-      TimerScheduler<Object> timers,
+      Timers<Object> timers,
       ProcSetup setup,
       Epoch atLeast,
       ActorRef<ProcMessage> agent,
@@ -76,7 +76,7 @@ final class SystemJoin {
     return Behaviors.setup(
         context -> {
           context.getSelf().tell(new Ask(setup.settings().joinInterval()));
-          return Behaviors.withTimers(
+          return Timers.withTimers(
               timers -> new SystemJoin(context, timers, setup, atLeast, agent, parent).running());
         });
   }

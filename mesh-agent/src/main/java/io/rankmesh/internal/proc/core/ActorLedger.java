@@ -174,7 +174,12 @@ public final class ActorLedger {
     }
   }
 
-  /** Sets the lease of a running actor, which expires unless it is renewed. */
+  /**
+   * Sets the lease of a running actor, which expires unless it is renewed.
+   *
+   * @param now monotonic time, as for {@link #renew} and {@link #orphans}. All other methods take
+   *     the time of day.
+   */
   public void lease(ActorId actor, Duration expiresAfter, Instant now) {
     Entry entry = running.get(actor);
     if (entry != null) {

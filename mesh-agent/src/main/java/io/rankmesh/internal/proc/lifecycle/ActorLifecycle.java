@@ -7,7 +7,6 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.admin.ActorChildren;
@@ -23,6 +22,7 @@ import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.StopActorResult;
+import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class ActorLifecycle {
   private static final String LOGBACK = "ch.qos.logback.classic.LoggerContext";
 
   private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
+  private final Timers<Command> timers;
   private final ProcSetup setup;
   private final ActorLedger ledger;
   private final ProcMessaging messaging;
@@ -111,7 +111,7 @@ public final class ActorLifecycle {
 
   public ActorLifecycle(
       ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Timers<Command> timers,
       ProcSetup setup,
       ActorLedger ledger,
       ProcMessaging messaging,
@@ -276,7 +276,7 @@ public final class ActorLifecycle {
 
   /** Stops the actors whose lease has expired. The check needs no network. */
   private void stopOrphans() {
-    for (ActorId orphan : ledger.orphans(setup.now())) {
+    for (ActorId orphan : ledger.orphans(setup.awakeTime())) {
       context.getLog().info("{}: stopping, because its owner has not renewed its lease", orphan);
       stop(orphan, ORPHANED);
     }

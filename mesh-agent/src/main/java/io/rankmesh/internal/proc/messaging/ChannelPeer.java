@@ -18,6 +18,7 @@ import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -174,7 +175,7 @@ final class ChannelPeer {
       unsentBytes += message.body.payload().orElseThrow().size();
       if (unsent.size() == 1) {
         channels.watch(this);
-        locate(System.nanoTime());
+        locate(AwakeClock.nanos());
       }
     }
   }
@@ -192,7 +193,7 @@ final class ChannelPeer {
     Optional<Route> known = channels.router().knownRoute(proc());
     if (known.isPresent()) {
       sendOver(known.get().link, known.get().incarnation);
-    } else if (System.nanoTime() - since >= timeout.toNanos()) {
+    } else if (AwakeClock.nanos() - since >= timeout.toNanos()) {
       returnUnsent(new TimedOut(timeout));
     } else {
       locate(since);

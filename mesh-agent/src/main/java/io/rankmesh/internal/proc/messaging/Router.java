@@ -29,6 +29,7 @@ import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Resolve;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
@@ -232,7 +233,7 @@ public final class Router {
     } else {
       tickLater();
       outbox
-          .hold(message.proc(), message, message.payload().size(), System.nanoTime())
+          .hold(message.proc(), message, message.payload().size(), AwakeClock.nanos())
           .ifPresentOrElse(message::returnToSender, this::ask);
     }
   }
@@ -322,7 +323,7 @@ public final class Router {
     isTickScheduled = false;
     Duration timeout = Duration.ofNanos(links.settings().delivery());
     outbox
-        .takeSince(System.nanoTime() - timeout.toNanos())
+        .takeSince(AwakeClock.nanos() - timeout.toNanos())
         .forEach(waiting -> waiting.returnToSender(new TimedOut(timeout)));
     outbox.askAgain();
     ask();
@@ -342,7 +343,7 @@ public final class Router {
   synchronized void close() {
     closed = true;
     outbox
-        .takeSince(System.nanoTime())
+        .takeSince(AwakeClock.nanos())
         .forEach(waiting -> waiting.returnToSender(new NoSuchName(proc)));
   }
 

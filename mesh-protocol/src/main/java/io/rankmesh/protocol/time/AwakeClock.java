@@ -1,0 +1,94 @@
+package io.rankmesh.protocol.time;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+/**
+ * A monotonic clock that stands still while this JVM does: when it is suspended by a signal or a
+ * batch system, in a long garbage collection, or on a machine that sleeps. It never runs faster
+ * than {@link System#nanoTime}, so it is safe for waiting until the lease of another process has
+ * expired, but not for holding one. Thread-safe.
+ *
+ * <p>A daemon thread ticks, and the clock advances by at most {@link #LONGEST_STEP} from one tick
+ * to the next. A thread that resumes before the ticking one therefore sees no jump either.
+ */
+public final class AwakeClock {
+  /** How much of a pause counts. */
+  static final Duration LONGEST_STEP = Duration.ofMillis(500);
+
+  private static final long LONGEST_STEP_NANOS = LONGEST_STEP.toNanos();
+  private static final long TICK_NANOS = LONGEST_STEP_NANOS / 5;
+  private static final AwakeClock OF_THIS_JVM = start();
+
+  private final LongSupplier realNanos;
+
+  // A tick allocates nothing, so that the clock keeps running when the heap is full.
+  private volatile long pausedNanos;
+  private volatile long limitNanos;
+
+  AwakeClock(LongSupplier realNanos) {
+    this.realNanos = realNanos;
+    this.limitNanos = realNanos.getAsLong() + LONGEST_STEP_NANOS;
+  }
+
+  /** Returns the time in nanoseconds. As with {@link System#nanoTime}, only differences matter. */
+  public static long nanos() {
+    return OF_THIS_JVM.read();
+  }
+
+  /** Returns {@link #nanos} as an instant, which is not a time of day. */
+  public static Instant instant() {
+    return Instant.EPOCH.plusNanos(nanos());
+  }
+
+  /** Returns the time since an earlier result of {@link #nanos}. */
+  public static Duration since(long nanos) {
+    return Duration.ofNanos(nanos() - nanos);
+  }
+
+  /** Returns the total length of the pauses that this clock has left out, in nanoseconds. */
+  public static long pausedNanos() {
+    return OF_THIS_JVM.paused();
+  }
+
+  long read() {
+    long limit = limitNanos; // read first, because a tick writes it last
+    long awake = realNanos.getAsLong() - pausedNanos;
+    return awake - limit < 0 ? awake : limit;
+  }
+
+  long paused() {
+    return pausedAt(realNanos.getAsLong());
+  }
+
+  private long pausedAt(long real) {
+    long beyondLimit = real - limitNanos;
+    return Math.max(pausedNanos, beyondLimit);
+  }
+
+  /** Called by one thread. */
+  void tick() {
+    long real = realNanos.getAsLong();
+    pausedNanos = pausedAt(real);
+    limitNanos = real - pausedNanos + LONGEST_STEP_NANOS;
+  }
+
+  private static AwakeClock start() {
+    AwakeClock clock = new AwakeClock(System::nanoTime);
+    Thread thread = new Thread(clock::tickForever, "mesh-awake-clock");
+    thread.setDaemon(true);
+    thread.setContextClassLoader(AwakeClock.class.getClassLoader());
+    thread.start();
+    return clock;
+  }
+
+  private void tickForever() {
+    while (true) {
+      LockSupport.parkNanos(TICK_NANOS);
+      Thread.interrupted(); // an interrupted thread would not park again
+      tick();
+    }
+  }
+}
