@@ -71,6 +71,7 @@ class ArchitectureTest {
               "internal.host..",
               "internal.code..",
               "internal.os",
+              "internal.shell",
               "internal.process.."),
           "system",
           packages("rootcause", "internal.controlplane.."),
@@ -148,7 +149,12 @@ class ArchitectureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"io.rankmesh.internal.process..", "io.rankmesh.internal.os"})
+  @ValueSource(
+      strings = {
+        "io.rankmesh.internal.process..",
+        "io.rankmesh.internal.os",
+        "io.rankmesh.internal.shell"
+      })
   void keepsAkkaOutOfPlainPackages(String pure) {
     noClasses()
         .that()
@@ -185,7 +191,8 @@ class ArchitectureTest {
                         resideInAnyPackage(
                             "io.rankmesh.protocol.settings",
                             "io.rankmesh.protocol.time",
-                            "io.rankmesh.internal.feed"))))
+                            "io.rankmesh.internal.feed",
+                            "io.rankmesh.internal.shell"))))
         .check(MAIN);
   }
 

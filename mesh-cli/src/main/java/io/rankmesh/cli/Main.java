@@ -20,6 +20,7 @@ import io.rankmesh.cli.top.TopCommand;
 import io.rankmesh.cli.world.ActorCommand;
 import io.rankmesh.cli.world.RankCommand;
 import io.rankmesh.cli.world.WorldCommand;
+import io.rankmesh.internal.shell.NativeText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +104,7 @@ public final class Main {
   /** Runs the command and exits with its code. */
   public static void main(String[] args) {
     Thread.currentThread().setUncaughtExceptionHandler(Main::onError);
-    System.exit(run(args));
+    System.exit(run(NativeText.arguments(args)));
   }
 
   /** Exits the JVM, which Akka's threads would otherwise keep alive. */
@@ -117,6 +118,7 @@ public final class Main {
     CommandLine line = Arguments.register(new CommandLine(new Main()));
     line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Main::commands);
+    line.setExpandAtFiles(false); // @file may be an argument of the user's program
     line.getSubcommands().get("run").setStopAtPositional(true); // the program's own options follow
     return line;
   }

@@ -2,6 +2,7 @@ package io.rankmesh.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +29,8 @@ public sealed interface Environment {
    */
   record Jvm(List<String> options, List<CodeJar> code) implements Environment {
     public Jvm {
-      options = checked(options);
+      options = List.copyOf(options);
+      checkSize("arguments", options);
       code = List.copyOf(code);
     }
 
@@ -46,9 +48,14 @@ public sealed interface Environment {
    * others, as {@code torchrun} sets them, and {@code MESH_*}. Its agent, which runs actors for the
    * rank, lives in the host's JVM.
    *
-   * @param program name or path of the program; run without a shell
-   * @param variables environment variables in addition to those of the host
-   * @param directory working directory on the hosts; by default, that of the host
+   * <p>The program receives its arguments and variables in UTF-8. Together, they can have up to
+   * {@link #MAX_ARGUMENT_BYTES}.
+   *
+   * @param program path of the program, or a name to look up in its PATH; run without a shell
+   * @param variables environment variables in addition to those of the host. The mesh never shows
+   *     their values.
+   * @param directory working directory on the hosts. By default, it is the variable {@code PWD} if
+   *     a host has that directory, and otherwise the working directory of the host.
    * @param ready when the rank is ready. A world is LIVE when all its ranks are.
    * @param hasInput whether rank 0 reads the input that a client sends. All other programs have an
    *     empty standard input, and so does rank 0 after a restart.
@@ -65,9 +72,22 @@ public sealed interface Environment {
       boolean hasInput,
       List<CodeJar> files)
       implements Environment {
+    /** In an argument, the private-use character {@code RAW_BYTE + b} stands for the byte b. */
+    public static final int RAW_BYTE = 0x10FE00;
+
     public Exec {
-      arguments = checked(arguments);
+      arguments = List.copyOf(arguments);
       variables = Map.copyOf(variables);
+      List<String> texts = new ArrayList<>(arguments);
+      for (Map.Entry<String, String> variable : variables.entrySet()) {
+        if (!variable.getKey().matches("[^=\0]+") || variable.getValue().contains("\0")) {
+          throw new IllegalArgumentException(
+              "program %s: a variable needs a name without '=', and must not contain NUL"
+                  .formatted(program));
+        }
+        texts.add(variable.getKey() + "=" + variable.getValue());
+      }
+      checkSize(variables.isEmpty() ? "arguments" : "arguments and variables", texts);
       files = List.copyOf(files);
       if (directory.isPresent() && !files.isEmpty()) {
         throw new IllegalArgumentException(
@@ -118,6 +138,13 @@ public sealed interface Environment {
     public List<CodeJar> code() {
       return files;
     }
+
+    /** Omits the values of variables, which may be secret. */
+    @Override
+    public String toString() {
+      return "Exec[program=%s, arguments=%s, variables=%s, directory=%s, ready=%s, hasInput=%s, files=%s]"
+          .formatted(program, arguments, variables.keySet(), directory, ready, hasInput, files);
+    }
   }
 
   /** The condition under which a program counts as ready. */
@@ -153,13 +180,12 @@ public sealed interface Environment {
   /** Maximum size of all arguments in bytes. They must fit in a message between nodes. */
   int MAX_ARGUMENT_BYTES = 128 * 1024;
 
-  private static List<String> checked(List<String> arguments) {
-    int bytes = arguments.stream().mapToInt(text -> text.getBytes(UTF_8).length).sum();
+  private static void checkSize(String what, List<String> texts) {
+    int bytes = texts.stream().mapToInt(text -> Math.max(1, text.getBytes(UTF_8).length)).sum();
     if (bytes > MAX_ARGUMENT_BYTES) {
       throw new IllegalArgumentException(
-          "the arguments of a proc have %s bytes, but the limit is %s; use a file instead"
-              .formatted(bytes, MAX_ARGUMENT_BYTES));
+          "the %s of a proc have %s bytes, but the limit is %s; use a file instead"
+              .formatted(what, bytes, MAX_ARGUMENT_BYTES));
     }
-    return List.copyOf(arguments);
   }
 }

@@ -35,12 +35,16 @@ public record ProcExit(
   }
 
   /**
-   * Returns the exit code as a shell reports it: 128 + n for signal n, and 1 if there is no exit
-   * code because the process was not started or its exit was not observed.
+   * Returns the exit code as a shell reports it: 128 + n for signal n, 127 for a program that does
+   * not exist, and 126 for one that is not executable. Returns 1 if the process was not started for
+   * another reason, or its exit was not observed.
    */
   public int code() {
     if (outcome instanceof Outcome.Exited exited) {
       return exited.code();
+    }
+    if (outcome instanceof Outcome.NotStarted notStarted) {
+      return notStarted.code().orElse(1);
     }
     if (outcome instanceof Outcome.OutOfMemory) {
       return 128 + Outcome.OutOfMemory.SIGNAL;
@@ -131,8 +135,16 @@ public record ProcExit(
       }
     }
 
-    /** The host could not start the process. */
-    record NotStarted(String error) implements Outcome {
+    /**
+     * The host could not start the process.
+     *
+     * @param code the exit code with which a shell would report the error, if any
+     */
+    record NotStarted(String error, Optional<Integer> code) implements Outcome {
+      public NotStarted(String error) {
+        this(error, Optional.empty());
+      }
+
       @Override
       public String toString() {
         return "could not be started: " + error;

@@ -19,5 +19,21 @@ class EnvironmentTest {
         .withMessage(
             "the arguments of a proc have 131073 bytes, but the limit is 131072;"
                 + " use a file instead");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new Environment.Exec("echo", List.of(half)).variable("A", half))
+        .withMessageStartingWith("the arguments and variables of a proc have 131074 bytes");
+  }
+
+  @Test
+  @DisplayName("HA-21: neither the text of a program nor an error shows the value of a variable")
+  void hidesTheValuesOfVariables() {
+    Environment.Exec program = new Environment.Exec("echo", List.of());
+
+    assertThat(program.variable("TOKEN", "secret").toString())
+        .contains("TOKEN")
+        .doesNotContain("secret");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> program.variable("TOKEN", "secret\0"))
+        .withMessageNotContaining("secret");
   }
 }

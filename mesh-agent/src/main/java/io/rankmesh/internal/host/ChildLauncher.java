@@ -32,6 +32,9 @@ import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
 import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.shell.CommandException;
+import io.rankmesh.internal.shell.NativeText;
+import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -215,7 +218,7 @@ final class ChildLauncher {
         (process, failure) ->
             failure == null
                 ? new ChildLaunched(proc, process.pid(), Optional.of(process))
-                : exited(proc, new Outcome.NotStarted(reason(failure))));
+                : exited(proc, notStarted(failure)));
     return new ProcessChild(code, launched, exit, blocking, Optional.empty());
   }
 
@@ -335,7 +338,7 @@ final class ChildLauncher {
       if (launch.environment() instanceof Exec program) {
         Optional<String> directory =
             program.files().isEmpty()
-                ? program.directory()
+                ? program.directory().map(NativeText::fromPortable)
                 : Optional.of(ProgramFiles.copy(launch.proc(), program.files(), jars).toString());
         Optional<ProgramEnvironment> group =
             launch
@@ -358,6 +361,7 @@ final class ChildLauncher {
   private List<String> jvm(SpareProcs.Template template, Map<String, String> variables)
       throws IOException {
     JvmCommand jvm = setup.settings().jvmCommand(setup.procMain());
+    variables.putAll(UserEnvironment.forJvms());
     variables.put(ProcConfig.FILE, config.file().toString());
     variables.putAll(Signals.FREE_USR2);
     return new ArrayList<>(jvm.with(template.jars()).command(template.environment().options()));
@@ -373,9 +377,13 @@ final class ChildLauncher {
         .variables();
   }
 
-  private static String reason(Throwable failure) {
+  private static Outcome notStarted(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-    return cause instanceof IOException e ? e.getMessage() : cause.toString();
+    if (cause instanceof CommandException e) {
+      return new Outcome.NotStarted(e.getMessage(), Optional.of(e.exitCode()));
+    }
+    return new Outcome.NotStarted(
+        cause instanceof IOException ? cause.getMessage() : cause.toString());
   }
 
   private static ChildExited exited(ProcStart proc, Outcome outcome) {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.protocol.time.WallClock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,8 +46,8 @@ final class GuardProcess {
     this.lease = lease;
     this.deadline = currentDeadline();
     List<String> command = new ArrayList<>();
-    if (Files.isExecutable(Path.of(ProgramLauncher.NEW_SESSION))) {
-      command.add(ProgramLauncher.NEW_SESSION); // not paused with the host's process group
+    if (Files.isExecutable(Path.of(ShellCommand.NEW_SESSION))) {
+      command.add(ShellCommand.NEW_SESSION); // not paused with the host's process group
     }
     command.addAll(List.of("/bin/sh", "-c", "eval \"$MESH_GUARD\"", "mesh-guard"));
     command.addAll(List.of(Long.toString(grace.toSeconds()), marks, deadline));

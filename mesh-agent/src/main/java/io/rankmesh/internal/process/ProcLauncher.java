@@ -6,8 +6,8 @@ import io.rankmesh.internal.process.output.OutputForwarder;
 import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.internal.process.output.OutputReader;
 import io.rankmesh.internal.process.output.OutputSink;
+import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.topology.ProcId;
-import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +58,8 @@ public final class ProcLauncher implements AutoCloseable {
   }
 
   /**
-   * Starts a process. Blocks for a few milliseconds, so call this method on a dispatcher for
-   * blocking calls.
+   * Starts a process as a {@link ShellCommand}. Blocks for a few milliseconds, so call this method
+   * on a dispatcher for blocking calls.
    *
    * @param proc the proc that the process belongs to; identifies its output
    * @param command the program and its arguments, passed on without a shell
@@ -78,9 +78,7 @@ public final class ProcLauncher implements AutoCloseable {
       OutputLog log,
       Optional<LeaseTerm> term)
       throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().putAll(variables);
-    directory.map(File::new).ifPresent(builder::directory);
+    ProcessBuilder builder = ShellCommand.builder(command, variables, directory);
     ChildGuard guard = term.map(LeaseTerm::guard).orElse(unleased);
     String mark = guard.prepare();
     builder.environment().put(OrphanReaper.MARK, mark);

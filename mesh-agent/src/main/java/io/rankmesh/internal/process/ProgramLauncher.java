@@ -7,14 +7,13 @@ import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
 import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.shell.NativeText;
+import io.rankmesh.internal.shell.ShellCommand;
+import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.topology.ProcId;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +27,6 @@ import java.util.stream.Stream;
 public final class ProgramLauncher {
   /** Interval for polling the port of a program that is ready once it listens. */
   private static final long PORT_INTERVAL_MS = 100;
-
-  /** Execs the program, which therefore keeps the process ID. */
-  static final String NEW_SESSION = "/usr/bin/setsid";
 
   private final ProcLauncher processes;
   private final String address;
@@ -50,7 +46,7 @@ public final class ProgramLauncher {
    * Starts a program. Its standard input is empty unless a client sends the input of rank 0. Blocks
    * as {@link ProcLauncher#launch} does.
    *
-   * @param directory working directory; by default, that of the host
+   * @param directory working directory; by default, as {@link Exec#directory()} describes
    * @param group the variables of its process group, which the program can replace
    * @param identity the variables of {@link ProcEnvironment}, which it can't replace
    * @param log stores the output of the program
@@ -66,36 +62,24 @@ public final class ProgramLauncher {
       Optional<LeaseTerm> term)
       throws IOException {
     Map<String, String> variables = new HashMap<>();
-    group.ifPresent(known -> variables.putAll(known.variables(System.getenv())));
-    variables.putAll(program.variables());
+    group.ifPresent(known -> variables.putAll(known.variables(UserEnvironment.variables())));
+    program
+        .variables()
+        .forEach(
+            (name, value) ->
+                variables.put(NativeText.fromPortable(name), NativeText.fromPortable(value)));
     variables.putAll(identity);
-    List<String> command = new ArrayList<>();
-    if (isExecutable(program, directory)) {
-      command.add(NEW_SESSION);
-    }
-    command.add(program.program());
-    command.addAll(program.arguments());
-    ChildProcess process = processes.launch(proc, command, variables, directory, log, term);
+    Optional<String> preferred = Optional.ofNullable(variables.remove("PWD"));
+    Optional<String> chosen = directory.or(() -> preferred.filter(ShellCommand::isAccessible));
+    List<String> command =
+        Stream.concat(Stream.of(program.program()), program.arguments().stream())
+            .map(NativeText::fromPortable)
+            .toList();
+    ChildProcess process = processes.launch(proc, command, variables, chosen, log, term);
     if (!program.hasInput() || proc.rank().value() > 0) {
       process.closeInput();
     }
     return process;
-  }
-
-  /**
-   * Returns whether a program can be started in a session of its own. Ctrl-C in the terminal of the
-   * host then does not reach it directly, and the host stops it gracefully. A program that does not
-   * exist is started directly, so that the operating system reports the reason.
-   */
-  private static boolean isExecutable(Exec program, Optional<String> directory) {
-    Path file = Path.of(program.program());
-    Stream<Path> places =
-        file.getNameCount() > 1 || file.isAbsolute()
-            ? Stream.of(Path.of(directory.orElse("")).resolve(file))
-            : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .map(place -> Path.of(place).resolve(file));
-    return Files.isExecutable(Path.of(NEW_SESSION))
-        && places.anyMatch(place -> Files.isRegularFile(place) && Files.isExecutable(place));
   }
 
   /** Completes when a program is ready. */

@@ -50,6 +50,7 @@ class ExecProcsTest extends HostTest {
     assertThat(report.exit().outcome())
         .isInstanceOfSatisfying(
             NotStarted.class, why -> assertThat(why.error()).contains("/no/such/program"));
+    assertThat(report.exit().code()).isEqualTo(127);
     assertThat(report.start()).isEqualTo(TestHost.START);
     assertThat(host.procs()).isEmpty();
     host.starts.expectNoMessage(Duration.ZERO);
@@ -160,9 +161,9 @@ class ExecProcsTest extends HostTest {
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(3), new Exited(3), "bye"));
   }
 
-  /** A program begins as setsid, which becomes the program. */
+  /** A program begins as env and setsid, which become the program. */
   private static boolean isSleep(ProcessHandle process) {
-    return process.info().command().orElse("").matches(".*/(sleep|setsid)");
+    return process.info().command().orElse("").matches(".*/(sleep|env|setsid)");
   }
 
   private static Environment writeEnvironmentTo(Path directory) {

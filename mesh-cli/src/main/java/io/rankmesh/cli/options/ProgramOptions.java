@@ -1,10 +1,16 @@
 package io.rankmesh.cli.options;
 
+import static io.rankmesh.internal.shell.NativeText.toPortable;
+
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
+import io.rankmesh.internal.shell.NativeText;
+import io.rankmesh.internal.shell.UserEnvironment;
 import io.rankmesh.topology.Labels;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +30,18 @@ public final class ProgramOptions {
 
   @Option(
       names = "--env",
-      paramLabel = "NAME=VALUE",
-      description = "Environment variable for the program. Repeatable.")
+      paramLabel = "NAME[=VALUE]",
+      description =
+          "Environment variable for the program. NAME alone passes on the value that it has"
+              + " here, which keeps secrets out of `ps`. Repeatable.",
+      converter = Variable.class)
   private List<Labels> variables = List.of();
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Working directory of the program. Default: the host's.")
+      description =
+          "Working directory of the program. Default: the current one, or the host's if it does not exist there.")
   private Optional<String> directory = Optional.empty();
 
   @Option(
@@ -79,13 +89,58 @@ public final class ProgramOptions {
   }
 
   private Exec environment(String program, List<String> arguments) {
-    Exec exec = new Exec(program, arguments).ready(ready);
+    Path current = currentDirectory();
+    Exec exec =
+        new Exec(toPortable(program), arguments.stream().map(NativeText::toPortable).toList())
+            .variable("PWD", toPortable(current.toString()))
+            .ready(ready);
     for (Labels variable : variables) {
       for (Map.Entry<String, String> entry : variable.entries().entrySet()) {
-        exec = exec.variable(entry.getKey(), entry.getValue());
+        exec = exec.variable(toPortable(entry.getKey()), toPortable(entry.getValue()));
       }
     }
-    return directory.map(exec::directory).orElse(exec);
+    return directory
+        .map(path -> toPortable(current.resolve(path).toString()))
+        .map(exec::directory)
+        .orElse(exec);
+  }
+
+  /** Prefers the shell's name for the directory, which keeps symbolic links. */
+  private static Path currentDirectory() {
+    Path real = Path.of("").toAbsolutePath();
+    try {
+      Path named = Path.of(UserEnvironment.variables().getOrDefault("PWD", ""));
+      return named.isAbsolute() && Files.isSameFile(named, real) ? named : real;
+    } catch (IOException | InvalidPathException e) {
+      return real;
+    }
+  }
+
+  /** Converts {@code NAME=VALUE}, or the name of a variable of this process. */
+  static final class Variable implements ITypeConverter<Labels> {
+    private static final String INVALID_BYTE = "\uFFFD";
+
+    @Override
+    public Labels convert(String text) {
+      String[] parts = text.split("=", 2);
+      String name = parts[0];
+      if (name.isEmpty()) {
+        throw new TypeConversionException("must be NAME or NAME=VALUE, but has no name");
+      }
+      return Labels.of(name, parts.length == 2 ? parts[1] : inherited(name));
+    }
+
+    private static String inherited(String name) {
+      String value = UserEnvironment.variables().get(name);
+      if (value == null) {
+        throw new TypeConversionException(
+            "%1$s is not set; export it, or use %1$s=VALUE".formatted(name));
+      }
+      if (value.contains(INVALID_BYTE)) {
+        throw new TypeConversionException(name + " has bytes that are invalid in this locale");
+      }
+      return value;
+    }
   }
 
   /** Converts the path of an existing file or directory. */

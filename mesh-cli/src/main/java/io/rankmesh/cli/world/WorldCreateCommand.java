@@ -20,12 +20,18 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Stack;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code mesh world create}. */
@@ -85,8 +91,9 @@ public final class WorldCreateCommand extends MeshCommand {
   @Option(
       names = "--arg",
       paramLabel = "ARG",
-      description = "One argument for the program. Repeatable.")
-  private List<String> arguments = List.of();
+      description = "One argument for the program, even if it looks like an option. Repeatable.",
+      parameterConsumer = NextArgument.class)
+  private List<String> arguments = new ArrayList<>();
 
   @Mixin private ProgramOptions programOptions;
 
@@ -208,5 +215,16 @@ public final class WorldCreateCommand extends MeshCommand {
   /** Returns whether another quarter of the ranks has joined. */
   static boolean isProgress(long joined, int size) {
     return joined * PROGRESS_STEPS / size > (joined - 1) * PROGRESS_STEPS / size;
+  }
+
+  /** Adds the next argument to a list. By default, picocli refuses one such as {@code -h}. */
+  static final class NextArgument implements IParameterConsumer {
+    @Override
+    public void consumeParameters(Stack<String> rest, ArgSpec option, CommandSpec command) {
+      if (rest.isEmpty()) {
+        throw new ParameterException(command.commandLine(), "--arg requires a value");
+      }
+      option.<List<String>>getValue().add(rest.pop());
+    }
   }
 }

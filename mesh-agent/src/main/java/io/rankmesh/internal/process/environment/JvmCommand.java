@@ -82,7 +82,7 @@ public record JvmCommand(
         Stream.concat(worldOptions.stream(), OF_ENVIRONMENT.stream())
             .anyMatch(option -> COLLECTOR.matcher(option).find());
     List<String> command = new ArrayList<>();
-    command.add(javaHome.resolve("bin").resolve("java").toString());
+    command.add(java(javaHome));
     cdsArchive.ifPresent(archive -> command.addAll(archiveOptions(archive)));
     command.add(ERRORS_TO_STDERR);
     options.stream()
@@ -107,21 +107,24 @@ public record JvmCommand(
   }
 
   /**
-   * Starts a process. If it is a JVM and one of its arguments is too long for the system, such as a
-   * class path with a thousand jars, the JVM reads its arguments from a temporary file.
+   * Starts a process. If it runs the {@code java} of this JVM and one of its arguments is too long
+   * for the system, such as a class path with a thousand jars, the JVM reads its arguments from a
+   * temporary file.
    */
   public static Process start(ProcessBuilder builder) throws IOException {
     List<String> command = builder.command();
-    if (!command.get(0).endsWith("/bin/java")
-        || command.stream().noneMatch(JvmCommand::isTooLong)) {
+    int first = command.indexOf(java(Path.of(System.getProperty("java.home")))) + 1;
+    if (first == 0 || command.stream().noneMatch(JvmCommand::isTooLong)) {
       return builder.start();
     }
     Path file = Files.createTempFile("rankmesh-", ".args"); // only the user has access
     boolean started = false;
     try {
-      List<String> arguments = command.subList(1, command.size());
+      List<String> arguments = command.subList(first, command.size());
       Files.write(file, arguments.stream().map(JvmCommand::quoted).toList(), NATIVE);
-      Process process = builder.command(command.get(0), "@" + file).start();
+      List<String> shorter = new ArrayList<>(command.subList(0, first));
+      shorter.add("@" + file);
+      Process process = builder.command(shorter).start();
       process.onExit().thenRun(() -> file.toFile().delete());
       started = true;
       return process;
@@ -130,6 +133,10 @@ public record JvmCommand(
         Files.delete(file);
       }
     }
+  }
+
+  private static String java(Path home) {
+    return home.resolve("bin").resolve("java").toString();
   }
 
   private static boolean isTooLong(String argument) {

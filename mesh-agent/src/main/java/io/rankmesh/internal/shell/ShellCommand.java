@@ -1,0 +1,170 @@
+package io.rankmesh.internal.shell;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Prepares a process as a shell would start it. The process has the {@link UserEnvironment}, its
+ * own PATH is searched, and a script without a {@code #!} line is run by {@code sh}.
+ *
+ * <p>On Linux, it runs in a session of its own, so that Ctrl-C in the terminal reaches only its
+ * parent. No signal is blocked or ignored. The JDK can do none of this, so the command is prefixed
+ * with system tools. Each of them execs the next, which keeps the process ID.
+ *
+ * <p>All strings are {@linkplain NativeText native}.
+ */
+public final class ShellCommand {
+  /** The tool that runs a command in a new session. */
+  public static final String NEW_SESSION = "/usr/bin/setsid";
+
+  private static final List<String> PREFIX = prefix();
+
+  /** What {@code execvp} searches if PATH is not set. */
+  private static final String DEFAULT_PATH = "/bin:/usr/bin";
+
+  /** Executes arguments that were encoded by {@link #escaped}. */
+  private static final List<String> UNESCAPE =
+      List.of("/bin/sh", "-c", "eval \"exec $(printf '%b ' \"$@\")\"", "sh");
+
+  private ShellCommand() {}
+
+  /**
+   * Returns a builder for a process. Blocks while it looks for the program.
+   *
+   * @param command the program and its arguments
+   * @param variables variables to set in addition to the user's
+   * @param directory working directory; by default, that of this JVM
+   * @throws CommandException if the program does not exist or is not executable
+   * @throws IOException if the directory or a variable can't be used
+   */
+  public static ProcessBuilder builder(
+      List<String> command, Map<String, String> variables, Optional<String> directory)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder();
+    UserEnvironment.restore(builder);
+    for (Map.Entry<String, String> variable : variables.entrySet()) {
+      if (!NativeText.isPassedUnchanged(variable.getKey() + variable.getValue())) {
+        throw new IOException(
+            "the variable %s is not valid %s, the encoding of its host"
+                .formatted(variable.getKey(), NativeText.OF_PROCESSES));
+      }
+      builder.environment().put(variable.getKey(), variable.getValue());
+    }
+    if (directory.isPresent()) {
+      if (!isAccessible(directory.get())) {
+        throw new IOException(
+            "the working directory " + directory.get() + " does not exist or is not accessible");
+      }
+      builder.directory(new File(directory.get()));
+      builder.environment().put("PWD", builder.directory().getAbsolutePath());
+    }
+    List<String> words = new ArrayList<>(command);
+    if (NativeText.isPassedUnchanged(command.get(0))) { // otherwise the JDK can't look for it
+      File program = find(command.get(0), builder);
+      if (PREFIX.isEmpty()) {
+        words.set(0, program.getAbsolutePath());
+      }
+    }
+    words.addAll(0, PREFIX);
+    return builder.command(
+        words.stream().allMatch(NativeText::isPassedUnchanged)
+            ? words
+            : Stream.concat(UNESCAPE.stream(), words.stream().map(ShellCommand::escaped)).toList());
+  }
+
+  /** Returns whether a process can run in this directory. */
+  public static boolean isAccessible(String directory) {
+    File file = new File(directory);
+    return file.isDirectory() && file.canExecute();
+  }
+
+  private static File find(String program, ProcessBuilder process) throws CommandException {
+    File directory = process.directory();
+    if (program.contains("/")) {
+      return executable(program, resolve(directory, program));
+    }
+    String path = process.environment().getOrDefault("PATH", DEFAULT_PATH);
+    List<File> found =
+        Stream.of(path.split(":", -1))
+            .map(entry -> new File(resolve(directory, entry.isEmpty() ? "." : entry), program))
+            .filter(File::isFile)
+            .toList();
+    if (found.isEmpty()) {
+      String remedy =
+          resolve(directory, program).isFile()
+              ? "use ./" + program + " for the file in the working directory"
+              : "give its path, or add its directory to the PATH of the job";
+      throw CommandException.notFound(program, "command not found; " + remedy);
+    }
+    File first = found.stream().filter(File::canExecute).findFirst().orElse(found.get(0));
+    return executable(first.getPath(), first);
+  }
+
+  private static File executable(String name, File file) throws CommandException {
+    if (!file.exists()) {
+      throw CommandException.notFound(name, "No such file or directory");
+    }
+    if (file.isDirectory()) {
+      throw CommandException.notExecutable(name, "Is a directory");
+    }
+    if (!file.canExecute()) {
+      throw CommandException.notExecutable(name, "Permission denied; it is not executable");
+    }
+    return file;
+  }
+
+  /**
+   * @param directory null for the working directory of this JVM
+   */
+  private static File resolve(File directory, String path) {
+    return path.startsWith("/") ? new File(path) : new File(directory, path);
+  }
+
+  /** Quotes a word for {@code sh}, and encodes it in ASCII for {@code printf %b}. */
+  private static String escaped(String word) {
+    StringBuilder text = new StringBuilder("'");
+    for (byte next : NativeText.bytes(word)) {
+      if (next == '\'') {
+        text.append("'\"'\"'");
+      } else if (next < 0 || next == '\\') {
+        text.append("\\0%03o".formatted(next));
+      } else {
+        text.append((char) next);
+      }
+    }
+    return text.append("'").toString();
+  }
+
+  /** Returns the tools that this system has. The last one searches the PATH. */
+  private static List<String> prefix() {
+    if (!new File(NEW_SESSION).canExecute()) {
+      return List.of();
+    }
+    List<List<String>> optional = new ArrayList<>();
+    optional.add(List.of("/usr/bin/env", "--default-signal"));
+    UserEnvironment.openFiles()
+        .ifPresent(soft -> optional.add(List.of("/usr/bin/prlimit", "--nofile=" + soft + ":")));
+    List<String> prefix = new ArrayList<>();
+    optional.stream().filter(ShellCommand::works).forEach(prefix::addAll);
+    prefix.addAll(List.of(NEW_SESSION, "--"));
+    return List.copyOf(prefix);
+  }
+
+  private static boolean works(List<String> tool) {
+    ProcessBuilder trial =
+        new ProcessBuilder(Stream.concat(tool.stream(), Stream.of("/bin/true")).toList())
+            .redirectOutput(Redirect.DISCARD)
+            .redirectError(Redirect.DISCARD);
+    try {
+      return trial.start().onExit().join().exitValue() == 0;
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+}
