@@ -116,12 +116,9 @@ class OwnedMeshTest {
           outside.client("remote", "mesh.client.advanced.spawn-timeout = 30s");
       Mesh attached = get(Mesh.attach(owner, List.of(Nodes.address(node))));
       World seen = get(attached.world(world.id()));
-      get(
-          seen.spawn(
-              "echo",
-              Echo.TYPE,
-              new Echo.Params(-1),
-              Ownership.stopAllOnFailure().withLease(SHORT)));
+      ActorMesh<Echo.Command> echo = spawn(seen, Ownership.stopAllOnFailure().withLease(SHORT));
+      // Gives the first renewal time to arrive, which replaces that long lease.
+      get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather());
     }
 
     awaitStopped(world, "echo");
