@@ -1,11 +1,15 @@
 package io.rankmesh;
 
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.discovery.DiscoverySettings;
+import io.rankmesh.internal.launch.NodePort;
+import io.rankmesh.internal.os.PortRange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,6 +84,19 @@ public final class NodeConfig {
     config.values.put("akka.actor.provider", "remote");
     config.values.put("akka.remote.warn-about-direct-use", false);
     return config;
+  }
+
+  /**
+   * Starts the ActorSystem of a {@linkplain #detached detached} application. Unless its
+   * configuration has a port, it listens at one in {@code mesh.port-range}.
+   *
+   * @throws MeshException if no port in that range is free
+   */
+  public static ActorSystem<Void> startClient(String name, Config config) {
+    return NodePort.start(
+        config,
+        PortRange.from(config),
+        bound -> ActorSystem.create(Behaviors.empty(), name, bound));
   }
 
   public NodeConfig role(String role) {

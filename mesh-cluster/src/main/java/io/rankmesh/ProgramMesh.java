@@ -1,7 +1,6 @@
 package io.rankmesh;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
@@ -39,7 +38,7 @@ final class ProgramMesh {
   }
 
   private static Mesh attach(Config config, List<String> seeds) {
-    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "mesh-program", config);
+    ActorSystem<Void> system = NodeConfig.startClient("mesh-program", config);
     try {
       return Mesh.attach(system, seeds).join().onClose(() -> terminate(system));
     } catch (CompletionException e) {

@@ -342,8 +342,8 @@ final class ChildLauncher {
                 : Optional.of(ProgramFiles.copy(launch.proc(), program.files(), jars).toString());
         Optional<ProgramEnvironment> group =
             launch
-                .rendezvous()
-                .map(at -> new ProgramEnvironment(proc.rank(), launch.shape(), localRank, at));
+                .group()
+                .map(its -> new ProgramEnvironment(proc.rank(), launch.shape(), localRank, its));
         return programs.launch(
             proc, program, directory, group, identity(launch, localRank), log, term);
       }

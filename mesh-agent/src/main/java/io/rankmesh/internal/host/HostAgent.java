@@ -16,7 +16,6 @@ import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.RecordCopies;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.os.FreePort;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.ChildProcess;
@@ -55,6 +54,7 @@ public final class HostAgent {
   private final ProcLogs logs;
   private final ActorRef<Object> batcher;
   private final ChildSupervisor children;
+  private final RendezvousPorts ports;
   private final RejoinCoordinator rejoins;
   private final EpochGuard epochs = new EpochGuard();
   private final RecordCopies records = new RecordCopies();
@@ -140,6 +140,7 @@ public final class HostAgent {
             ProcSettings.AGENT_DISPATCHER);
     this.rejoins = new RejoinCoordinator(timers, setup.procSettings());
     this.children = new ChildSupervisor(context, timers, setup, table, logs, batcher, rejoins);
+    this.ports = new RendezvousPorts(setup.node(), setup.settings().ports());
     stopProcsFirst(CoordinatedShutdown.get(context.getSystem()), context.getSelf());
   }
 
@@ -177,7 +178,7 @@ public final class HostAgent {
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, received -> onReceived(received.message()))
         .onMessage(ChildLaunched.class, children::onLaunched)
-        .onMessage(ChildExited.class, children::onExited)
+        .onMessage(ChildExited.class, this::onChildExited)
         .onMessage(ProgramReady.class, ready -> children.onProgramReady(ready.proc()))
         .onMessage(AgentTerminated.class, exited -> children.onAgentTerminated(exited.proc()))
         .onMessage(JoinTimeout.class, children::onJoinTimeout)
@@ -198,6 +199,11 @@ public final class HostAgent {
         .onMessage(NotifyAgain.class, rejoins::onNotifyAgain)
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
+  }
+
+  private Behavior<Command> onChildExited(ChildExited exited) {
+    ports.onExited(exited.proc());
+    return children.onExited(exited);
   }
 
   private Behavior<Command> onHeartbeat(Heartbeat heartbeat) {
@@ -256,12 +262,14 @@ public final class HostAgent {
 
   private Behavior<Command> handle(HostMessage message) {
     if (message instanceof HostMessage.StopWorld stop) {
+      ports.onStopped(stop.world());
       return children.stop(Optional.of(stop.world()), stop.timeout(), stop.replyTo());
     }
     if (message instanceof HostMessage.Stop stop) {
       return children.stopHost(stop);
     }
     if (message instanceof HostMessage.SpawnProc spawn) {
+      ports.onSpawn(spawn);
       children.spawn(spawn);
     } else if (message instanceof HostMessage.TerminateProcs end) {
       children.stopGracefully(end);
@@ -288,7 +296,7 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.ReadRecords read) {
       transport.send(read.replyTo(), keptRecords());
     } else if (message instanceof HostMessage.FindPort find) {
-      find.replyTo().tell(new HostMessage.FreePort(FreePort.find()));
+      find.replyTo().tell(ports.offer(find.world()));
     } else if (message instanceof HostMessage.Refused refused) {
       context.getLog().error("this host is not used: {}", refused.refusal());
     } else if (message instanceof HostMessage.ListLinks list) {
@@ -338,6 +346,7 @@ public final class HostAgent {
               procs.ranks());
     }
     children.close();
+    ports.close();
     return Behaviors.same();
   }
 }

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.host;
 
 import com.typesafe.config.Config;
+import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.topology.Labels;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param concurrentStarts maximum number of JVM procs that start at the same time
  * @param spareProcs number of JVMs that are kept for the next procs
  * @param sharedArchive class data archive of JVM procs
+ * @param ports the rendezvous ports of programs
  */
 public record HostSettings(
     Duration terminateAfter,
@@ -42,7 +44,8 @@ public record HostSettings(
     List<String> jvmOptions,
     int concurrentStarts,
     int spareProcs,
-    Optional<Path> sharedArchive) {
+    Optional<Path> sharedArchive,
+    PortRange ports) {
   /**
    * Reads {@code mesh.host}.
    *
@@ -64,7 +67,8 @@ public record HostSettings(
         in.texts("jvm.options"),
         concurrentStarts(in.integer("advanced.concurrent-jvm-starts", 0, 10_000)),
         in.integer("spare-procs", 0, 1_000),
-        Optional.of(in.text("jvm.shared-archive")).filter(file -> !file.isEmpty()).map(Path::of));
+        Optional.of(in.text("jvm.shared-archive")).filter(file -> !file.isEmpty()).map(Path::of),
+        PortRange.from(root).orElse(PortRange.DEFAULT));
   }
 
   private static int concurrentStarts(int configured) {

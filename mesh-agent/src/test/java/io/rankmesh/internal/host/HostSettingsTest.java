@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,8 @@ class HostSettingsTest {
                     "-XX:LoopStripMiningIter=1000"),
                 Runtime.getRuntime().availableProcessors(),
                 0,
-                Optional.empty()));
+                Optional.empty(),
+                PortRange.DEFAULT));
   }
 
   @Test
@@ -67,7 +69,8 @@ class HostSettingsTest {
                 List.of("-Xmx1g"),
                 3,
                 2,
-                Optional.of(Path.of("/tmp/mesh.jsa"))));
+                Optional.of(Path.of("/tmp/mesh.jsa")),
+                PortRange.DEFAULT));
   }
 
   @ParameterizedTest
@@ -108,7 +111,8 @@ class HostSettingsTest {
             List.of("-Xmx1g"),
             1,
             0,
-            Optional.empty());
+            Optional.empty(),
+            PortRange.DEFAULT);
 
     assertThat(settings.jvmCommand("com.example.Main").command(List.of("-Dworld=1")))
         .containsSubsequence(

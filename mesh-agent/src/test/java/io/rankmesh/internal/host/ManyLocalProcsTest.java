@@ -12,6 +12,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostProcs;
+import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.protocol.Ack;
@@ -87,7 +88,8 @@ class ManyLocalProcsTest {
                 List.of(),
                 1,
                 0,
-                Optional.empty()),
+                Optional.empty(),
+                PortRange.DEFAULT),
             TestHost.DETECTION,
             new TestLease(),
             ProcSettings.from(kit.system().settings().config()),

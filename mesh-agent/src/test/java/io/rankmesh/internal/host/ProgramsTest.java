@@ -9,11 +9,14 @@ import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.internal.os.PortReservation;
+import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostMessage.FreePort;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.topology.RankSet;
@@ -76,16 +79,46 @@ class ProgramsTest extends HostTest {
   }
 
   @Test
-  void aHostOffersAPortForTheRendezvous() {
-    TestProbe<FreePort> caller = host.probe(FreePort.class);
-    host.agent.tell(new HostMessage.FindPort(TestHost.EPOCH, caller.getRef()));
-    assertThat(caller.receiveMessage().port()).isBetween(1024, 65_535);
+  @DisplayName("HA-23: the rendezvous port is reserved until rank 0 exits or its world stops")
+  void aHostReservesAPortForTheRendezvous() {
+    int first = findPort();
+    assertThat(findPort()).as("a repetition").isEqualTo(first);
+    host.group = group(first);
+    ProcessHandle process = host.running(TestHost.sleep(), TRAIN);
+    int second = findPort();
+    assertThat(second).as("for a restart").isNotEqualTo(first);
+    assertThat(List.of(first, second)).noneMatch(ProgramsTest::canReserve);
+
+    process.destroy();
+    host.exits.receiveMessage();
+    assertThat(canReserve(first)).isTrue();
+    assertThat(canReserve(second)).isFalse();
+
+    host.stopWorld(TRAIN, TestHost.LONG).receiveMessage();
+    assertThat(canReserve(second)).isTrue();
+  }
+
+  private int findPort() {
+    TestProbe<FindPortReply> caller = host.probe(FindPortReply.class);
+    host.agent.tell(new HostMessage.FindPort(TestHost.EPOCH, TRAIN, caller.getRef()));
+    return caller.expectMessageClass(FindPortReply.Found.class).port();
+  }
+
+  private static boolean canReserve(int port) {
+    Optional<PortReservation> reservation = PortReservation.of(port);
+    reservation.ifPresent(PortReservation::close);
+    return reservation.isPresent();
+  }
+
+  private static Optional<ProcessGroup> group(int port) {
+    return Optional.of(
+        new ProcessGroup(new Rendezvous("10.0.0.1", port, 3), "run", 0, RestartCounts.NONE));
   }
 
   @Test
   @DisplayName("HA-8: a program receives the variables of torchrun, and those of its world")
   void aProgramReceivesTheVariablesOfTorchrun(@TempDir Path directory) throws IOException {
-    host.rendezvous = Optional.of(new Rendezvous("10.0.0.1", 29_500, 3));
+    host.group = group(29_500);
     String script = "env | grep -E '^(MASTER|LOCAL|GROUP|WORLD|RANK=|LR=)' | sort > out";
     Exec program =
         TestHost.sh(script)
@@ -102,6 +135,7 @@ class ProgramsTest extends HostTest {
     assertThat(Files.readAllLines(directory.resolve("out")))
         .containsExactly(
             "GROUP_RANK=1",
+            "GROUP_WORLD_SIZE=3",
             "LOCAL_RANK=0",
             "LOCAL_WORLD_SIZE=3",
             "LR=0.1",

@@ -13,6 +13,7 @@ import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.internal.code.CodeAgent;
+import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.output.OutputSink;
@@ -22,7 +23,7 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
-import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
@@ -80,7 +81,7 @@ final class TestHost implements AutoCloseable {
   final BlockedActors blockedActors = new BlockedActors();
   final TestLease lease = new TestLease();
   final ActorRef<HostMessage> agent;
-  Optional<Rendezvous> rendezvous = Optional.empty();
+  Optional<ProcessGroup> group = Optional.empty();
   boolean isLeased;
 
   private final ActorTestKit kit;
@@ -145,7 +146,8 @@ final class TestHost implements AutoCloseable {
                 List.of("-XX:TieredStopAtLevel=1"),
                 CONCURRENT_STARTS,
                 0,
-                Optional.empty()),
+                Optional.empty(),
+                PortRange.DEFAULT),
             detection,
             lease,
             ProcSettings.from(kit.system().settings().config()),
@@ -213,7 +215,7 @@ final class TestHost implements AutoCloseable {
     ProcStarts starts = ProcStarts.of(procs).get(0);
     agent.tell(
         new HostMessage.SpawnProc(
-            epoch, environment, starts, SHAPE, rendezvous, isLeased, LONG, caller.getRef()));
+            epoch, environment, starts, SHAPE, group, isLeased, LONG, caller.getRef()));
     return caller.receiveMessage();
   }
 

@@ -2,12 +2,12 @@ package io.rankmesh.cli.client;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshAdmin;
 import io.rankmesh.MeshException;
+import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.options.NodeOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -82,7 +82,9 @@ public final class Connection implements AutoCloseable {
 
   private static ActorSystem<Void> start(Config config) {
     try {
-      return ActorSystem.create(Behaviors.empty(), "mesh-command", QUIET.withFallback(config));
+      return NodeConfig.startClient("mesh-command", QUIET.withFallback(config));
+    } catch (MeshException | IllegalArgumentException e) {
+      throw e;
     } catch (RuntimeException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new IllegalStateException(

@@ -16,7 +16,7 @@ import io.rankmesh.NodeConfig;
 import io.rankmesh.internal.host.HostSettings;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.membership.NodeActors;
-import io.rankmesh.internal.os.FreePort;
+import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.agent.ProcAgent;
@@ -39,7 +39,6 @@ import java.util.function.IntConsumer;
 final class ProcNode {
   private static final String CLUSTER_MEMBER = "mesh.proc.cluster-member";
   private static final String EXTENSIONS = "akka.extensions";
-  private static final int BIND_ATTEMPTS = 5;
 
   /** A proc of a reserved world, which may not join. */
   private static final ProcId NOBODY = ProcId.parse("hostspare[0]");
@@ -52,10 +51,11 @@ final class ProcNode {
         .withFallback(application)
         .withFallback(ConfigFactory.defaultReference())
         .getBoolean(CLUSTER_MEMBER)) {
-      return startOutsideCluster(host, application, BIND_ATTEMPTS);
+      // Members get ephemeral ports. Akka would consider a proc at that of a removed one dead.
+      return create(host, NodeConfig.detached(), Optional.of(PortRange.DEFAULT), application);
     }
     NodeConfig config = NodeConfig.withRoles(MeshRoles.PROC).seeds(List.of(host.address()));
-    ActorSystem<Void> system = create(host, config, 0, application);
+    ActorSystem<Void> system = create(host, config, Optional.empty(), application);
     CompletableFuture<Void> up = new CompletableFuture<>();
     Cluster.get(system).registerOnMemberUp(() -> up.complete(null));
     MeshNode.get(system);
@@ -64,39 +64,29 @@ final class ProcNode {
   }
 
   /**
-   * The port is one that no member of the cluster uses. Akka would consider a proc at the port of a
-   * removed member to be dead.
-   */
-  private static ActorSystem<Void> startOutsideCluster(
-      ClusterNode host, Config application, int attempts) {
-    int port = FreePort.find();
-    try {
-      return create(host, NodeConfig.detached(), port, application);
-    } catch (RuntimeException e) {
-      if (attempts > 1 && !FreePort.isFree(port)) { // another process has taken it in the meantime
-        return startOutsideCluster(host, application, attempts - 1);
-      }
-      throw e;
-    }
-  }
-
-  /**
    * Uses the hostname of the host, because the proc runs on the same machine, and the transport of
    * the host instead of the user's keys.
+   *
+   * @param defaultRange the ports to use if no range is configured
    */
   private static ActorSystem<Void> create(
-      ClusterNode host, NodeConfig config, int port, Config application) {
+      ClusterNode host, NodeConfig config, Optional<PortRange> defaultRange, Config application) {
     Address address = AddressFromURIString.parse(host.address());
-    config.address(address.getHost().orElseThrow(), port);
+    config.address(address.getHost().orElseThrow(), 0);
     Config all =
         withoutBootstrap(
             ProcConfig.transport(application)
                 .withFallback(config.insecure().over(application))
                 .resolve());
-    return ActorSystem.create(
-        Behaviors.empty(),
-        address.system(),
-        ActorSystemSetup.create(BootstrapSetup.create(all), new ProcHost(host.address())));
+    return NodePort.start(
+        all,
+        PortRange.from(all).or(() -> defaultRange),
+        bound ->
+            ActorSystem.create(
+                Behaviors.empty(),
+                address.system(),
+                ActorSystemSetup.create(
+                    BootstrapSetup.create(bound), new ProcHost(host.address()))));
   }
 
   /**

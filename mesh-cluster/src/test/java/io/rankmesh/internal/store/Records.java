@@ -11,6 +11,7 @@ import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRecord;
@@ -62,6 +63,7 @@ final class Records {
         List.of(new WorldRecord.Moved(RankSet.range(3, 4), hosts)),
         List.of(new WorldRecord.Restart(RankSet.range(1, 2), Optional.of(0))),
         Optional.of(new Rendezvous("10.0.0.1", 29_500, 4)),
+        Optional.of(RestartCounts.NONE.restarted(RankSet.range(0, 1))),
         List.of(
             new WorldRecord.Lost(
                 RankSet.range(0, 1),

@@ -87,8 +87,8 @@ public sealed interface HostMessage extends MeshSerializable {
    *
    * @param procs the procs to start; refused if their world is the host's own
    * @param shape shape of the world; its size is passed to the procs as the size of the world
-   * @param rendezvous where the programs of the world can find each other; empty for procs that are
-   *     not {@link Environment.Exec}
+   * @param group what the programs of the world are told about it; empty for procs that are not
+   *     {@link Environment.Exec}
    * @param isLeased whether the ranks can be restarted elsewhere, and so may run only while the
    *     host holds its lease
    * @param gracePeriod how long a proc may take to stop before it is killed
@@ -98,7 +98,7 @@ public sealed interface HostMessage extends MeshSerializable {
       Environment environment,
       ProcStarts procs,
       Shape shape,
-      Optional<Rendezvous> rendezvous,
+      Optional<ProcessGroup> group,
       boolean isLeased,
       Duration gracePeriod,
       ActorRef<SpawnProcReply> replyTo)
@@ -115,12 +115,11 @@ public sealed interface HostMessage extends MeshSerializable {
 
   /**
    * Requests a TCP port that no process uses on this host. The control plane sends this message
-   * before it starts programs, and repeats it until the host replies.
+   * before it starts the programs of a world, and repeats it until the host replies. A repetition
+   * gets the same port.
    */
-  record FindPort(Epoch epoch, ActorRef<FreePort> replyTo) implements HostMessage, OfEpoch {}
-
-  /** Reply to {@link FindPort}. */
-  record FreePort(int port) implements MeshSerializable {}
+  record FindPort(Epoch epoch, WorldId world, ActorRef<FindPortReply> replyTo)
+      implements HostMessage, OfEpoch {}
 
   /**
    * Notifies the host that a proc has joined the mesh. The proc's agent sends this message and

@@ -8,6 +8,7 @@ import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public sealed interface WorldRecord extends MeshSerializable {
    * @param moved ranks that run on a host other than the default one for their rank
    * @param restarts ranks that are being stopped to be restarted
    * @param rendezvous where the programs of the world find each other
+   * @param restartCounts how often its programs have been restarted
    * @param lost the ranks whose newest start has exited
    * @param deaths losses of ranks that are restarted, in chronological order
    * @param failures the failures since the world was last LIVE
@@ -53,6 +55,7 @@ public sealed interface WorldRecord extends MeshSerializable {
       List<Moved> moved,
       List<Restart> restarts,
       Optional<Rendezvous> rendezvous,
+      Optional<RestartCounts> restartCounts,
       List<Lost> lost,
       List<Death> deaths,
       List<FailureGroup> failures,

@@ -3,7 +3,7 @@ package io.rankmesh.internal.controlplane;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
@@ -43,9 +43,8 @@ sealed interface Command {
   /** The reply is empty if the host did not reply in time. */
   record SpawnReplied(Effect.SpawnProcs spawn, Optional<SpawnProcReply> reply) implements Command {}
 
-  /** The port is empty if the host did not reply in time. */
-  record PortReplied(Effect.FindPort find, Optional<HostMessage.FreePort> found)
-      implements Command {}
+  /** The reply is empty if the host did not reply in time. */
+  record PortReplied(Effect.FindPort find, Optional<FindPortReply> reply) implements Command {}
 
   /** The world is empty if the host itself was asked to stop. */
   record HostStopped(Optional<WorldId> world, HostStopResult result) implements Command {}

@@ -16,6 +16,7 @@ import io.rankmesh.internal.controlplane.Command.TerminateTimedOut;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
+import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
@@ -153,7 +154,7 @@ final class EffectRunner {
                 spawn.environment(),
                 spawn.procs(),
                 spawn.shape(),
-                spawn.rendezvous(),
+                spawn.group(),
                 spawn.isLeased(),
                 spawn.gracePeriod(),
                 reply),
@@ -188,11 +189,11 @@ final class EffectRunner {
 
   private void findPort(Effect.FindPort find) {
     ask(
-        HostMessage.FreePort.class,
+        FindPortReply.class,
         host(find.host().agent()),
         setup.settings().spawnReplyTimeout(),
-        (ActorRef<HostMessage.FreePort> reply) -> new HostMessage.FindPort(epoch, reply),
-        found -> new PortReplied(find, found));
+        (ActorRef<FindPortReply> reply) -> new HostMessage.FindPort(epoch, find.world(), reply),
+        reply -> new PortReplied(find, reply));
   }
 
   /**

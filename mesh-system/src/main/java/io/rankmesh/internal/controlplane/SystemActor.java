@@ -405,9 +405,9 @@ public final class SystemActor {
 
   private Behavior<Command> onPortReplied(PortReplied replied) {
     replied
-        .found()
+        .reply()
         .ifPresentOrElse(
-            found -> worlds.portFound(replied.find(), found.port()),
+            reply -> worlds.portReplied(replied.find(), reply, now()),
             () -> worlds.portTimedOut(replied.find()));
     return commit(() -> {});
   }

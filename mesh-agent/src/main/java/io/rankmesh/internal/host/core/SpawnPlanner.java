@@ -4,7 +4,7 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.protocol.host.HostMessage.SpawnProc;
-import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
@@ -30,7 +30,7 @@ public final class SpawnPlanner {
       ProcStart proc,
       Environment environment,
       Shape shape,
-      Optional<Rendezvous> rendezvous,
+      Optional<ProcessGroup> group,
       boolean isLeased,
       Duration gracePeriod) {
     /** Returns one launch per proc, in the order of ranks. */
@@ -42,7 +42,7 @@ public final class SpawnPlanner {
                       proc,
                       spawn.environment(),
                       spawn.shape(),
-                      spawn.rendezvous(),
+                      spawn.group(),
                       spawn.isLeased(),
                       spawn.gracePeriod()))
           .toList();

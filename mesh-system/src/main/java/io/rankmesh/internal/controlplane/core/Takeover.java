@@ -125,6 +125,7 @@ final class Takeover {
             WorldRestarts.Requested::hostRank,
             WorldRecord.Restart::new),
         world.rendezvous(),
+        Optional.of(world.restartCounts()),
         lost(world),
         world.restarts().deaths(),
         world.failures().ended(),
@@ -215,6 +216,7 @@ final class Takeover {
       moved.ranks().stream().forEach(rank -> world.move(rank, moved.hostRank()));
     }
     world.rendezvous(record.rendezvous());
+    record.restartCounts().ifPresent(world::restartCounts);
     world.restarts().restore(record.deaths());
     world.failures().restore(record.failures());
     if (record.status() instanceof WorldStatus.Live) {

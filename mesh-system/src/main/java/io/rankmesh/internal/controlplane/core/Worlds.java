@@ -23,6 +23,7 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcStopResult;
@@ -255,9 +256,15 @@ public final class Worlds {
     placement.spawnTimedOut(spawn);
   }
 
-  /** Starts the programs of a world, which have waited for a port on the first host. */
-  public void portFound(Effect.FindPort request, int port) {
-    placement.portFound(request, port);
+  /** Starts the programs that have waited for a port on the first host, or fails them. */
+  public void portReplied(Effect.FindPort request, FindPortReply reply, Instant now) {
+    if (reply instanceof FindPortReply.Found found) {
+      placement.portFound(request, found.port());
+    } else if (reply instanceof FindPortReply.Refused refused) {
+      placement
+          .waitingStarts(request)
+          .forEach(starts -> supervision.spawnRefused(starts, refused.refusal(), now));
+    }
   }
 
   /** Handles a request for a port that has timed out. */

@@ -11,6 +11,8 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.system.Recovery;
@@ -19,7 +21,9 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -62,8 +66,71 @@ class ProgramWorldsTest {
     assertThat(scene.spawned())
         .containsExactlyInAnyOrder(P + ": train[0] train[1]", Q + ": train[2] train[3]");
     assertThat(scene.all(Effect.SpawnProcs.class))
-        .extracting(Effect.SpawnProcs::rendezvous)
-        .containsOnly(Optional.of(new Rendezvous("10.0.0.1", 29_500, 2)));
+        .extracting(spawn -> spawn.group().orElseThrow().rendezvous())
+        .containsOnly(new Rendezvous("10.0.0.1", 29_500, 2));
+  }
+
+  @Test
+  @DisplayName("HA-23: the programs of a world fail if the host of rank 0 has no free port")
+  void programsFailWithoutAPort() {
+    scene.poolHosts(P, Q);
+    Environment program = new Environment.Exec("train.py", List.of());
+    scene.create(Given.worldSpec(TRAIN, Shape.of(4), 2, program, Labels.none()));
+
+    scene.portReplied(new FindPortReply.Refused(new Refusal("host", "no port", "widen it")));
+
+    assertThat(scene.spawned()).isEmpty();
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Failed());
+    assertThat(scene.events()).last().asString().contains("no port; widen it");
+  }
+
+  @Test
+  @DisplayName("HA-22: all ranks count joint restarts, across a takeover and a change of host")
+  void jointRestartsAreCounted() {
+    create(JOINT);
+    assertThat(restartCounts()).isEqualTo(Map.of(0, 0, 1, 0, 2, 0, 3, 0));
+    join(0, 1, 2, 3);
+    scene.exits(LAST, 1);
+    scene.movesControlPlane();
+    scene.restoreTimeIsOver();
+    scene.portIsFound(29_501);
+    assertThat(restartCounts()).isEqualTo(Map.of(0, 1, 1, 1, 2, 1, 3, 1));
+    join(0, 1, 2, 3);
+
+    scene.removed(Q);
+    scene.poolHosts("akka://mesh@10.0.0.3:25520");
+    scene.programsHaveEnded(TRAIN);
+    scene.portIsFound(29_502);
+
+    assertThat(restartCounts()).isEqualTo(Map.of(0, 2, 1, 2, 2, 2, 3, 2));
+  }
+
+  @Test
+  @DisplayName("HA-22: a rank that restarts alone has its own count, which a takeover keeps")
+  void singleRestartsAreCounted() {
+    create(new Recovery.Respawn(2, Duration.ofMinutes(1)));
+    join(0, 1, 2, 3);
+    scene.exits(LAST, 1);
+    join(3);
+    scene.movesControlPlane();
+    join(0, 1, 2, 3);
+    scene.forgetEffects();
+
+    scene.removed(Q);
+    scene.poolHosts("akka://mesh@10.0.0.3:25520");
+    scene.programsHaveEnded(TRAIN);
+
+    assertThat(restartCounts()).isEqualTo(Map.of(2, 1, 3, 2));
+  }
+
+  /** Returns the count with which each rank was last started. */
+  private Map<Integer, Integer> restartCounts() {
+    Map<Integer, Integer> counts = new HashMap<>();
+    for (Effect.SpawnProcs spawn : scene.all(Effect.SpawnProcs.class)) {
+      spawn.procs().ranks().stream()
+          .forEach(rank -> counts.put(rank, spawn.group().orElseThrow().restarts().of(rank)));
+    }
+    return counts;
   }
 
   @Test
@@ -260,7 +327,7 @@ class ProgramWorldsTest {
     assertThat(scene.spawned())
         .containsExactly(P + ": train[0] train[1]", Q + ": train[2] train[3]");
     assertThat(scene.all(Effect.SpawnProcs.class))
-        .extracting(spawn -> spawn.rendezvous().orElseThrow().port())
+        .extracting(spawn -> spawn.group().orElseThrow().rendezvous().port())
         .containsOnly(29_501);
     assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
     join(0, 1, 2, 3);

@@ -17,6 +17,7 @@ import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcStopResult;
@@ -256,8 +257,12 @@ final class Scene {
 
   /** Answers the last request for a port. */
   void portIsFound(int port) {
+    portReplied(new FindPortReply.Found(port));
+  }
+
+  void portReplied(FindPortReply reply) {
     List<Effect.FindPort> requests = all(Effect.FindPort.class);
-    worlds.portFound(requests.get(requests.size() - 1), port);
+    worlds.portReplied(requests.get(requests.size() - 1), reply, now);
     keep();
   }
 

@@ -11,7 +11,9 @@ import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
@@ -251,10 +253,16 @@ public record RankPlacement(MeshState state, Evictions evictions) {
               starts,
               request.environment(),
               request.shape(),
-              world.rendezvous(),
+              world.rendezvous().map(at -> group(world, at)),
               world.respawns(),
               request.gracePeriod()));
     }
+  }
+
+  private static ProcessGroup group(WorldState world, Rendezvous at) {
+    WorldRequest request = world.request().orElseThrow();
+    int limit = request.recovery() instanceof Recovery.Respawn limits ? limits.maxRestarts() : 0;
+    return new ProcessGroup(at, request.id(), limit, world.restartCounts());
   }
 
   public void portFound(Effect.FindPort request, int port) {
@@ -271,6 +279,16 @@ public record RankPlacement(MeshState state, Evictions evictions) {
         ProcStarts.of(world.startsOn(host)).forEach(starts -> spawn(world, host, starts));
       }
     }
+  }
+
+  /** Returns the starts that wait for the requested port. */
+  public List<ProcStarts> waitingStarts(Effect.FindPort request) {
+    return ProcStarts.of(
+        waiting(request).stream()
+            .flatMap(world -> world.slots().stream())
+            .filter(slot -> slot.stage() instanceof ProcSlot.Scheduled)
+            .map(slot -> new ProcStart(slot.proc(), slot.start()))
+            .toList());
   }
 
   public void portTimedOut(Effect.FindPort request) {

@@ -204,6 +204,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
       return;
     }
     world.rendezvous(Optional.empty());
+    world.restartCounts(world.restartCounts().allRestarted(world.shape().size()));
     ranks.forEach(
         (hostRank, some) -> {
           ProcStarts starts = world.restart(some, hostRank, state.nextStart(now));
@@ -227,9 +228,22 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
     }
     Optional<HostNode> host = world.hosts().at(hostRank).filter(state.hosts()::isUsable);
     if (host.isPresent()) {
+      world.restartCounts(world.restartCounts().restarted(startedBefore(world, waiting)));
       ProcStarts starts = world.restart(waiting, hostRank, state.nextStart(now));
       state.changed(world);
       placement.spawn(world, host.get(), starts);
     }
+  }
+
+  /** Omits the ranks that a resize has added. */
+  private static RankSet startedBefore(WorldState world, RankSet ranks) {
+    return RankSet.of(
+        ranks.stream()
+            .filter(
+                rank ->
+                    world
+                        .slot(world.id().proc(rank))
+                        .filter(slot -> slot.start() != ProcSlot.NEVER)
+                        .isPresent()));
   }
 }

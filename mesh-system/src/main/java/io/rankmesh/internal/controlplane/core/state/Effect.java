@@ -8,7 +8,7 @@ import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
-import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
@@ -29,7 +29,7 @@ public sealed interface Effect {
       ProcStarts procs,
       Environment environment,
       Shape shape,
-      Optional<Rendezvous> rendezvous,
+      Optional<ProcessGroup> group,
       boolean isLeased,
       Duration gracePeriod)
       implements Effect {}

@@ -6,6 +6,7 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
+import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
@@ -51,6 +52,7 @@ public final class WorldState {
 
   private final BitSet completedRanks = new BitSet();
   private Optional<Rendezvous> rendezvous = Optional.empty();
+  private RestartCounts restartCounts = RestartCounts.NONE;
 
   /** The host ranks of the ranks that have moved. */
   private final SortedMap<Integer, Integer> moved = new TreeMap<>();
@@ -113,6 +115,15 @@ public final class WorldState {
 
   public void rendezvous(Optional<Rendezvous> where) {
     rendezvous = where;
+  }
+
+  /** Returns how often each program has been restarted. Other procs are not counted. */
+  public RestartCounts restartCounts() {
+    return restartCounts;
+  }
+
+  public void restartCounts(RestartCounts counts) {
+    restartCounts = runsPrograms() ? counts : RestartCounts.NONE;
   }
 
   /** Records that the newest start of a rank has terminated. */

@@ -1,0 +1,90 @@
+package io.rankmesh.internal.host;
+
+import io.rankmesh.internal.os.PortRange;
+import io.rankmesh.internal.os.PortReservation;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.FindPortReply;
+import io.rankmesh.protocol.host.HostMessage.SpawnProc;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.WorldId;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The rendezvous ports of the worlds whose rank 0 is on this host. A program may open its port at
+ * any time, so the port is reserved until rank 0 has exited.
+ */
+final class RendezvousPorts implements AutoCloseable {
+  private final String node;
+  private final PortRange range;
+
+  /** Ports that the control plane has been offered, but no program has been given. */
+  private final Map<WorldId, PortReservation> offered = new HashMap<>();
+
+  private final Map<ProcStart, PortReservation> used = new HashMap<>();
+
+  /** Ports are used in turn, so that the ranks of an earlier start don't reach a new rank 0. */
+  private Optional<Integer> latest = Optional.empty();
+
+  RendezvousPorts(String node, PortRange range) {
+    this.node = node;
+    this.range = range;
+  }
+
+  /** Reserves a port. A repeated request gets the same one. */
+  FindPortReply offer(WorldId world) {
+    if (!offered.containsKey(world)) {
+      Optional<PortReservation> next;
+      try {
+        next = latest.isPresent() ? range.reserveAfter(latest.get()) : range.reserve();
+      } catch (UncheckedIOException e) {
+        return refuse(e.getMessage(), "raise its limit on open files");
+      }
+      if (next.isEmpty()) {
+        return refuse(range.exhausted(), "widen the range, so that MASTER_PORT gets one");
+      }
+      offered.put(world, next.get());
+      latest = next.map(PortReservation::port);
+    }
+    return new FindPortReply.Found(offered.get(world).port());
+  }
+
+  private FindPortReply refuse(String reason, String next) {
+    return new FindPortReply.Refused(new Refusal("host on " + node, reason, next));
+  }
+
+  /** Passes the offered port to the start of rank 0 that is told to open it. */
+  void onSpawn(SpawnProc spawn) {
+    WorldId world = spawn.procs().world();
+    if (spawn.group().isEmpty() || !spawn.procs().ranks().contains(0)) {
+      return;
+    }
+    int port = spawn.group().get().rendezvous().port();
+    if (offered.containsKey(world) && offered.get(world).port() == port) {
+      ProcStart first = new ProcStart(world.proc(0), spawn.procs().start());
+      onExited(first);
+      used.put(first, offered.remove(world));
+    }
+  }
+
+  void onExited(ProcStart proc) {
+    Optional.ofNullable(used.remove(proc)).ifPresent(PortReservation::close);
+  }
+
+  /** Releases the ports of a world, some of whose starts may never begin. */
+  void onStopped(WorldId world) {
+    Optional.ofNullable(offered.remove(world)).ifPresent(PortReservation::close);
+    List.copyOf(used.keySet()).stream()
+        .filter(proc -> proc.proc().world().equals(world))
+        .forEach(this::onExited);
+  }
+
+  @Override
+  public void close() {
+    offered.values().forEach(PortReservation::close);
+    used.values().forEach(PortReservation::close);
+  }
+}
