@@ -10,6 +10,7 @@ import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
+import io.rankmesh.internal.downing.Leases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -86,6 +87,7 @@ public final class LocalMesh implements AutoCloseable {
     for (ActorSystem<Void> node : nodes) {
       Cluster.get(node).manager().tell(Join.create(first));
       Mesh.get(node);
+      Leases.get(node).shareJvmWith(Leases.get(nodes.get(0)));
     }
     return new LocalMesh(List.copyOf(nodes));
   }

@@ -11,6 +11,7 @@ import akka.cluster.typed.Subscribe;
 import com.typesafe.config.Config;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.ClusterEntry;
+import io.rankmesh.internal.launch.Halt;
 import io.rankmesh.internal.launch.NodeTermination;
 import io.rankmesh.internal.process.ParentWatch;
 import io.rankmesh.protocol.time.AwakeClock;
@@ -86,7 +87,8 @@ public final class MeshProgram {
    */
   public static int run(String name, Config config, Consumer<ActorSystem<?>> parts) {
     if (System.getenv(EXIT_WITH_PARENT) != null) {
-      ParentWatch.whenParentExits(System.in, () -> Runtime.getRuntime().halt(FAILED));
+      ParentWatch.whenParentExits(
+          System.in, () -> Halt.with(name + ": exiting, because its parent process has exited"));
     }
     AtomicBoolean interrupted = new AtomicBoolean();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted.set(true), name));

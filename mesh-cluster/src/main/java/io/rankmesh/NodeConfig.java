@@ -53,6 +53,18 @@ public final class NodeConfig {
   private static final Config DISCOVERED =
       ConfigFactory.parseString("akka.cluster.gossip-interval = 1s");
 
+  /**
+   * Akka counts pauses toward these timeouts, and then quarantines the other node. Their default of
+   * six hours would end a job that is suspended overnight. Other nodes keep it, because it also
+   * frees the memory for each client that has ever contacted them.
+   */
+  private static final Config LONG_PAUSES =
+      ConfigFactory.parseString(
+          """
+          akka.remote.artery.advanced.quarantine-idle-outbound-after = 365d
+          akka.remote.artery.advanced.give-up-system-message-after = 365d
+          """);
+
   private static final String TLS = "mesh.tls";
   private static final String AUTO = "auto";
   private static final String TRANSPORT = "akka.remote.artery.transport";
@@ -191,6 +203,10 @@ public final class NodeConfig {
       chosen = chosen.withFallback(WITHOUT_PORTS);
     }
     chosen = chosen.withFallback(detection(known));
+    if (roles.isEmpty()
+        || known.hasPath(DETECTION) && known.getString(DETECTION).equals("patient")) {
+      chosen = chosen.withFallback(LONG_PAUSES);
+    }
     chosen =
         chosen.withFallback(ConfigFactory.parseMap(Map.of(DiscoverySettings.NODES, nodes(known))));
     if (known.hasPath(DISCOVERY) && !known.getString(DISCOVERY).equals(OFF)) {

@@ -3,6 +3,7 @@ package io.rankmesh;
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.launch.Halt;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,8 @@ final class ProgramMesh {
     ProcessHandle.of(process)
         .map(ProcessHandle::onExit)
         .orElseGet(() -> CompletableFuture.completedFuture(null))
-        .thenRun(() -> Runtime.getRuntime().halt(1));
+        .thenRun(
+            () -> Halt.with("exiting, because `mesh run` (process " + process + ") has exited"));
   }
 
   private static Mesh attach(Config config, List<String> seeds) {

@@ -159,8 +159,9 @@ public final class WorldSpec {
 
   /**
    * Stops the world together with the application that creates it with {@link Mesh#createWorld}:
-   * when the application's ActorSystem terminates, or when it has not renewed its lease for {@code
-   * mesh.system.subscription-lease}. By default, a world runs until it is stopped explicitly.
+   * when the application's ActorSystem terminates, about {@code mesh.system.subscription-lease}
+   * after its process was killed, or when it has been paused or unreachable for {@code
+   * mesh.system.silent-creator-timeout}. By default, a world runs until it is stopped explicitly.
    *
    * <p>If the world is also {@link Importance#ESSENTIAL}, the whole mesh shuts down with it.
    */

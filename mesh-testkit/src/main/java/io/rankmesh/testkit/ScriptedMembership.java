@@ -1,5 +1,6 @@
 package io.rankmesh.testkit;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.internal.controlplane.Membership;
@@ -17,6 +18,7 @@ import java.util.concurrent.Future;
 class ScriptedMembership implements Membership {
   private final CompletableFuture<ActorRef<MembershipEvent>> subscriber = new CompletableFuture<>();
   private final Map<String, MembershipEvent.HostUp> hosts = new TreeMap<>();
+  private volatile Presence creators = Presence.GONE;
 
   @Override
   public void subscribe(ActorRef<MembershipEvent> actor, Set<ClusterNode> storedHosts) {
@@ -28,6 +30,16 @@ class ScriptedMembership implements Membership {
     return hosts.values().stream()
         .map(host -> new NodeVersion(host.node().address(), false, host.version()))
         .toList();
+  }
+
+  @Override
+  public Probe probe(Address node) {
+    return () -> CompletableFuture.completedFuture(creators);
+  }
+
+  /** Sets what probes find about the creators of worlds. */
+  void creatorsAre(Presence presence) {
+    creators = presence;
   }
 
   @Override

@@ -11,6 +11,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.controlplane.Membership.Presence;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.ManualScheduler;
 import io.rankmesh.testing.TestKits;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class SubscriptionTest {
   private static final ActorTestKit KIT = TestKits.create(ManualScheduler.config());
+  private static final Duration SILENT_CREATOR = Duration.ofHours(5);
   private static final WorldId EVAL = new WorldId("eval");
 
   private TestPlane plane;
@@ -145,6 +147,58 @@ class SubscriptionTest {
     next.timePasses(Duration.ofMillis(1));
 
     assertThat(next.snapshot().worlds()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("TM-4: a world survives the pauses of its creator, but not its exit")
+  void aWorldSurvivesThePausesOfItsCreator() {
+    createWithSilentCreator();
+
+    plane.timePasses(SILENT_CREATOR.minus(LEASE.multipliedBy(2)));
+    plane.membership.creatorsAre(Presence.RESPONSIVE);
+    plane.timePasses(LEASE);
+    subscribe(SnapshotFilter.world(TRAIN));
+    plane.membership.creatorsAre(Presence.SILENT);
+    plane.timePasses(LEASE.multipliedBy(10));
+    assertThat(plane.snapshot().worlds()).hasSize(1);
+
+    plane.membership.creatorsAre(Presence.GONE);
+    plane.timePasses(LEASE);
+    assertThat(plane.snapshot().worlds()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("TM-4: a world stops if its creator's node responds, but renews nothing")
+  void aWorldStopsIfAnotherProcessRespondsForItsCreator() {
+    createWithSilentCreator();
+    plane.membership.creatorsAre(Presence.RESPONSIVE);
+
+    plane.timePasses(LEASE.multipliedBy(2));
+
+    assertThat(plane.snapshot().worlds()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("TM-4: a creator that was silent for too long learns why its world is gone")
+  void aCreatorLearnsOfTheEvictionThatItHasMissed() {
+    createWithSilentCreator();
+    plane.timePasses(SILENT_CREATOR);
+
+    subscribe(SnapshotFilter.world(TRAIN));
+
+    assertThat(subscriber.expectMessageClass(WorldEvent.Evicted.class).causes())
+        .singleElement()
+        .asString()
+        .contains("was paused, asleep or unreachable for 18000 s", "silent-creator-timeout");
+    assertThat(current().snapshot().worlds()).isEmpty();
+  }
+
+  private void createWithSilentCreator() {
+    subscribe(SnapshotFilter.world(TRAIN));
+    current();
+    plane.create(TRAIN, subscriber.ref());
+    subscriber.expectMessageClass(WorldEvent.Created.class);
+    plane.membership.creatorsAre(Presence.SILENT);
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.List;
  * @param stopTimeout how long the members of an actor mesh may take to stop
  * @param stopMargin how long to wait for the outcome of a stop, in addition to {@code stopTimeout}
  * @param actorLease how long members of actor meshes keep running without a renewal by their owner
+ * @param silentCreatorTimeout how long a world that stops with this client outlasts its silence
  * @param attachTimeout how long an application outside the cluster waits for its contacts
  * @param inspectTimeout how long to wait for replies from inspected procs and hosts
  * @param lateReportTimeout how long to wait for reports that may still be in transit
@@ -42,6 +43,7 @@ public record ClientSettings(
     Duration stopTimeout,
     Duration stopMargin,
     Duration actorLease,
+    Duration silentCreatorTimeout,
     Duration attachTimeout,
     Duration inspectTimeout,
     Duration lateReportTimeout,
@@ -73,6 +75,7 @@ public record ClientSettings(
         in.duration("stop-timeout"),
         in.duration("advanced.stop-margin"),
         in.positiveDuration("actor-lease"),
+        Settings.at(root, "mesh.system").duration("silent-creator-timeout"),
         in.positiveDuration("attach-timeout"),
         in.positiveDuration("inspect-timeout"),
         in.positiveDuration("advanced.late-report-timeout"),

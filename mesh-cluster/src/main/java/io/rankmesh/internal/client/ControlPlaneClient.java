@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,7 @@ public final class ControlPlaneClient {
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
   private final Set<WorldId> stopped = new LinkedHashSet<>(); // guarded by itself
   private boolean hasStoppedAll; // guarded by "stopped"
+  private final Set<WorldId> owned = ConcurrentHashMap.newKeySet();
   private volatile boolean isTerminated;
 
   public ControlPlaneClient(ActorSystem<?> system, ActorRef<SystemMessage> controlPlane) {
@@ -336,6 +338,22 @@ public final class ControlPlaneClient {
     synchronized (stopped) {
       return hasStoppedAll || stopped.contains(world);
     }
+  }
+
+  /** Records that a world stops with this client, until the returned action is run. */
+  Runnable own(WorldId world) {
+    owned.add(world);
+    return () -> owned.remove(world);
+  }
+
+  /**
+   * Returns the default lease of this client's actors in a world. If the world stops with this
+   * client, they can't outlive it anyway, and survive its pauses for as long as the world does.
+   */
+  public Duration actorLease(WorldId world) {
+    return owned.contains(world)
+        ? Collections.max(List.of(settings.actorLease(), settings.silentCreatorTimeout()))
+        : settings.actorLease();
   }
 
   private void rememberStop(StopScope scope) {

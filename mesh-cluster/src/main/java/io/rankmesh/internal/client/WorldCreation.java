@@ -38,8 +38,8 @@ import java.util.concurrent.CompletableFuture;
  * that cannot become LIVE is stopped, and the error gives the reason.
  *
  * <p>The actor then stops, unless the world stops with its creator. In that case it keeps its
- * subscription until the world has terminated, because the control plane stops the world when the
- * subscription expires.
+ * subscription until the world has terminated, because the control plane stops the world if the
+ * subscription is no longer renewed.
  */
 public final class WorldCreation {
   private final ActorContext<Command> context;
@@ -393,6 +393,7 @@ public final class WorldCreation {
     if (!spec.stopsWithCreator()) {
       return Behaviors.stopped();
     }
+    Runnable disown = client.own(spec.id());
     Cancellable stopAtShutdown =
         CoordinatedShutdown.get(context.getSystem())
             .addCancellableTask(
@@ -408,6 +409,7 @@ public final class WorldCreation {
             PostStop.class,
             stopped -> {
               stopAtShutdown.cancel();
+              disown.run();
               return Behaviors.same();
             })
         .build();

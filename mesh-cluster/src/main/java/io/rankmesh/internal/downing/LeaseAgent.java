@@ -220,7 +220,12 @@ final class LeaseAgent {
             && view.roster().names(node -> node.isVoter() || !isStandalone).size() == 1;
     publish.accept(
         new Leases.State(
-            isUnlimited, lease.expiryNs(), majority, losses, Set.copyOf(releasedNs.keySet())));
+            isUnlimited,
+            Set.copyOf(view.members().keySet()),
+            lease.expiryNs(),
+            majority,
+            losses,
+            Set.copyOf(releasedNs.keySet())));
     return Behaviors.same();
   }
 }

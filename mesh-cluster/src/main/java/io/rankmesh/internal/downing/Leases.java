@@ -23,18 +23,25 @@ public final class Leases implements Extension, HostLease {
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final LeaseSettings settings;
-  private volatile State state = new State(false, System.nanoTime(), 1, List.of(), Set.of());
+  private final String self;
+  private volatile State state =
+      new State(false, Set.of(), System.nanoTime(), 1, List.of(), Set.of());
+
+  /** The node that decides whether the lease is unlimited: this one, or another in this JVM. */
+  private volatile Leases grantor = this;
 
   /**
    * What the {@link LeaseAgent} knows.
    *
    * @param isUnlimited whether no other node can remove this one
+   * @param members the members that are not down
    * @param losses the members that do not reply to this node, and the voters that do not reply to
    *     other voters
    * @param released hosts whose ranks have stopped
    */
   record State(
       boolean isUnlimited,
+      Set<String> members,
       long expiryNs,
       int majority,
       List<Loss> losses,
@@ -43,6 +50,7 @@ public final class Leases implements Extension, HostLease {
   private Leases(ActorSystem<?> system) {
     this.system = system;
     this.cluster = Cluster.get(system);
+    this.self = ClusterView.name(cluster.selfUniqueAddress());
     this.settings = LeaseSettings.from(system.settings().config());
     system.systemActorOf(
         LeaseAgent.create(settings, next -> state = next),
@@ -55,12 +63,26 @@ public final class Leases implements Extension, HostLease {
     return ID.apply(system);
   }
 
+  /**
+   * Makes the lease of this host unlimited as long as that of a control plane node in the same JVM
+   * is, and that node has not seen this one downed. A pause of the JVM then kills no ranks. It also
+   * pauses the only node that could replace them, which does not count it toward their lease.
+   */
+  public void shareJvmWith(Leases controlPlaneNode) {
+    grantor = controlPlaneNode;
+  }
+
   @Override
   public Duration remaining() {
+    return grantor.isUnlimitedFor(self)
+        ? UNLIMITED
+        : Duration.ofNanos(Math.max(0, state.expiryNs - System.nanoTime()));
+  }
+
+  private boolean isUnlimitedFor(String host) {
     State now = state;
     return now.isUnlimited
-        ? UNLIMITED
-        : Duration.ofNanos(Math.max(0, now.expiryNs - System.nanoTime()));
+        && (host.equals(self) || now.members.contains(host) && !cluster.isTerminated());
   }
 
   @Override

@@ -104,7 +104,7 @@ public final class ProcMain {
 
     @Override
     public void onHostExited() {
-      Runtime.getRuntime().halt(FAILED);
+      Runtime.getRuntime().halt(FAILED); // silently, because only the host reads its output
     }
 
     @Override
@@ -122,7 +122,8 @@ public final class ProcMain {
               .withFallback(ConfigFactory.defaultApplication()));
     } catch (RuntimeException e) {
       String proc = System.getenv().getOrDefault(ProcEnvironment.PROC_ID, "");
-      System.err.println("proc " + proc + ": can't start: " + e.getMessage());
+      System.err.println(
+          "proc " + proc + ": can't start: " + (e.getMessage() == null ? e : e.getMessage()));
       System.exit(FAILED);
       throw e;
     }

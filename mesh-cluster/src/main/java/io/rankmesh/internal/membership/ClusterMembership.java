@@ -1,5 +1,6 @@
 package io.rankmesh.internal.membership;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Props;
@@ -12,11 +13,13 @@ import io.rankmesh.MeshRoles;
 import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.internal.controlplane.Membership;
 import io.rankmesh.internal.controlplane.MembershipEvent;
+import io.rankmesh.internal.downing.CreatorProbe;
 import io.rankmesh.protocol.host.ClusterNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
 
 /** The control plane's view of Akka Cluster. */
@@ -54,6 +57,13 @@ public record ClusterMembership(ActorSystem<?> system, Cluster cluster) implemen
                     member.address().toString(), member.hasRole(MeshRoles.SYSTEM), version(member)))
         .sorted(Comparator.comparing(NodeVersion::node))
         .toList();
+  }
+
+  @Override
+  public Probe probe(Address node) {
+    return node.hasLocalScope()
+        ? () -> CompletableFuture.completedFuture(Presence.GONE) // it can't have been paused alone
+        : new CreatorProbe(system, node);
   }
 
   /** Akka downs nodes by address. The filter protects a newer node at the same address. */

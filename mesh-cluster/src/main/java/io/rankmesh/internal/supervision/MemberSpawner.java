@@ -82,7 +82,7 @@ public record MemberSpawner(
   }
 
   private Duration lease() {
-    return ownership.lease().orElse(world.settings().actorLease());
+    return ownership.lease().orElse(world.controlPlaneClient().actorLease(world.id()));
   }
 
   private CompletableFuture<List<MeshMember>> start(IntStream ranks) {

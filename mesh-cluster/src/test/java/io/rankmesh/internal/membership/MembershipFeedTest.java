@@ -16,7 +16,9 @@ import io.rankmesh.internal.controlplane.MembershipEvent.HostUp;
 import io.rankmesh.internal.controlplane.MembershipEvent.Members;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeRemoved;
 import io.rankmesh.internal.controlplane.MembershipEvent.NodeUnreachable;
+import io.rankmesh.internal.downing.LeaseSettings;
 import io.rankmesh.internal.downing.Leases;
+import io.rankmesh.internal.host.HostLease;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
@@ -65,6 +67,22 @@ class MembershipFeedTest {
     Cluster.get(control).down(Cluster.get(next).selfAddress());
     assertThat(until(events, new NodeRemoved(later)::equals))
         .doesNotContain(new NodeUnreachable(later));
+  }
+
+  @Test
+  @DisplayName("TM-3: a host in the JVM of the control plane has no deadline until it is downed")
+  void aHostInTheSameJvm() {
+    String settings = "akka.cluster.run-coordinated-shutdown-when-down = off";
+    ActorSystem<Void> control = node(MeshRoles.SYSTEM, settings);
+    ActorSystem<Void> host = node(MeshRoles.HOST, settings);
+    Leases leases = Leases.get(host);
+
+    leases.shareJvmWith(Leases.get(control));
+    Waiting.until("an unlimited lease", () -> leases.remaining().equals(HostLease.UNLIMITED));
+
+    Cluster.get(control).down(Cluster.get(host).selfAddress());
+    Duration limit = LeaseSettings.from(host.settings().config()).duration();
+    Waiting.until("a limited lease", () -> leases.remaining().compareTo(limit) <= 0);
   }
 
   @Test

@@ -2,6 +2,9 @@ package io.rankmesh.protocol.time;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
@@ -46,6 +49,15 @@ public final class AwakeClock {
   /** Returns the time since an earlier result of {@link #nanos}. */
   public static Duration since(long nanos) {
     return Duration.ofNanos(nanos() - nanos);
+  }
+
+  /** Completes when this clock has advanced by the delay. */
+  public static CompletableFuture<Void> after(Duration delay) {
+    long start = nanos();
+    Executor later = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
+    return CompletableFuture.supplyAsync(() -> delay.minus(since(start)), later)
+        .thenCompose(
+            rest -> rest.isNegative() ? CompletableFuture.completedFuture(null) : after(rest));
   }
 
   /** Returns the total length of the pauses that this clock has left out, in nanoseconds. */

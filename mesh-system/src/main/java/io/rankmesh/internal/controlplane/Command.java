@@ -60,6 +60,10 @@ sealed interface Command {
   /** The subscriber has not renewed its subscription in time. */
   record SubscriptionExpired(ActorRef<WorldEvent> subscriber) implements Command {}
 
+  /** The result of probing a creator whose subscription has expired. */
+  record CreatorProbed(ActorRef<WorldEvent> creator, Membership.Presence presence)
+      implements Command {}
+
   /** An event may not have reached its subscriber. */
   record EventReturned(ActorRef<WorldEvent> subscriber, Throwable why) implements Command {}
 }

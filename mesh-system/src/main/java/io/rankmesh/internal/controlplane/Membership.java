@@ -1,10 +1,12 @@
 package io.rankmesh.internal.controlplane;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.protocol.host.ClusterNode;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /** The control plane's interface to the cluster. Calls return immediately. */
 public interface Membership {
@@ -18,6 +20,24 @@ public interface Membership {
 
   /** Returns the nodes of the control plane and the hosts, in the order of their addresses. */
   List<NodeVersion> nodes();
+
+  /** Returns a probe for the node of a world's creator, which need not be a member. */
+  Probe probe(Address node);
+
+  /** Finds out why a node has not renewed a lease. */
+  interface Probe {
+    /** Completes within a few seconds, and never fails. Must not be called again before that. */
+    CompletionStage<Presence> check();
+  }
+
+  /** What a {@link Probe} has found. */
+  enum Presence {
+    /** Its port refuses connections, or the cluster has removed it. */
+    GONE,
+    /** It is paused, its machine sleeps, or the network has failed. */
+    SILENT,
+    RESPONSIVE
+  }
 
   /** Downs a node whose process has exited, without waiting for failure detection. */
   void down(ClusterNode node);

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -11,28 +12,42 @@ import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
 import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The subscribers to world events. Each one holds a lease: death watch is not an option because
  * subscribers need not be members of the cluster.
  *
  * <p>The lease outlasts a subscription that ends early, so that the worlds of a subscriber keep
- * running while it resubscribes.
+ * running while it resubscribes. When it expires, {@link SilentCreators} decides about them.
  */
 final class Subscriptions {
+  /** Bounds the memory for subscribers that never return. */
+  private static final int MAX_INTERRUPTED = 1000;
+
+  private static final int MAX_MISSED = 16;
+
   private final ActorRef<Command> self;
   private final Timers<Command> timers;
   private final ControlTransport transport;
   private final Duration lease;
   private final Map<ActorRef<WorldEvent>, SnapshotFilter> filters = new LinkedHashMap<>();
+  private final Map<ActorRef<WorldEvent>, Interrupted> interrupted = new LinkedHashMap<>();
+  private final SilentCreators creators;
+
+  /** A subscription that may resume, and the evictions that it has missed: no state shows them. */
+  private record Interrupted(SnapshotFilter filter, List<WorldEvent.Evicted> missed) {}
 
   Subscriptions(ActorRef<Command> self, Timers<Command> timers, ControlPlaneSetup setup) {
     this.self = self;
     this.timers = timers;
     this.transport = setup.transport();
     this.lease = setup.settings().subscriptionLease();
+    this.creators = new SilentCreators(self, setup.membership(), setup.settings());
   }
 
   /** Returns whether the subscriber already receives the events that it requests. */
@@ -45,11 +60,19 @@ final class Subscriptions {
     renew(request.subscriber());
     if (!contains(request)) {
       filters.put(request.subscriber(), request.filter());
+      Optional.ofNullable(interrupted.remove(request.subscriber()))
+          .ifPresent(
+              before -> before.missed().forEach(event -> deliver(request.subscriber(), event)));
       deliver(request.subscriber(), new WorldEvent.Current(current));
     }
   }
 
   void renew(ActorRef<WorldEvent> subscriber) {
+    creators.forget(subscriber);
+    startLease(subscriber);
+  }
+
+  private void startLease(ActorRef<WorldEvent> subscriber) {
     timers.startSingleTimer(subscriber, new SubscriptionExpired(subscriber), lease);
   }
 
@@ -60,9 +83,39 @@ final class Subscriptions {
     }
   }
 
-  /** Ends the events to a subscriber. Returns false if they had already ended. */
-  boolean remove(ActorRef<WorldEvent> subscriber) {
-    return filters.remove(subscriber) != null;
+  /** Ends the events to a subscriber at its request. */
+  void remove(ActorRef<WorldEvent> subscriber) {
+    filters.remove(subscriber);
+    interrupted.remove(subscriber);
+  }
+
+  /** Ends the events until the subscriber renews. Returns false if they had already ended. */
+  boolean interrupt(ActorRef<WorldEvent> subscriber) {
+    SnapshotFilter filter = filters.remove(subscriber);
+    if (filter == null) {
+      return false;
+    }
+    interrupted.put(subscriber, new Interrupted(filter, new ArrayList<>()));
+    if (interrupted.size() > MAX_INTERRUPTED) {
+      interrupted.remove(interrupted.keySet().iterator().next());
+    }
+    return true;
+  }
+
+  /** Handles the expiry of a lease. A creator of worlds is probed. */
+  void expire(ActorRef<WorldEvent> subscriber, boolean isCreator) {
+    interrupt(subscriber);
+    if (isCreator) {
+      creators.probe(subscriber);
+      startLease(subscriber);
+    } else {
+      creators.forget(subscriber);
+    }
+  }
+
+  /** Returns how a creator was lost, if its worlds must be evicted. */
+  Optional<String> onProbed(CreatorProbed probed) {
+    return creators.onProbed(probed.creator(), probed.presence());
   }
 
   void publish(Effect.Publish publish) {
@@ -72,6 +125,12 @@ final class Subscriptions {
             deliver(subscriber, publish.event());
           }
         });
+    if (publish.event() instanceof WorldEvent.Evicted evicted) {
+      interrupted.values().stream()
+          .filter(one -> one.filter().matchesWorld(evicted.world(), publish.worldLabels()))
+          .filter(one -> one.missed().size() < MAX_MISSED)
+          .forEach(one -> one.missed().add(evicted));
+    }
   }
 
   private void deliver(ActorRef<WorldEvent> subscriber, WorldEvent event) {

@@ -11,6 +11,8 @@ import akka.pattern.Patterns;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
 import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.Greet;
@@ -54,6 +56,7 @@ import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -199,6 +202,7 @@ public final class SystemActor {
             expired -> handle(() -> worlds.deadlineExpired(expired.deadline(), now())))
         .onMessage(RestoreTimeout.class, over -> onRestoreTimeout())
         .onMessage(SubscriptionExpired.class, this::onSubscriptionExpired)
+        .onMessage(CreatorProbed.class, this::onCreatorProbed)
         .onMessage(EventReturned.class, this::onEventReturned)
         .onMessage(Stored.class, this::onStored)
         .build();
@@ -560,12 +564,19 @@ public final class SystemActor {
   }
 
   private Behavior<Command> onSubscriptionExpired(SubscriptionExpired expired) {
-    subscriptions.remove(expired.subscriber());
-    return handle(() -> worlds.ownerLost(effects.addressOf(expired.subscriber()), now()));
+    ActorRef<WorldEvent> subscriber = expired.subscriber();
+    subscriptions.expire(subscriber, worlds.hasOwner(effects.addressOf(subscriber)));
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onCreatorProbed(CreatorProbed probed) {
+    ProcAddress creator = effects.addressOf(probed.creator());
+    subscriptions.onProbed(probed).ifPresent(how -> worlds.ownerLost(creator, how, now()));
+    return commit(() -> {});
   }
 
   private Behavior<Command> onEventReturned(EventReturned returned) {
-    if (subscriptions.remove(returned.subscriber())) {
+    if (subscriptions.interrupt(returned.subscriber())) {
       context
           .getLog()
           .warn(

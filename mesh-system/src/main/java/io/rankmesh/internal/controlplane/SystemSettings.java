@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param spawnReplyTimeout how long a host may take to reply to a start request before it is resent
  * @param restoreTime how long the control plane waits for procs to rejoin after a failover
  * @param subscriptionLease how long a subscription lasts without renewal
+ * @param silentCreatorTimeout how long a world outlasts a creator that may only be paused
  * @param waitingRequests how many messages are stashed while the control plane loads the stored
  *     state, or until hosts and procs have reported
  */
@@ -21,6 +22,7 @@ public record SystemSettings(
     Duration greetingInterval,
     Duration spawnReplyTimeout,
     Duration subscriptionLease,
+    Duration silentCreatorTimeout,
     Duration restoreTime,
     int waitingRequests) {
   /**
@@ -43,6 +45,7 @@ public record SystemSettings(
         in.positiveDuration("advanced.greeting-interval"),
         in.positiveDuration("advanced.spawn-retry-interval"),
         in.positiveDuration("subscription-lease"),
+        in.duration("silent-creator-timeout"),
         in.positiveDuration("advanced.restore-time"),
         in.integer("advanced.max-waiting-requests", 1, Integer.MAX_VALUE));
   }

@@ -32,6 +32,7 @@ class SystemSettingsTest {
                 Duration.ofMillis(200),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(20),
+                Duration.ofHours(5),
                 Duration.ofSeconds(5),
                 100_000));
   }

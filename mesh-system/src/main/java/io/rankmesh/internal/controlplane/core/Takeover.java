@@ -242,13 +242,18 @@ final class Takeover {
 
   /**
    * Returns when the world will be evicted. The deadline carries over, but at least half of the
-   * timeout remains, because lost ranks could not be replaced while there was no control plane.
+   * timeout remains, because lost ranks could not be replaced while there was no control plane. At
+   * most the whole timeout remains, because the wall clock may have been set back.
    */
   private Optional<Instant> evictionAt(WorldRecord.Created record, Instant now) {
-    Instant least = now.plus(state.limits().worldEviction().dividedBy(2));
+    boolean isOver = record.status().isOver();
+    Duration timeout = isOver ? state.limits().worldRetention() : state.limits().worldEviction();
+    Instant earliest = isOver ? Instant.MIN : now.plus(timeout.dividedBy(2));
+    Instant latest = now.plus(timeout);
     return record
         .evictionAt()
-        .map(at -> record.status().isOver() || at.isAfter(least) ? at : least);
+        .map(at -> at.isBefore(earliest) ? earliest : at)
+        .map(at -> at.isAfter(latest) ? latest : at);
   }
 
   private void restore(WorldState world, WorldRecord.Host record) {

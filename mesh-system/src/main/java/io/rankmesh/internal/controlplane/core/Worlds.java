@@ -415,15 +415,20 @@ public final class Worlds {
    * Handles an expired subscription to world events, and evicts the worlds that the subscriber
    * owns. After a takeover, this is postponed until hosts and procs have reported.
    */
-  public void ownerLost(ProcAddress subscriber, Instant now) {
+  public void ownerLost(ProcAddress subscriber, String how, Instant now) {
     if (takeOver.isOver()) {
-      evictions.ownerLost(subscriber, now);
+      evictions.ownerLost(subscriber, how, now);
     } else {
       state.emit(new Effect.AwaitOwner(subscriber));
     }
   }
 
   // Queries
+
+  /** Returns whether a world stops with this subscriber. */
+  public boolean hasOwner(ProcAddress subscriber) {
+    return state.worlds().stream().anyMatch(world -> world.owner().equals(Optional.of(subscriber)));
+  }
 
   /** Returns the matching worlds, ordered by name. */
   public List<WorldSnapshot> snapshot(SnapshotFilter filter) {

@@ -190,9 +190,7 @@ class ManagingProcTest {
     assertThat(scene.events())
         .containsExactly(
             new WorldEvent.Evicted(
-                DRIVER.world(),
-                List.of(
-                    "its creator at akka://driver@10.0.0.9:1 has terminated or is unreachable")));
+                DRIVER.world(), List.of("its creator at akka://driver@10.0.0.9:1 has terminated")));
   }
 
   @Test

@@ -182,6 +182,18 @@ class RespawnTest {
   }
 
   @Test
+  @DisplayName("TM-1: a wall clock that was set back does not lengthen the restart window")
+  void deathsInTheFutureDoNotCount() {
+    for (int i = 0; i < 5; i++) {
+      scene.exits(LAST, 1);
+      scene.join(LAST, scene.startOf(LAST));
+      scene.passes(Duration.ofHours(-1));
+    }
+
+    assertThat(scene.spawned()).hasSize(5);
+  }
+
+  @Test
   @DisplayName("SA-14: the ranks of a lost host move to a spare host together")
   void theRanksOfALostHostMoveToASpareHostTogether() {
     scene.poolHosts("s");

@@ -166,6 +166,19 @@ class RestoreTest {
   }
 
   @Test
+  @DisplayName("TM-1: a wall clock that was set back does not postpone a stored deadline")
+  void aDeadlineIgnoresAClockThatWasSetBack() {
+    scene.join(TRAIN, 4);
+    scene.exits(LAST, 137);
+    scene.passes(Duration.ofHours(-2));
+    scene.movesControlPlane();
+
+    assertThat(scene.all(Effect.StartDeadline.class))
+        .containsExactly(
+            new Effect.StartDeadline(new Deadline.Eviction(TRAIN), LIMITS.worldEviction()));
+  }
+
+  @Test
   @DisplayName("SA-19: the cause of a lost rank is restored after a takeover")
   void theCauseIsRestored() {
     scene.join(TRAIN, 4);

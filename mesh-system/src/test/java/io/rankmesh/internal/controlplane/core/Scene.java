@@ -225,7 +225,7 @@ final class Scene {
   }
 
   void ownerIsLost(ProcAddress owner) {
-    worlds.ownerLost(owner, now);
+    worlds.ownerLost(owner, "has terminated", now);
     keep();
   }
 

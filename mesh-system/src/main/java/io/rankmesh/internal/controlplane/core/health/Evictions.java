@@ -121,11 +121,15 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
         && !state.isStopping(world.id());
   }
 
-  /** Evicts the worlds of an owner that has terminated or is unreachable. */
-  public void ownerLost(ProcAddress subscriber, Instant now) {
+  /**
+   * Evicts the worlds of an owner.
+   *
+   * @param how how it was lost, such as {@code has terminated}
+   */
+  public void ownerLost(ProcAddress subscriber, String how, Instant now) {
     for (WorldState world : state.worlds()) {
       if (world.owner().equals(Optional.of(subscriber)) && !state.isStopping(world.id())) {
-        String cause = "its creator at " + subscriber.node() + " has terminated or is unreachable";
+        String cause = "its creator at " + subscriber.node() + " " + how;
         shutdowns.evict(world, List.of(cause), now);
       }
     }

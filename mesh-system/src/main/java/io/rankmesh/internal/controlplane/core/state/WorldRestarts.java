@@ -165,6 +165,8 @@ public final class WorldRestarts {
   private void decide(int rank, Respawn limits, Instant now) {
     Instant from = now.minus(limits.window());
     deaths.getOrDefault(rank, new ArrayList<>()).removeIf(death -> death.at().isBefore(from));
+    Instant future = now.plus(limits.window()); // only if the wall clock was set back
+    deaths.values().forEach(all -> all.removeIf(death -> death.at().isAfter(future)));
     if (deathCount(rank, limits, from) > limits.maxRestarts()) {
       givenUp.add(rank);
     } else {
