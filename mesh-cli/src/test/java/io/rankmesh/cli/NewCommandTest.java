@@ -2,6 +2,7 @@ package io.rankmesh.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
 import io.rankmesh.testing.Documentation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,8 @@ class NewCommandTest {
     assertThat(project.resolve("src/test/java/com/example/AppTest.java")).exists();
     assertThat(Files.readString(project.resolve("pom.xml")))
         .contains("<artifactId>pi-job</artifactId>")
+        .as("another Logback than that of the mesh would cause a warning")
+        .contains("<version>" + Logger.class.getPackage().getImplementationVersion() + "</version>")
         .doesNotContain("@VERSION@");
     assertThat(Files.readString(project.resolve("src/main/java/com/example/App.java")))
         .contains("named(\"pi-job\")");

@@ -95,12 +95,13 @@ class WrapperIT {
     assertThat(sandbox.builds()).isEqualTo(1);
   }
 
-  @Test
-  void installsTheLibrariesOnceForCommandsThatNeedThem() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"pom.xml", "build.gradle", "settings.gradle.kts"})
+  void installsTheLibrariesOnceForCommandsThatNeedThem(String buildFile) throws Exception {
     Sandbox sandbox = Sandbox.checkout(directory);
     sandbox.built(-60);
     Files.createDirectories(directory.resolve("app"));
-    Files.createFile(directory.resolve("app/pom.xml"));
+    Files.createFile(directory.resolve("app/" + buildFile));
 
     try (Program jar = sandbox.run("run", "app.jar")) {
       assertThat(jar.awaitExit()).isZero();

@@ -55,7 +55,7 @@ public final class ClassPath {
     }
   }
 
-  private static List<Path> jarsIn(Path directory) {
+  static List<Path> jarsIn(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       return files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -18,8 +19,11 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ApplicationTest {
   @TempDir Path directory;
@@ -51,14 +55,117 @@ class ApplicationTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Application.of(directory, Optional.empty()))
         .withMessageContainingAll("--main", First.class.getName(), Second.class.getName());
-    assertThat(Application.of(directory, Optional.of("chosen")).mainClass()).isEqualTo("chosen");
+    assertThat(Application.of(directory, Optional.of(Second.class.getName())).mainClass())
+        .isEqualTo(Second.class.getName());
+  }
+
+  @Test
+  @DisplayName("JV-1: a main class that does not exist is named, with those that do")
+  void namesAMainClassThatDoesNotExist() throws IOException {
+    copy(First.class);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Application.of(directory, Optional.of("Frist")))
+        .withMessageEndingWith(
+            "there is no class Frist; choose one with --main: " + First.class.getName());
+  }
+
+  /** A program that can't be loaded without its library. */
+  public static final class Derived extends Base {
+    public static void main(String[] args) {}
+  }
+
+  /** A class of that library. */
+  public static class Base {}
+
+  @Test
+  @DisplayName("JV-1: a missing dependency is named, however the main class is chosen")
+  void namesAMissingDependency() throws IOException {
+    Path file = copyToOtherPackage(Derived.class);
+    String name = inOtherPackage(Derived.class.getName());
+    Path jar =
+        jar("app.jar", Map.of("Main-Class", name), Map.of(directory.relativize(file) + "", file));
+
+    String message = "%s needs the class %s,".formatted(name, inOtherPackage(Base.class.getName()));
+    for (Path application : List.of(directory, jar)) {
+      for (Optional<String> main : List.of(Optional.<String>empty(), Optional.of(name))) {
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> Application.of(application, main))
+            .withMessageContaining(message);
+      }
+    }
+  }
+
+  @Test
+  @DisplayName("JV-1: a class for a newer Java is named, with the version that it needs")
+  void namesAClassForANewerJava() throws IOException {
+    Path file = copyToOtherPackage(First.class);
+    byte[] content = Files.readAllBytes(file);
+    content[7] = (byte) (99 + 44); // the major version
+    Files.write(file, content);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Application.of(directory, Optional.empty()))
+        .withMessageContaining(
+            inOtherPackage(First.class.getName()) + " was compiled for Java 99; set JAVA_HOME");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pom.xml, .mvn/, mvnw, Maven", "build.gradle.kts, settings.gradle, gradlew, Gradle"})
+  @DisplayName(
+      "JV-1: the wrapper at the root of a build runs without input, even if not executable")
+  void runsTheWrapperOfABuild(String buildFile, String rootFile, String wrapper, String tool)
+      throws IOException {
+    Path project = Files.createDirectories(directory.resolve("modules/app"));
+    Files.createFile(project.resolve(buildFile));
+    if (rootFile.endsWith("/")) {
+      Files.createDirectory(directory.resolve(rootFile));
+    } else {
+      Files.createFile(directory.resolve(rootFile));
+    }
+    Files.writeString(directory.resolve(wrapper), "cat >input; exit 1");
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Application.of(project, Optional.empty()))
+        .withMessage(project + ": " + tool + " can't compile the project");
+    assertThat(project.resolve("input")).isEmptyFile();
+  }
+
+  @Test
+  @DisplayName("JV-2: one warning names the libraries of which the mesh has another version")
+  void warnsOfHiddenLibrariesInSeparateAndMergedJars() throws IOException {
+    jar("lib/json-core-2.2.jar", Map.of(), Map.of("", First.class));
+    jar("lib/actors_2.13-1.1.jar", Map.of(), Map.of("", Second.class));
+    jar("lib/config-1.4.jar", Map.of(), Map.of("", Library.class));
+    MeshLibraries mesh = new MeshLibraries(directory.resolve("lib"));
+    Path separate = jar("actors_2.13-1.0-M1.jar", Map.of(), Map.of("", Second.class));
+    Path merged = mergedJar("json-core", "2.9", "");
+    Path sameVersion = mergedJar("json-core", "2.2", "");
+    Path relocated = mergedJar("json-core", "2.1", "shaded/");
+    Path sameName = jar("config-0.1.jar", Map.of(), Map.of("", Dependent.class));
+
+    assertThat(mesh.warningAbout(List.of(directory, merged, separate)).orElseThrow())
+        .contains(": actors_2.13 1.1 instead of 1.0-M1, json-core 2.2 instead of 2.9. Build it");
+    assertThat(mesh.warningAbout(List.of(sameVersion, relocated, sameName))).isEmpty();
+  }
+
+  private Path mergedJar(String library, String version, String prefix) throws IOException {
+    Path pom =
+        Files.writeString(
+            directory.resolve("pom.properties"),
+            "artifactId=%s\nversion=%s".formatted(library, version));
+    return jar(
+        version + "/app.jar",
+        Map.of(),
+        Map.of(prefix, First.class, "META-INF/maven/org/" + library + "/pom.properties", pom));
   }
 
   @Test
   void runsTheMainClassOfAJar() throws IOException {
-    Path jar = jar("app.jar", Map.of("Main-Class", "com.example.Job"), Map.of());
+    Path jar =
+        jar("app.jar", Map.of("Main-Class", Second.class.getName()), Map.of("", First.class));
 
-    assertThat(Application.of(jar, Optional.empty()).mainClass()).isEqualTo("com.example.Job");
+    assertThat(Application.of(jar, Optional.empty()).mainClass()).isEqualTo(Second.class.getName());
   }
 
   /** A program that needs a library. */
@@ -169,6 +276,19 @@ class ApplicationTest {
       }
     }
     return jar;
+  }
+
+  /** Copies a class so that the class path of the tests has neither it nor what it refers to. */
+  private Path copyToOtherPackage(Class<?> type) throws IOException {
+    String name = type.getName().replace('.', '/') + ".class";
+    Path target = directory.resolve(inOtherPackage(name));
+    Files.createDirectories(target.getParent());
+    byte[] content = type.getClassLoader().getResourceAsStream(name).readAllBytes();
+    return Files.writeString(target, inOtherPackage(new String(content, ISO_8859_1)), ISO_8859_1);
+  }
+
+  private static String inOtherPackage(String text) {
+    return text.replace("rankmesh", "somebody");
   }
 
   private void copy(Class<?> type) throws IOException {
