@@ -195,7 +195,9 @@ public final class Mesh implements Extension, AutoCloseable {
       WorldSpec spec,
       BiFunction<WorldSpec, CompletableFuture<T>, Behavior<WorldCreation.Command>> creation) {
     CompletableFuture<T> result = client.pending();
-    CodeUpload.send(client, spec)
+    CompletableFuture.completedFuture(spec)
+        .thenApply(client.settings().debugging()::applyTo)
+        .thenCompose(debugged -> CodeUpload.send(client, debugged))
         .whenComplete(
             (ready, failure) -> {
               if (failure == null) {

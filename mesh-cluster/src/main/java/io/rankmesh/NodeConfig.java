@@ -22,7 +22,8 @@ import java.util.Map;
  *
  * <p>System properties and the application's own configuration take precedence, followed by {@code
  * mesh-fast.conf}, if selected, {@code mesh-program.conf} and the libraries' defaults. An
- * application that embeds a mesh keeps its own configuration and does not need this class.
+ * application that embeds a mesh keeps its own configuration and does not need this class. With
+ * {@code mesh.debug.enabled}, the timeouts of {@code mesh-debug.conf} override all of these.
  *
  * <p>By default, the node uses mutual TLS with {@linkplain TlsKeys#ofUser the user's keys}.
  */
@@ -220,7 +221,16 @@ public final class NodeConfig {
             .withFallback(program(known))
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
-    return transport(all).withFallback(all).withFallback(admission(all));
+    return transport(all)
+        .withFallback(debugging(all))
+        .withFallback(all)
+        .withFallback(admission(all));
+  }
+
+  private static Config debugging(Config all) {
+    return all.getBoolean("mesh.debug.enabled")
+        ? ConfigFactory.parseResources("mesh-debug.conf")
+        : ConfigFactory.empty();
   }
 
   private static Config transport(Config all) {

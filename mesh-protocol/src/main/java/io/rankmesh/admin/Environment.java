@@ -26,8 +26,11 @@ public sealed interface Environment {
    *     all procs
    * @param code jars that are appended to the host's class path. They must have been uploaded to
    *     the control plane nodes.
+   * @param debuggedRank the rank that waits for a debugger before it starts. It listens on a free
+   *     loopback port, which it prints to stdout. Its host tolerates pauses of any length.
    */
-  record Jvm(List<String> options, List<CodeJar> code) implements Environment {
+  record Jvm(List<String> options, List<CodeJar> code, Optional<Integer> debuggedRank)
+      implements Environment {
     public Jvm {
       options = List.copyOf(options);
       checkSize("arguments", options);
@@ -37,6 +40,11 @@ public sealed interface Environment {
     /** Creates an environment without shipped code. */
     public Jvm(List<String> options) {
       this(options, List.of());
+    }
+
+    /** Creates an environment without a debugged rank. */
+    public Jvm(List<String> options, List<CodeJar> code) {
+      this(options, code, Optional.empty());
     }
   }
 
@@ -175,6 +183,11 @@ public sealed interface Environment {
   /** Returns the jars and files that hosts need for the procs. */
   default List<CodeJar> code() {
     return List.of();
+  }
+
+  /** Returns the rank that waits for a debugger, if any. */
+  default Optional<Integer> debuggedRank() {
+    return Optional.empty();
   }
 
   /** Maximum size of all arguments in bytes. They must fit in a message between nodes. */

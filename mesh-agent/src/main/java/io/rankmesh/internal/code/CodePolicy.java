@@ -85,6 +85,9 @@ public final class CodePolicy {
     if (!jvm.options().isEmpty()) {
       return Optional.of("JVM options");
     }
+    if (jvm.debuggedRank().isPresent()) {
+      return Optional.of("debuggers");
+    }
     return jvm.code().stream()
         .filter(jar -> !OwnCode.HASHES.contains(jar.sha256()))
         .findFirst()

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.admin.CodeJar;
+import io.rankmesh.admin.DebugTarget;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ProcExit;
@@ -224,7 +225,7 @@ final class ChildLauncher {
 
   /** Returns a JVM that has already started; null if there is none for this proc. */
   private ChildProcess takeSpare(Launch launch, List<Path> jars) {
-    return launch.environment() instanceof Environment.Jvm world
+    return launch.environment() instanceof Environment.Jvm world && !launch.isDebugged()
         ? spares.take(new SpareProcs.Template(world, jars)).orElse(null)
         : null;
   }
@@ -257,11 +258,11 @@ final class ChildLauncher {
 
   /**
    * Waits until a JVM may start. Programs are not throttled: they are small, or need all ranks at
-   * once.
+   * once. Nor is a JVM that waits for a debugger, which would hold up the others.
    */
   private CompletableFuture<Void> acquirePermit(Launch launch) {
     boolean joinsInTime = !setup.settings().procStartTimeout().isZero();
-    if (!joinsInTime || launch.environment() instanceof Exec) {
+    if (!joinsInTime || launch.environment() instanceof Exec || launch.isDebugged()) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> permit = starts.acquire(launch.proc());
@@ -349,6 +350,9 @@ final class ChildLauncher {
       }
       if (launch.environment() instanceof Environment.Jvm world) {
         command = jvm(new SpareProcs.Template(world, jars), variables);
+      }
+      if (launch.isDebugged()) {
+        command.add(1, DebugTarget.JVM_OPTION);
       }
       variables.putAll(identity(launch, localRank));
       return processes.launch(proc, command, variables, Optional.empty(), log, term);

@@ -186,6 +186,9 @@ final class ChildSupervisor {
     if (launch.isLeased()) {
       leased.add(proc);
     }
+    if (launch.isDebugged()) {
+      monitor.exempt(proc);
+    }
     if (launch.isInsideHost()) {
       logs.beginInHost(proc);
       if (launch.isLeased()) {
@@ -259,7 +262,7 @@ final class ChildSupervisor {
     }
     Optional<ChildState> state = table.launched(proc, launched.pid());
     reportStart(proc, launched.pid());
-    Duration timeout = setup.settings().procStartTimeout();
+    Duration timeout = monitor.isExempt(proc) ? Duration.ZERO : setup.settings().procStartTimeout();
     if (launched.process().isPresent() && !programs.containsKey(proc)) {
       monitor.started(proc, launched.process().get());
     }

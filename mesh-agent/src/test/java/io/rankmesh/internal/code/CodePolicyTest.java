@@ -14,6 +14,7 @@ import io.rankmesh.admin.Environment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ class CodePolicyTest {
       List.of(
           PROGRAM,
           new Environment.Jvm(List.of("-XX:OnError=sh")),
+          new Environment.Jvm(List.of(), List.of(), Optional.of(0)),
           new Environment.Jvm(List.of(), List.of(new CodeJar("a.jar", "a".repeat(64), 1))));
 
   private static ActorSystem.Settings host(String settings, Setup... setups) {

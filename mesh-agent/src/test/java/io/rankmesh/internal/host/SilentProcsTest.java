@@ -9,6 +9,7 @@ import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,21 @@ class SilentProcsTest extends HostTest {
     var exit = host.exits.receiveMessage();
     assertThat(exit.proc()).isEqualTo(PROC.proc());
     assertThat(exit.exit().outcome()).isEqualTo(new Outcome.Unresponsive(lostAfter));
+  }
+
+  @Test
+  @DisplayName("JV-4: a debugged proc may stay silent, but the others of its world may not")
+  void aDebuggedProcIsNotKilled() {
+    host = new TestHost(kit, new FailureDetection(UNREACHABLE, Duration.ofMillis(100)));
+    List<String> stays = List.of("-D" + HelloProc.STAYS + "=true");
+    host.spawn(new Environment.Jvm(stays, List.of(), Optional.of(0)), TRAIN, 0, 1);
+    host.starts.receiveSeveralMessages(2);
+    host.ready(PROC);
+    host.ready(TestHost.proc(TRAIN, 1));
+
+    assertThat(host.answers.receiveMessage().proc()).isEqualTo(TRAIN.proc(1));
+    assertThat(host.exits.receiveMessage().proc()).isEqualTo(TRAIN.proc(1));
+    assertThat(host.procs()).hasSize(1);
   }
 
   @Test

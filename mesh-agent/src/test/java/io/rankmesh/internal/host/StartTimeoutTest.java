@@ -24,6 +24,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -113,6 +114,19 @@ class StartTimeoutTest {
 
     assertThat(host.list()).extracting(HostProc::state).containsExactly(ChildState.READY);
     host.exits.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
+  @DisplayName("JV-4: a JVM proc may wait for its debugger indefinitely")
+  void aDebuggedProcHasNoTimeLimit() {
+    ProcessHandle process =
+        host.running(new Environment.Jvm(List.of(), List.of(), Optional.of(0)), TRAIN);
+
+    timePasses(TIMEOUT.multipliedBy(2));
+
+    assertThat(host.list()).extracting(HostProc::state).containsExactly(ChildState.RUNNING);
+    host.exits.expectNoMessage(Duration.ZERO);
+    process.destroyForcibly();
   }
 
   @Test

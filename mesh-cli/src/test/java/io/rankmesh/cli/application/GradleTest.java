@@ -29,7 +29,9 @@ class GradleTest {
     Path gradle = Prerequisites.program("gradle", "too old; install Gradle 7.3 or later");
     Path home = directory.resolve("home");
     write("gradlew", "exec '%s' --offline --gradle-user-home '%s' \"$@\"".formatted(gradle, home));
-    write("gradle.properties", "org.gradle.configuration-cache=true");
+    write(
+        "gradle.properties",
+        "org.gradle.configuration-cache=true\norg.gradle.jvmargs=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     write("settings.gradle", "include 'app', 'model', 'broken'");
     write("broken/build.gradle", "plugins { id 'java' }");
     write("broken/src/main/java/Broken.java", "the application does not depend on this");

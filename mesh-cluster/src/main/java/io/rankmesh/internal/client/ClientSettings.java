@@ -33,6 +33,7 @@ import java.util.List;
  * @param restartWindow period in which restarts are counted
  * @param labels labels of every world that the client creates
  * @param code class path that JVM procs get if their world does not set one
+ * @param debugging how the worlds that the client creates are debugged
  */
 public record ClientSettings(
     Duration createWorldTimeout,
@@ -53,7 +54,8 @@ public record ClientSettings(
     int maxRestarts,
     Duration restartWindow,
     Labels labels,
-    List<Path> code) {
+    List<Path> code,
+    Debugging debugging) {
   /**
    * Ratio of the total timeout to the idle timeout of a request whose replies arrive gradually. A
    * request to many ranks may take a long time as long as it makes progress.
@@ -85,7 +87,8 @@ public record ClientSettings(
         in.integer("max-restarts", 1, 1_000_000),
         in.positiveDuration("restart-window"),
         new Labels(in.textsByName("labels")),
-        in.texts("code").stream().map(Path::of).toList());
+        in.texts("code").stream().map(Path::of).toList(),
+        Debugging.from(root));
   }
 
   /** Outlasts the timeouts of the hosts, so that the error contains the cause that they report. */

@@ -143,7 +143,7 @@ public final class CodeUpload {
 
   private static Environment with(Environment environment, List<CodeJar> code) {
     return environment instanceof Environment.Jvm jvm
-        ? new Environment.Jvm(jvm.options(), code)
+        ? new Environment.Jvm(jvm.options(), code, jvm.debuggedRank())
         : ((Environment.Exec) environment).files(code);
   }
 

@@ -113,6 +113,16 @@ class NodeConfigTest {
   }
 
   @Test
+  void debuggingOverridesTheTimeoutsOfTheApplication() {
+    String timeout = "mesh.client.ask-timeout";
+    Config config =
+        NodeConfig.detached()
+            .over(ConfigFactory.parseString(timeout + " = 3s, mesh.debug.enabled = on"));
+
+    assertThat(config.getDuration(timeout)).isGreaterThan(Duration.ofHours(1));
+  }
+
+  @Test
   void theApplicationOverridesFastDetection() {
     Config config =
         NodeConfig.withRoles().fast().over(ConfigFactory.parseString(STABLE_AFTER + " = 3s"));

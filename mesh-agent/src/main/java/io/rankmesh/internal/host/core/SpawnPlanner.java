@@ -52,6 +52,11 @@ public final class SpawnPlanner {
     public boolean isInsideHost() {
       return environment instanceof Environment.Local;
     }
+
+    /** Returns whether a debugger may suspend the proc. */
+    public boolean isDebugged() {
+      return environment.debuggedRank().equals(Optional.of(proc.proc().rank().value()));
+    }
   }
 
   /** A proc that was started before and is still running. */

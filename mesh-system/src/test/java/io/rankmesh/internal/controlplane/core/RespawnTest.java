@@ -5,6 +5,7 @@ import static io.rankmesh.internal.controlplane.core.Given.respawning;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -13,8 +14,11 @@ import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +89,25 @@ class RespawnTest {
     scene.evictionIsDue(TRAIN);
 
     assertThat(scene.all(Effect.StopProc.class)).hasSize(3);
+  }
+
+  @Test
+  @DisplayName(
+      "JV-4: a world is not evicted while a restarted rank may be waiting for its debugger")
+  void waitsForTheDebugger() {
+    Scene debugged = new Scene();
+    debugged.poolHosts("p");
+    Environment jvm = new Environment.Jvm(List.of(), List.of(), Optional.of(0));
+    debugged.create(
+        Given.with(
+            Given.worldSpec(TRAIN, Shape.of(2), 2, jvm, Labels.none()),
+            new Recovery.Respawn(2, Duration.ofMinutes(1))));
+    debugged.join(TRAIN, 2);
+    debugged.exits(FIRST, 137);
+
+    debugged.evictionIsDue(TRAIN);
+
+    assertThat(debugged.all(Effect.StopProc.class)).isEmpty();
   }
 
   @Test

@@ -90,7 +90,9 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     if (expired.filter(world -> world.status().isOver()).isPresent()) {
       StopScope world = new StopScope.Worlds(List.of(id));
       shutdowns.stop(world, state.limits().procStop(), Optional.empty(), now);
-    } else if (expired.filter(this::waitsForLease).isPresent()) {
+    } else if (expired
+        .filter(world -> waitsForLease(world) || mayWaitForDebugger(world))
+        .isPresent()) {
       startDeadline(expired.get(), state.limits().worldEviction(), now);
     } else {
       expired.ifPresent(world -> shutdowns.evict(world, causes(world), now));
@@ -105,6 +107,12 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     return canRecover(world)
         && world.hosts().byRank().values().stream()
             .anyMatch(host -> state.ledger().isUnreachable(host.clusterNode()));
+  }
+
+  /** A debugged rank waits for its debugger after a restart too. */
+  private boolean mayWaitForDebugger(WorldState world) {
+    return canRecover(world)
+        && world.request().flatMap(request -> request.environment().debuggedRank()).isPresent();
   }
 
   /** Gives a world the full timeout to replace the ranks of a host that it has waited for. */
