@@ -81,6 +81,10 @@ public final class EventReport {
       addProc(json, completed.proc());
       return completed.proc().toString();
     }
+    if (change instanceof WorldEvent.ProcWarning warning) {
+      addProc(json, warning.proc()).with("warning", warning.warning());
+      return warning.proc() + " " + warning.warning();
+    }
     if (change instanceof WorldEvent.ActorFailed event) {
       FailedActor failed = event.failed();
       addProc(json.with("actor", failed.actor()), failed.actor().owner())

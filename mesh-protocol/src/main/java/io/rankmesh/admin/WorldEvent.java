@@ -83,6 +83,24 @@ public sealed interface WorldEvent extends MeshSerializable {
   }
 
   /**
+   * The program of a rank may not work as its user expects, for example because it has loaded an
+   * MPI library. Snapshots do not contain warnings, so only current subscribers see them.
+   *
+   * @param warning completes a sentence that begins with the proc
+   */
+  record ProcWarning(ProcId proc, String warning) implements Change {
+    @Override
+    public WorldId world() {
+      return proc.world();
+    }
+
+    @Override
+    public String toString() {
+      return "proc " + proc + " " + warning;
+    }
+  }
+
+  /**
    * An actor has failed. Sent once per failure, regardless of the state of the world.
    *
    * @param incarnation the incarnation of the proc in which the actor failed

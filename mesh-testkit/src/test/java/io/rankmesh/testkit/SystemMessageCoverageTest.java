@@ -67,6 +67,7 @@ class SystemMessageCoverageTest {
             anyone()),
         new HostReport.ProcLoading(PROC, 1, "h", "loads"),
         new HostReport.ProcResponsiveness(PROC, 1, true),
+        new HostReport.ProcWarning(PROC, 1, "warns"),
         new HostReport.ProcStarted(PROC, 1, "h", 4711),
         new HostReport.ProcsStarted(ONE, "h", 4711),
         new HostReport.ProcsExited(ONE, EXIT),

@@ -40,6 +40,7 @@ import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
+import io.rankmesh.protocol.system.HostReport.ProcWarning;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Incarnation;
@@ -70,6 +71,9 @@ final class ChildLauncher {
   private static final ProcExit ABANDONED =
       new ProcExit(
           new Outcome.Abandoned(), List.of("one of its actors does not release its thread"));
+
+  /** The ranks on a host run the same program, so only this many are sampled for MPI. */
+  private static final int MPI_SAMPLES = 2;
 
   private final ActorContext<Command> context;
   private final HostSetup setup;
@@ -206,6 +210,11 @@ final class ChildLauncher {
             blocking.execute(spare.get()::kill);
           }
         });
+    if (launch.environment() instanceof Exec
+        && launch.shape().size() > 1
+        && localRank < MPI_SAMPLES) {
+      launched.thenAccept(process -> warnAboutMpi(proc, process));
+    }
     CompletableFuture<ProcExit> exit = launched.thenCompose(ChildProcess::exit);
     if (launch.environment() instanceof Exec program && !program.files().isEmpty()) {
       exit =
@@ -221,6 +230,11 @@ final class ChildLauncher {
                 ? new ChildLaunched(proc, process.pid(), Optional.of(process))
                 : exited(proc, notStarted(failure)));
     return new ProcessChild(code, launched, exit, blocking, Optional.empty());
+  }
+
+  private void warnAboutMpi(ProcStart proc, ChildProcess process) {
+    programs.detectMpi(
+        process, warning -> controlPlane.tell(new ProcWarning(proc.proc(), proc.start(), warning)));
   }
 
   /** Returns a JVM that has already started; null if there is none for this proc. */

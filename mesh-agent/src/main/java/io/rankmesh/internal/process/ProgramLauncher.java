@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -80,6 +81,15 @@ public final class ProgramLauncher {
       process.closeInput();
     }
     return process;
+  }
+
+  /** Passes a warning to the consumer if the program loads an MPI library. Does not block. */
+  public void detectMpi(ChildProcess process, Consumer<String> warning) {
+    String text =
+        "has loaded an MPI library (%s), but the mesh does not form MPI groups; if the program"
+            + " uses MPI, each rank runs alone, and you need mpirun instead";
+    new MpiDetector(process.handle(), blocking, library -> warning.accept(text.formatted(library)))
+        .start();
   }
 
   /** Completes when a program is ready. */

@@ -45,6 +45,14 @@ public sealed interface HostReport extends SystemMessage {
    */
   record ProcResponsiveness(ProcId proc, long start, boolean isResponsive) implements HostReport {}
 
+  /**
+   * A program may not work as its user expects. The host sends this report once. If it is lost,
+   * nobody is warned.
+   *
+   * @param warning completes a sentence that begins with the proc
+   */
+  record ProcWarning(ProcId proc, long start, String warning) implements HostReport {}
+
   /** Same as {@link ProcStarted}, for many procs inside the host's own process. */
   record ProcsStarted(ProcStarts procs, String hostNode, long pid) implements HostReport {}
 

@@ -426,6 +426,8 @@ public final class SystemActor {
           .forEach(p -> worlds.procStarted(p.proc(), p.start(), many.hostNode(), many.pid()));
     } else if (report instanceof HostReport.ProcResponsiveness one) {
       worlds.procResponsiveness(one.proc(), one.start(), one.isResponsive(), now());
+    } else if (report instanceof HostReport.ProcWarning one) {
+      worlds.procWarning(one.proc(), one.start(), one.warning());
     } else if (report instanceof HostReport.ProcExited one) {
       worlds.procExited(one.proc(), one.start(), one.exit(), now());
     } else if (report instanceof HostReport.ProcsExited many) {

@@ -55,6 +55,13 @@ record Supervision(
     }
   }
 
+  void procWarning(ProcId proc, long start, String warning) {
+    if (slot(proc, start).isPresent()) {
+      state.publish(
+          state.world(proc.world()).orElseThrow(), new WorldEvent.ProcWarning(proc, warning));
+    }
+  }
+
   void procStarted(ProcId proc, long start, String hostNode, long pid) {
     slot(proc, start)
         .filter(slot -> slot.stage() instanceof ProcSlot.Scheduled)

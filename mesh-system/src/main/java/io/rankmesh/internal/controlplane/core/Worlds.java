@@ -277,6 +277,11 @@ public final class Worlds {
     supervision.procLoading(proc, start, hostNode, progress, now);
   }
 
+  /** Publishes a host's warning about a program. */
+  public void procWarning(ProcId proc, long start, String warning) {
+    supervision.procWarning(proc, start, warning);
+  }
+
   /** Records that a host has started the process of a proc. */
   public void procStarted(ProcId proc, long start, String hostNode, long pid) {
     supervision.procStarted(proc, start, hostNode, pid);

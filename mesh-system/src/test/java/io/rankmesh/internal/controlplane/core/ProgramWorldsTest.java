@@ -92,7 +92,7 @@ class ProgramWorldsTest {
     join(0, 1, 2, 3);
     scene.exits(LAST, 1);
     scene.movesControlPlane();
-    scene.restoreTimeIsOver();
+    scene.poolHosts(P, Q);
     scene.portIsFound(29_501);
     assertThat(restartCounts()).isEqualTo(Map.of(0, 1, 1, 1, 2, 1, 3, 1));
     join(0, 1, 2, 3);
@@ -113,6 +113,7 @@ class ProgramWorldsTest {
     scene.exits(LAST, 1);
     join(3);
     scene.movesControlPlane();
+    scene.poolHosts(P, Q);
     join(0, 1, 2, 3);
     scene.forgetEffects();
 
@@ -131,6 +132,20 @@ class ProgramWorldsTest {
           .forEach(rank -> counts.put(rank, spawn.group().orElseThrow().restarts().of(rank)));
     }
     return counts;
+  }
+
+  @Test
+  @DisplayName("HA-24: a warning is published, unless it is about an earlier start")
+  void aWarningIsPublished() {
+    create(new Recovery.Evict());
+
+    scene.worlds.procWarning(LAST, scene.startOf(LAST), "has loaded MPI");
+    scene.worlds.procWarning(LAST, scene.startOf(LAST) - 1, "is stale");
+    join(0);
+
+    assertThat(scene.events())
+        .filteredOn(WorldEvent.ProcWarning.class::isInstance)
+        .containsExactly(new WorldEvent.ProcWarning(LAST, "has loaded MPI"));
   }
 
   @Test
