@@ -1,12 +1,10 @@
 package io.rankmesh;
 
 import akka.Done;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
@@ -21,9 +19,9 @@ import io.rankmesh.internal.client.RankSignal;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldResize;
 import io.rankmesh.internal.diagnosis.Inspector;
-import io.rankmesh.internal.diagnosis.LogStream;
 import io.rankmesh.internal.diagnosis.OutputLookup;
 import io.rankmesh.internal.membership.ManualDowning;
+import io.rankmesh.internal.output.OutputFeed;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.topology.ProcId;
@@ -96,21 +94,25 @@ public final class MeshAdmin {
   }
 
   /**
-   * Opens the output of a proc's latest process, which may have exited recently.
+   * Passes all output of the worlds that have this {@linkplain WorldSpec#outputReader output
+   * reader} to a consumer: each byte once and in order, or a {@link RankOutput.Lost} if its host
+   * was lost. This includes worlds that have terminated, and those that are created later. A reader
+   * should have one subscription at a time.
    *
-   * @return the output; fails with {@link MeshException} if no known host has it
+   * @param consumer called sequentially, on a thread of its own. While it blocks, the output waits
+   *     on the hosts, and the ranks block when their spools are full. If it throws, the
+   *     subscription is cancelled.
    */
-  public CompletableFuture<ProcOutput> output(ProcId proc) {
-    return new OutputLookup(client, proc)
-        .find()
-        .thenApply(found -> new ProcOutput(client, found.proc(), found.node()));
+  public CompletableFuture<OutputSubscription> receiveOutput(
+      String reader, Consumer<RankOutput> consumer) {
+    OutputFeed feed = OutputFeed.ofReader(client, reader, consumer);
+    return OutputSubscription.whenEstablished(feed);
   }
 
   /**
-   * Streams the output of ranks to a consumer: lines of stdout and stderr in the order in which
-   * their host read them, and one {@link ProcLog.None} for each proc that has no output of its own.
-   * The output is read from the hosts, not from the ranks, and a slow host does not delay the
-   * others.
+   * Passes the recent output of ranks to a consumer, in the order in which their host has read it.
+   * This never slows the ranks down: output that was overwritten is reported as {@link
+   * RankOutput.Lost}. A slow host does not delay the others.
    *
    * @param lastLines number of earlier lines to deliver for each rank; 0 for all that the hosts
    *     have kept
@@ -126,16 +128,10 @@ public final class MeshAdmin {
    *     missing because a host does not reply.
    */
   public CompletableFuture<EventSubscription> output(
-      SliceName where, int lastLines, boolean follow, Consumer<ProcLog> consumer) {
-    CompletableFuture<Done> established = client.pending();
-    CompletableFuture<Done> end = client.pending();
-    ActorRef<LogStream.Command> stream =
-        client.start(
-            LogStream.create(client, where, lastLines, follow, consumer, established, end),
-            "output",
-            DispatcherSelector.blocking());
+      SliceName where, int lastLines, boolean follow, Consumer<RankOutput> consumer) {
+    OutputFeed feed = OutputFeed.ofRanks(client, where, lastLines, follow, consumer);
     return EventSubscription.whenEstablished(
-        established, end, () -> stream.tell(new LogStream.Close()));
+        feed.whenEstablished(), feed.whenTerminated(), feed::close);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.rankmesh;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.topology.Dimension;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
@@ -145,6 +146,16 @@ public final class WorldSpec {
   /** Adds a label to the world. Snapshots can be filtered by labels. */
   public WorldSpec label(String key, String value) {
     return with(copy -> copy.labels = labels.with(key, value));
+  }
+
+  /**
+   * Names the reader of the world's output, which receives it with {@link MeshAdmin#receiveOutput}.
+   * The hosts keep every byte until the reader has it, block the ranks while the reader is far
+   * behind, and do not print the output themselves. The name becomes the world's label {@code
+   * output-reader}. The default is {@code mesh.client.output-reader}.
+   */
+  public WorldSpec outputReader(String name) {
+    return with(copy -> copy.labels = labels.and(new OutputSelection.OfReader(name).label()));
   }
 
   /** Adds a label to each proc, in addition to the labels of its host. */

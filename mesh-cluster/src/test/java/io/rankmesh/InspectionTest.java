@@ -17,7 +17,6 @@ import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.ProcLog;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -138,33 +137,14 @@ class InspectionTest {
   }
 
   @Test
-  @DisplayName("HA-4: output is read from the host that started the newest incarnation of the proc")
-  void readsOutputFromTheHostOfTheProc() {
+  @DisplayName("HA-4: a proc is found on the host that started its newest incarnation")
+  void findsTheHostOfTheProc() {
     var found = new OutputLookup(client, rank(0)).find().toCompletableFuture();
     answer(List.of(node));
     host.expectMessageClass(HostMessage.ListProcs.class).replyTo().tell(procs(1, rank(0)));
-    ProcOutput output = new ProcOutput(client, get(found).proc(), get(found).node());
 
-    var read = output.read(-5).toCompletableFuture();
-    var asked = host.expectMessageClass(HostMessage.ReadLog.class);
-    assertThat(asked.from()).isEqualTo(-5);
-    ProcLog.Lines lines = new ProcLog.Lines(rank(0), 7, List.of("bye"), false, true);
-    asked.replyTo().tell(lines);
-    assertThat(get(read)).isEqualTo(lines);
-
-    var none = output.read(0).toCompletableFuture();
-    host.expectMessageClass(HostMessage.ReadLog.class)
-        .replyTo()
-        .tell(new ProcLog.None(rank(0), "it shares the output of its host"));
-    assertThatThrownBy(() -> get(none))
-        .isInstanceOf(MeshException.class)
-        .hasMessage("proc train[0]: it shares the output of its host");
-
-    var silence = output.read(0).toCompletableFuture();
-    assertThatThrownBy(() -> get(silence))
-        .isInstanceOf(MeshException.class)
-        .hasMessage("proc train[0]: no reply within 300 ms from its host at " + node);
-    host.expectMessageClass(HostMessage.ReadLog.class);
+    assertThat(get(found).node()).isEqualTo(node);
+    assertThat(get(found).proc().proc()).isEqualTo(rank(0));
   }
 
   @Test

@@ -1,10 +1,11 @@
 package io.rankmesh;
 
 import static io.rankmesh.testing.Waiting.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
 import java.io.IOException;
@@ -29,11 +30,11 @@ class RankOutputsTest {
 
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
-  private void add(ProcLog log) {
-    if (log instanceof ProcLog.Lines part) {
-      part.lines().forEach(line -> lines.add(part.proc() + " " + line));
-    } else {
-      lines.add(log.proc() + " has none");
+  private void add(RankOutput event) {
+    if (event instanceof RankOutput.Bytes some) {
+      new String(some.bytes(), UTF_8).lines().forEach(line -> lines.add(some.proc() + " " + line));
+    } else if (!(event instanceof RankOutput.End)) {
+      lines.add(event.proc() + " has none");
     }
   }
 

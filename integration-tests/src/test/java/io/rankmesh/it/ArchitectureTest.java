@@ -82,6 +82,7 @@ class ArchitectureTest {
             ROOT + "internal.ask..",
             ROOT + "internal.supervision..",
             ROOT + "internal.diagnosis..",
+            ROOT + "internal.output",
             ROOT + "internal.launch..",
             ROOT + "internal.membership..",
             ROOT + "internal.store..",

@@ -13,6 +13,7 @@ import io.rankmesh.cli.node.ShutdownCommand;
 import io.rankmesh.cli.node.SystemCommand;
 import io.rankmesh.cli.node.TlsCommand;
 import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.cli.run.DemoCommand;
 import io.rankmesh.cli.run.RunCommand;
 import io.rankmesh.cli.top.ReplayCommand;
@@ -104,6 +105,7 @@ public final class Main {
   /** Runs the command and exits with its code. */
   public static void main(String[] args) {
     Thread.currentThread().setUncaughtExceptionHandler(Main::onError);
+    StandardStream.rememberSystemStreams();
     System.exit(run(NativeText.arguments(args)));
   }
 

@@ -2,17 +2,15 @@ package io.rankmesh.http;
 
 import akka.http.javadsl.model.StatusCode;
 import akka.http.javadsl.model.StatusCodes;
+import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
-import io.rankmesh.ProcOutput;
 import io.rankmesh.admin.MeshLinks;
-import io.rankmesh.admin.ProcLog;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.feed.SharedRequest;
 import io.rankmesh.report.HostsReport;
-import io.rankmesh.report.Json;
 import io.rankmesh.report.LinksReport;
 import io.rankmesh.report.OverviewReader;
 import io.rankmesh.report.OverviewReport;
@@ -26,7 +24,6 @@ import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -107,33 +104,13 @@ final class ApiHandlers {
 
   CompletableFuture<Report> log(String world, String rank, Parameters query) {
     int lines = query.integer("lines", 1, MAX_LINES).orElse(DEFAULT_LIMIT);
+    RankLog log = new RankLog(lines);
     return refusedWith(
         StatusCodes.NOT_FOUND,
         mesh.admin()
-            .output(proc(world, rank))
-            .thenCompose(output -> readLog(output, -lines, new ArrayList<>())));
-  }
-
-  private static CompletableFuture<Report> readLog(
-      ProcOutput output, long from, List<Object> lines) {
-    return output
-        .read(from)
-        .thenCompose(
-            part -> {
-              addTo(lines, part);
-              return part.hasMore() && lines.size() < MAX_LINES
-                  ? readLog(output, part.next(), lines)
-                  : CompletableFuture.completedFuture(
-                      new Report(
-                          "", new Json().with("lines", lines).with("exited", part.exited())));
-            });
-  }
-
-  private static void addTo(List<Object> lines, ProcLog.Lines part) {
-    long number = part.first();
-    for (String line : part.lines()) {
-      lines.add(Report.ofLine(part.proc(), number++, line).json());
-    }
+            .output(slice(proc(world, rank)), lines, false, log)
+            .thenCompose(EventSubscription::whenTerminated)
+            .thenApply(done -> log.report()));
   }
 
   CompletableFuture<Report> stacks(String world, Parameters query) {

@@ -3,8 +3,10 @@ package io.rankmesh.report;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The result of a command or an HTTP request.
@@ -25,10 +27,13 @@ public record Report(String text, Object json, List<String> problems) {
    *
    * @param number line number, from 0
    */
-  public static Report ofLine(ProcId proc, long number, String line) {
+  public static Report ofLine(ProcId proc, RankOutput.Stream stream, String line) {
     return new Report(
         Words.printable(line),
-        new Json().with("proc", proc.toString()).with("line", number).with("text", line));
+        new Json()
+            .with("proc", proc.toString())
+            .with("stream", stream.name().toLowerCase(Locale.ROOT))
+            .with("text", line));
   }
 
   /** Returns the result as one line of JSON. */

@@ -2,6 +2,7 @@ package io.rankmesh.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.RankOutput;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,9 +25,10 @@ class WordsTest {
   @Test
   void replacesControlCharactersExceptLineEndsAndTabs() {
     assertThat(Words.printable("a\u001b[31m\tb\r\nc")).isEqualTo("a?[31m\tb?\nc");
-    assertThat(Report.ofLine(Scenes.TRAIN.proc(0), 7, "\tat x\u0007").text()).isEqualTo("\tat x?");
-    assertThat(Report.ofLine(Scenes.TRAIN.proc(0), 7, "bye").jsonLine())
-        .isEqualTo("{\"proc\":\"train[0]\",\"line\":7,\"text\":\"bye\"}");
+    assertThat(Report.ofLine(Scenes.TRAIN.proc(0), RankOutput.Stream.STDERR, "\tat x\u0007").text())
+        .isEqualTo("\tat x?");
+    assertThat(Report.ofLine(Scenes.TRAIN.proc(0), RankOutput.Stream.STDERR, "bye").jsonLine())
+        .isEqualTo("{\"proc\":\"train[0]\",\"stream\":\"stderr\",\"text\":\"bye\"}");
     assertThat(new Table("A", "B").row("x\ty\nz", 1).text()).isEqualTo("A      B\nx y z  1");
   }
 }

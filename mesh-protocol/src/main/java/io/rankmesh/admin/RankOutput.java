@@ -1,6 +1,8 @@
 package io.rankmesh.admin;
 
 import io.rankmesh.topology.ProcId;
+import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * An event in the output of a rank. The events of one stream arrive in order: its {@link Bytes},
@@ -23,7 +25,22 @@ public sealed interface RankOutput {
    * @param bytes never empty; the receiver owns the array
    */
   record Bytes(ProcId proc, long start, Stream stream, long offset, byte[] bytes)
-      implements RankOutput {}
+      implements RankOutput {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Bytes some
+          && proc.equals(some.proc)
+          && start == some.start
+          && stream == some.stream
+          && offset == some.offset
+          && Arrays.equals(bytes, some.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(proc, start, stream, offset);
+    }
+  }
 
   /** No more bytes of this stream follow. */
   record End(ProcId proc, long start, Stream stream) implements RankOutput {}
@@ -31,7 +48,7 @@ public sealed interface RankOutput {
   /**
    * Output of the rank is missing, or may be.
    *
-   * @param why a full sentence with the cause
+   * @param why what is missing and why, without the name of the rank
    */
   record Lost(ProcId proc, String why) implements RankOutput {}
 

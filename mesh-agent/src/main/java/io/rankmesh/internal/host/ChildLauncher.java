@@ -20,6 +20,7 @@ import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -32,7 +33,7 @@ import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
-import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.shell.CommandException;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.UserEnvironment;
@@ -82,6 +83,7 @@ final class ChildLauncher {
   private final ProgramLauncher programs;
   private final ProcConfig config;
   private final LeasedProcs leased;
+  private final OutputStore outputs;
   private final StartLimiter starts;
   private final SpareProcs spares;
   private final Executor blocking;
@@ -93,15 +95,16 @@ final class ChildLauncher {
       ActorContext<Command> context,
       HostSetup setup,
       ActorRef<SystemMessage> controlPlane,
-      LeasedProcs leased) {
+      LeasedProcs leased,
+      OutputStore outputs) {
     this.context = context;
     this.setup = setup;
     this.controlPlane = controlPlane;
     this.leased = leased;
+    this.outputs = outputs;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.processes =
         new ProcLauncher(
-            setup.output(),
             setup.settings().outputTimeout(),
             setup.settings().stderrTailLines(),
             setup.settings().orphanGrace());
@@ -186,8 +189,9 @@ final class ChildLauncher {
     return programs;
   }
 
-  /** Starts a process. Its output is written to {@code log}. */
-  ProcessChild startProcess(Launch launch, int localRank, OutputLog log) {
+  /** Starts a process. */
+  ProcessChild startProcess(Launch launch, int localRank) {
+    ProcessOutput output = outputs.begin(launch);
     ProcStart proc = launch.proc();
     AtomicReference<ChildProcess> spare = new AtomicReference<>();
     CompletableFuture<List<Path>> code =
@@ -203,11 +207,13 @@ final class ChildLauncher {
                   return permit.thenCompose(now -> admission(launch)).thenApply(now -> jars);
                 });
     CompletableFuture<ChildProcess> launched =
-        code.thenApplyAsync(jars -> launchNow(launch, jars, spare.get(), localRank, log), blocking);
+        code.thenApplyAsync(
+            jars -> launchNow(launch, jars, spare.get(), localRank, output), blocking);
     launched.whenComplete(
         (process, failure) -> {
-          if (failure != null && spare.get() != null) {
-            blocking.execute(spare.get()::kill);
+          if (failure != null) {
+            output.close();
+            Optional.ofNullable(spare.get()).ifPresent(unused -> blocking.execute(unused::kill));
           }
         });
     if (launch.environment() instanceof Exec
@@ -252,7 +258,7 @@ final class ChildLauncher {
       command.add(JvmCommand.SPARE);
       variables.putAll(ProcEnvironment.variables(host()));
       ProcId nobody = WorldId.SYSTEM.proc(0);
-      return processes.launch(nobody, command, variables, Optional.empty(), new OutputLog(0));
+      return processes.launch(nobody, command, variables, Optional.empty(), outputs.beginSpare());
     } catch (IOException e) {
       throw new CompletionException(e);
     }
@@ -337,7 +343,7 @@ final class ChildLauncher {
    * @param spare a process to use instead, or null
    */
   private ChildProcess launchNow(
-      Launch launch, List<Path> jars, ChildProcess spare, int localRank, OutputLog log) {
+      Launch launch, List<Path> jars, ChildProcess spare, int localRank, ProcessOutput output) {
     ProcId proc = launch.proc().proc();
     Optional<LeaseTerm> term = leased.term(launch.proc());
     Map<String, String> variables = new HashMap<>();
@@ -347,7 +353,7 @@ final class ChildLauncher {
         if (term.isPresent()) {
           term.get().adopt(spare);
         }
-        spare.assign(proc, log, identity(launch, localRank));
+        spare.assign(output, identity(launch, localRank));
         return spare;
       }
       if (launch.environment() instanceof Exec program) {
@@ -360,7 +366,7 @@ final class ChildLauncher {
                 .group()
                 .map(its -> new ProgramEnvironment(proc.rank(), launch.shape(), localRank, its));
         return programs.launch(
-            proc, program, directory, group, identity(launch, localRank), log, term);
+            proc, program, directory, group, identity(launch, localRank), output, term);
       }
       if (launch.environment() instanceof Environment.Jvm world) {
         command = jvm(new SpareProcs.Template(world, jars), variables);
@@ -369,7 +375,7 @@ final class ChildLauncher {
         command.add(1, DebugTarget.JVM_OPTION);
       }
       variables.putAll(identity(launch, localRank));
-      return processes.launch(proc, command, variables, Optional.empty(), log, term);
+      return processes.launch(proc, command, variables, Optional.empty(), output, term);
     } catch (IOException e) {
       throw new CompletionException(e);
     }

@@ -18,7 +18,7 @@ import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.HostAgent.Escalate;
 import io.rankmesh.internal.host.HostAgent.JoinTimeout;
 import io.rankmesh.internal.host.HostAgent.KillTimeout;
-import io.rankmesh.internal.host.HostAgent.LogsExpired;
+import io.rankmesh.internal.host.HostAgent.OutputRead;
 import io.rankmesh.internal.host.HostAgent.ProgramReady;
 import io.rankmesh.internal.host.HostAgent.StopReplySent;
 import io.rankmesh.internal.host.HostAgent.StopTimeout;
@@ -32,8 +32,10 @@ import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
 import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.SpawnPlanner;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.ControlTransport;
@@ -83,15 +85,12 @@ final class ChildSupervisor {
   /** Clean exits of this and higher ranks are logged at DEBUG, to keep the log short. */
   private static final int LOGGED = 100;
 
-  /** How long clients have to read the rest of the output of a stopped world. */
-  private static final Duration LOGS_KEPT = Duration.ofMinutes(1);
-
   private final ActorContext<Command> context;
   private final Timers<Command> timers;
   private final HostSetup setup;
   private final ChildTable table;
   private final SpawnPlanner planner;
-  private final ProcLogs logs;
+  private final OutputStore output;
   private final ActorRef<Object> controlPlane;
   private final RejoinCoordinator rejoins;
   private final ChildLauncher launcher;
@@ -122,7 +121,7 @@ final class ChildSupervisor {
       Timers<Command> timers,
       HostSetup setup,
       ChildTable table,
-      ProcLogs logs,
+      OutputStore output,
       ActorRef<Object> controlPlane,
       RejoinCoordinator rejoins) {
     this.context = context;
@@ -130,11 +129,11 @@ final class ChildSupervisor {
     this.setup = setup;
     this.table = table;
     this.planner = new SpawnPlanner(table);
-    this.logs = logs;
+    this.output = output;
     this.controlPlane = controlPlane;
     this.rejoins = rejoins;
     this.leased = new LeasedProcs(timers, setup, controlPlane.narrow(), this::onLeaseExpired);
-    this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), leased);
+    this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), leased, output);
     this.stacks = new HostStacks(context.getSystem(), context.getExecutionContext());
     this.signals =
         new ProcSignals(context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
@@ -182,7 +181,6 @@ final class ChildSupervisor {
 
   private void start(Launch launch) {
     ProcStart proc = launch.proc();
-    timers.cancel(new LogsExpired(proc.proc().world())); // of an earlier world of this name
     if (launch.isLeased()) {
       leased.add(proc);
     }
@@ -190,7 +188,7 @@ final class ChildSupervisor {
       monitor.exempt(proc);
     }
     if (launch.isInsideHost()) {
-      logs.beginInHost(proc);
+      output.beginInHost(launch);
       if (launch.isLeased()) {
         startLocalUnderLease(proc);
       } else {
@@ -201,7 +199,7 @@ final class ChildSupervisor {
       if (launch.environment() instanceof Exec program) {
         programs.put(proc, program);
       }
-      running.put(proc.proc(), launcher.startProcess(launch, localRank, logs.begin(proc)));
+      running.put(proc.proc(), launcher.startProcess(launch, localRank));
     }
   }
 
@@ -270,9 +268,7 @@ final class ChildSupervisor {
       end(proc, Step.TERMINATED);
     } else if (programs.containsKey(proc)) {
       context.pipeToSelf(
-          launcher
-              .programs()
-              .whenReady(launched.process().orElseThrow(), programs.get(proc), logs.of(proc)),
+          launcher.programs().whenReady(launched.process().orElseThrow(), programs.get(proc)),
           (ready, failure) -> new ProgramReady(proc));
     } else if (state.equals(Optional.of(ChildState.RUNNING)) && !timeout.isZero()) {
       timers.startSingleTimer(new JoinTimeout(proc), new JoinTimeout(proc), timeout);
@@ -318,7 +314,9 @@ final class ChildSupervisor {
                   rank,
                   table.find(proc).map(Child::pid).orElse(0L),
                   isProgram ? Optional.empty() : rejoins.agent(proc),
-                  isProgram ? Optional.ofNullable(logs.of(proc)) : Optional.empty()));
+                  isProgram && running.get(proc.proc()) instanceof ProcessChild program
+                      ? program.process().map(ChildProcess::output)
+                      : Optional.empty()));
         }
       }
     }
@@ -475,11 +473,6 @@ final class ChildSupervisor {
     return Behaviors.same();
   }
 
-  Behavior<Command> onLogsExpired(LogsExpired expired) {
-    logs.remove(expired.world());
-    return Behaviors.same();
-  }
-
   Behavior<Command> onKillTimeout(KillTimeout timeout) {
     end(timeout.proc(), Step.KILLED);
     return Behaviors.same();
@@ -526,8 +519,7 @@ final class ChildSupervisor {
       abandoned.add(proc);
     }
     rejoins.onExited(proc);
-    logs.exited(proc);
-    effect.forgotten().ifPresent(logs::forget);
+    effect.forgotten().ifPresent(output::forget);
     if (effect.report()) {
       logExit(proc, exit);
       reportExit(proc, exit);
@@ -575,8 +567,7 @@ final class ChildSupervisor {
   /** Stops the procs of the world, or all procs if {@code world} is empty. */
   Behavior<Command> stop(
       Optional<WorldId> world, Duration timeout, ActorRef<HostStopResult> caller) {
-    world.ifPresent(logs::stopped);
-    world.map(LogsExpired::new).ifPresent(end -> timers.startSingleTimer(end, end, LOGS_KEPT));
+    world.ifPresent(output::stopped);
     planner.stop(world).forEach(cancelled -> reportExit(cancelled.proc(), cancelled.exit()));
     long stop = table.stop(world);
     stopCallers.put(stop, caller);
@@ -634,10 +625,14 @@ final class ChildSupervisor {
   Behavior<Command> onStopReplySent(StopReplySent sent) {
     stopCallers.remove(sent.stop());
     if (hostStop.isPresent() && stopCallers.isEmpty()) {
-      setup.onTerminated().accept(hostStop.get());
-      return Behaviors.stopped();
+      context.pipeToSelf(output.whenRead(), (read, failure) -> new OutputRead());
     }
     return Behaviors.same();
+  }
+
+  Behavior<Command> onOutputRead() {
+    setup.onTerminated().accept(hostStop.orElseThrow());
+    return Behaviors.stopped();
   }
 
   /**

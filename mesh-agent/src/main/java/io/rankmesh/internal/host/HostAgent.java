@@ -14,11 +14,13 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.RecordCopies;
+import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.process.ChildProcess;
+import io.rankmesh.internal.process.output.OutputForwarder;
 import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.OfEpoch;
@@ -33,7 +35,6 @@ import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,7 @@ public final class HostAgent {
   private final HostSetup setup;
   private final ControlTransport transport;
   private final ChildTable table;
-  private final ProcLogs logs;
+  private final OutputStore output;
   private final ActorRef<Object> batcher;
   private final ChildSupervisor children;
   private final RendezvousPorts ports;
@@ -91,8 +92,8 @@ public final class HostAgent {
   /** A proc has not exited in time after it was declared lost or replaced. */
   record KillTimeout(ProcStart proc) implements Command {}
 
-  /** The rest of the output of a stopped world has been kept for long enough. */
-  record LogsExpired(WorldId world) implements Command {}
+  /** The readers of a stopped host have had the time to fetch the rest of their output. */
+  record OutputRead() implements Command {}
 
   /**
    * The current step of a stop has timed out, so the stop continues with {@code step}.
@@ -132,15 +133,20 @@ public final class HostAgent {
     this.setup = setup;
     this.transport = LinkTransport.get(context.getSystem());
     this.table = new ChildTable(setup.settings().endedProcs());
-    this.logs = new ProcLogs(setup.node(), setup.settings().logLines());
+    this.output =
+        new OutputStore(
+            context,
+            setup.node(),
+            setup.settings().output(),
+            new OutputForwarder(setup.output(), setup.settings().outputTimeout()));
     this.batcher =
         context.spawn(
             ControlPlaneBatcher.create(setup, context.getSelf()),
             "control-plane-batcher",
             ProcSettings.AGENT_DISPATCHER);
     this.rejoins = new RejoinCoordinator(timers, setup.procSettings());
-    this.children = new ChildSupervisor(context, timers, setup, table, logs, batcher, rejoins);
     this.ports = new RendezvousPorts(setup.node(), setup.settings().ports());
+    this.children = new ChildSupervisor(context, timers, setup, table, output, batcher, rejoins);
     stopProcsFirst(CoordinatedShutdown.get(context.getSystem()), context.getSelf());
   }
 
@@ -160,7 +166,7 @@ public final class HostAgent {
             return CompletableFuture.completedFuture(Done.getInstance());
           }
           self.tell(new ShutDown());
-          return children.whenShutDown();
+          return children.whenShutDown().thenCompose(exited -> output.whenRead());
         });
   }
 
@@ -184,7 +190,7 @@ public final class HostAgent {
         .onMessage(JoinTimeout.class, children::onJoinTimeout)
         .onMessage(StopTimeout.class, children::onStopTimeout)
         .onMessage(KillTimeout.class, children::onKillTimeout)
-        .onMessage(LogsExpired.class, children::onLogsExpired)
+        .onMessage(OutputRead.class, read -> children.onOutputRead())
         .onMessage(Escalate.class, children::onEscalate)
         .onMessage(StopReplySent.class, children::onStopReplySent)
         .onMessage(ShutDown.class, ends -> children.shutDown())
@@ -306,10 +312,8 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.ListProcs list) {
       transport.send(
           list.replyTo(), new HostProcs(setup.node(), setup.pid(), table.show(setup.now())));
-    } else if (message instanceof HostMessage.ReadLog read) {
-      read.replyTo().tell(logs.read(read, table.find(read.proc())));
-    } else if (message instanceof HostMessage.ReadLogs read) {
-      read.replyTo().tell(logs.read(read, table.procs()));
+    } else if (message instanceof HostMessage.ReadOutput read) {
+      output.read(read);
     } else if (message instanceof HostMessage.ReadStacks read) {
       children.readStacks(read);
     } else if (message instanceof HostMessage.WriteInput write) {
@@ -345,6 +349,7 @@ public final class HostAgent {
               procs.world(),
               procs.ranks());
     }
+    output.onStopped();
     children.close();
     ports.close();
     return Behaviors.same();

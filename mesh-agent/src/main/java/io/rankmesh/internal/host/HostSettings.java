@@ -1,6 +1,7 @@
 package io.rankmesh.internal.host;
 
 import com.typesafe.config.Config;
+import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.protocol.settings.Settings;
@@ -19,7 +20,7 @@ import java.util.Optional;
  * @param killAfter time between the termination and the kill of a proc
  * @param procStartTimeout time within which a running proc must join; 0: unlimited
  * @param stderrTailLines number of stderr lines in the report of an exit
- * @param logLines number of output lines that are kept per process; 0: none
+ * @param output where and how long the output of processes is kept
  * @param endedProcs number of exited procs that are kept
  * @param outputTimeout time for which processes wait while the host's output is blocked
  * @param orphanGrace time that processes get to exit after their host is gone, before and after
@@ -36,7 +37,7 @@ public record HostSettings(
     Duration killAfter,
     Duration procStartTimeout,
     int stderrTailLines,
-    int logLines,
+    OutputSettings output,
     int endedProcs,
     Duration outputTimeout,
     Duration orphanGrace,
@@ -59,7 +60,7 @@ public record HostSettings(
         in.duration("kill-after"),
         in.duration("proc-start-timeout"),
         in.integer("advanced.stderr-tail-lines", 0, 10_000),
-        in.integer("log-lines", 0, 100_000),
+        OutputSettings.from(root),
         in.integer("advanced.max-exited-procs", 0, 100_000),
         in.duration("advanced.output-timeout"),
         in.duration("advanced.orphan-grace"),

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * @param procMain main class of JVM procs
  * @param controlPlane the control plane, on whichever node it runs
  * @param code loads the jars of worlds
- * @param output receives the output of the host's processes
+ * @param output receives the lines of processes that have no output reader
  * @param detection how long procs may be silent
  * @param lease permits the host to run ranks that can be restarted elsewhere
  * @param clock monotonic; measures the age of procs, and leases that the host grants

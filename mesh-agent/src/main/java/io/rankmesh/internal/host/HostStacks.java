@@ -9,7 +9,7 @@ import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.proc.inspection.StackReader;
-import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,10 +44,10 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
    *
    * @param pid process ID; 0 before the start
    * @param agent the agent of a JVM proc that has joined
-   * @param log the output of a program
+   * @param output the output of a program
    */
   record HostProcess(
-      int rank, long pid, Optional<ActorRef<ProcMessage>> agent, Optional<OutputLog> log) {}
+      int rank, long pid, Optional<ActorRef<ProcMessage>> agent, Optional<ProcessOutput> output) {}
 
   /** Replies when all processes have replied or the timeout has expired. */
   void read(ReadStacks request, RankSet local, List<HostProcess> processes) {
@@ -126,9 +125,7 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
   }
 
   private static String lastLine(HostProcess process) {
-    String line =
-        process.log().map(log -> log.read(-1, MAX_LINE).lines()).orElse(List.of()).stream()
-            .collect(Collectors.joining());
+    String line = process.output().flatMap(ProcessOutput::lastLine).orElse("");
     return line.length() <= MAX_LINE ? line : line.substring(0, MAX_LINE) + "...";
   }
 }

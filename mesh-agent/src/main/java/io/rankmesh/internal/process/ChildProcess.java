@@ -9,17 +9,15 @@ import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.os.OomKills;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
-import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.process.output.ProcessOutput;
+import io.rankmesh.internal.process.output.ProcessPipes;
 import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
@@ -45,8 +43,7 @@ public final class ChildProcess {
   private final Process process;
   private final String mark;
   private final CompletionStage<ProcExit> exit;
-  private final OutputLog tail;
-  private final ProcessOwner owner;
+  private final ProcessPipes pipes;
   private final OomKills oomKills;
   private final long oomKillsBefore;
 
@@ -57,31 +54,19 @@ public final class ChildProcess {
   /**
    * Monitors a process.
    *
-   * @param owner the proc of the process
-   * @param output completes when the output of the process has been read
-   * @param outputTimeout maximum time to wait for the output after the orphans have been killed
    * @param orphans kills the processes that this one has left running
    * @param mark the {@link OrphanReaper#MARK} of the process
-   * @param tail the last lines of its stderr
    * @param oomKills the processes that were killed by the OOM killer
    */
   ChildProcess(
-      Process process,
-      ProcessOwner owner,
-      CompletableFuture<Void> output,
-      Duration outputTimeout,
-      OrphanReaper orphans,
-      String mark,
-      OutputLog tail,
-      OomKills oomKills) {
+      Process process, ProcessPipes pipes, OrphanReaper orphans, String mark, OomKills oomKills) {
     this.process = process;
     this.mark = mark;
     this.oomKills = oomKills;
     this.oomKillsBefore = oomKills.count();
-    this.owner = owner;
     this.handle = process.toHandle();
     this.tree = new ProcessTree(handle);
-    this.tail = tail;
+    this.pipes = pipes;
     this.exit =
         process
             .onExit()
@@ -94,10 +79,9 @@ public final class ChildProcess {
                   return tree.whenStopped();
                 })
             .thenCompose(
-                exited -> output.copy().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
+                exited -> pipes.exited().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
             .thenCompose(read -> orphans.end(mark))
-            .thenCompose(
-                alone -> output.completeOnTimeout(null, outputTimeout.toMillis(), MILLISECONDS))
+            .thenCompose(alone -> pipes.finish())
             .thenApply(read -> exitNow())
             .minimalCompletionStage();
   }
@@ -107,7 +91,7 @@ public final class ChildProcess {
     if (outcome.equals(SIGKILL) && exitedAt.isPresent() && oomKills.explains(oomKillsBefore)) {
       outcome = new Outcome.OutOfMemory();
     }
-    return new ProcExit(outcome, tail.lines(), !owner.log().isUnused(), exitedAt);
+    return new ProcExit(outcome, pipes.stderrTail(), !output().isEmpty(), exitedAt);
   }
 
   public boolean isAlive() {
@@ -116,6 +100,10 @@ public final class ChildProcess {
 
   public long pid() {
     return handle.pid();
+  }
+
+  public ProcessOutput output() {
+    return pipes.output();
   }
 
   ProcessHandle handle() {
@@ -166,8 +154,8 @@ public final class ChildProcess {
    * @param variables the variables of {@link ProcEnvironment}, which other procs have in their
    *     environment
    */
-  public void assign(ProcId proc, OutputLog log, Map<String, String> variables) {
-    owner.change(proc, log);
+  public void assign(ProcessOutput output, Map<String, String> variables) {
+    pipes.redirect(output);
     byte[] text =
         variables.entrySet().stream()
             .map(variable -> variable.getKey() + "=" + variable.getValue())
@@ -201,7 +189,7 @@ public final class ChildProcess {
 
   /** Returns the last lines that the process has written to stderr so far, oldest first. */
   public List<String> stderrTail() {
-    return tail.lines();
+    return pipes.stderrTail();
   }
 
   /**

@@ -2,10 +2,8 @@ package io.rankmesh.internal.process;
 
 import io.rankmesh.internal.os.OomKills;
 import io.rankmesh.internal.process.environment.JvmCommand;
-import io.rankmesh.internal.process.output.OutputForwarder;
-import io.rankmesh.internal.process.output.OutputLog;
-import io.rankmesh.internal.process.output.OutputReader;
-import io.rankmesh.internal.process.output.OutputSink;
+import io.rankmesh.internal.process.output.ProcessOutput;
+import io.rankmesh.internal.process.output.ProcessPipes;
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
@@ -13,16 +11,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Starts the processes of procs and forwards their output. Ensures that no process outlives this
- * JVM ({@link ChildGuard}), and that no descendant outlives the process that started it ({@link
+ * Starts the processes of procs and reads their output. Ensures that no process outlives this JVM
+ * ({@link ChildGuard}), and that no descendant outlives the process that started it ({@link
  * OrphanReaper}). Thread-safe.
  */
 public final class ProcLauncher implements AutoCloseable {
-  private final OutputForwarder output;
+  private static final Logger LOG = LoggerFactory.getLogger(ProcLauncher.class);
+
   private final Duration outputTimeout;
   private final int stderrTailLines;
   private final ChildGuard unleased;
@@ -30,17 +30,15 @@ public final class ProcLauncher implements AutoCloseable {
   private final OomKills oomKills = OomKills.ofThisCgroup();
 
   /**
-   * Creates a launcher that forwards the output of children to {@code sink}.
+   * Creates a launcher.
    *
-   * @param outputTimeout maximum time that children, and their exits, wait for a blocked sink
+   * @param outputTimeout maximum time that the exit of a child waits for its output
    * @param stderrTailLines number of stderr lines in an exit; together they have at most 16,384
    *     characters
    * @param orphanGrace time in whole seconds that children get to exit after this JVM has exited,
    *     and again after SIGTERM
    */
-  public ProcLauncher(
-      OutputSink sink, Duration outputTimeout, int stderrTailLines, Duration orphanGrace) {
-    this.output = new OutputForwarder(sink, outputTimeout);
+  public ProcLauncher(Duration outputTimeout, int stderrTailLines, Duration orphanGrace) {
     this.outputTimeout = outputTimeout;
     this.stderrTailLines = stderrTailLines;
     this.unleased = new ChildGuard(orphanGrace, () -> GuardProcess.FOREVER);
@@ -52,9 +50,9 @@ public final class ProcLauncher implements AutoCloseable {
       List<String> command,
       Map<String, String> variables,
       Optional<String> directory,
-      OutputLog log)
+      ProcessOutput output)
       throws IOException {
-    return launch(proc, command, variables, directory, log, Optional.empty());
+    return launch(proc, command, variables, directory, output, Optional.empty());
   }
 
   /**
@@ -65,7 +63,7 @@ public final class ProcLauncher implements AutoCloseable {
    * @param command the program and its arguments, passed on without a shell
    * @param variables environment variables to set in addition to those of the host
    * @param directory working directory; by default, that of the host
-   * @param log stores the lines that the process writes to stdout and stderr
+   * @param output receives what the process writes to stdout and stderr
    * @param term the process runs only during this term; empty if it needs no lease
    * @throws IOException if the program does not exist or may not be executed, or if the system
    *     cannot create another process; the message states the reason in one line
@@ -75,7 +73,7 @@ public final class ProcLauncher implements AutoCloseable {
       List<String> command,
       Map<String, String> variables,
       Optional<String> directory,
-      OutputLog log,
+      ProcessOutput output,
       Optional<LeaseTerm> term)
       throws IOException {
     ProcessBuilder builder = ShellCommand.builder(command, variables, directory);
@@ -98,7 +96,7 @@ public final class ProcLauncher implements AutoCloseable {
     } else {
       register(guard, mark, process.toHandle(), proc);
     }
-    ChildProcess child = watch(process, new ProcessOwner(proc, log), mark);
+    ChildProcess child = watch(process, proc, output, mark);
     child.exit().thenRun(() -> guard.forget(mark));
     return child;
   }
@@ -116,36 +114,16 @@ public final class ProcLauncher implements AutoCloseable {
     try {
       guard.watch(mark, process);
     } catch (IOException e) {
-      String why = "this process may outlive its host, because it has no guard: " + e.getMessage();
-      output.line(proc, OutputSink.Stream.STDERR, why);
+      LOG.warn("proc {} may outlive its host, because it has no guard: {}", proc, e.getMessage());
     }
   }
 
-  private ChildProcess watch(Process process, ProcessOwner owner, String mark) {
+  private ChildProcess watch(Process process, ProcId proc, ProcessOutput output, String mark) {
     boolean watched = false;
     try {
-      OutputLog tail = OutputLog.stderrTail(stderrTailLines);
-      CompletableFuture<Void> stdout =
-          OutputReader.start(
-              owner.proc() + " stdout",
-              process.getInputStream(),
-              line -> {
-                owner.log().add(line);
-                output.line(owner.proc(), OutputSink.Stream.STDOUT, line);
-              });
-      CompletableFuture<Void> stderr =
-          OutputReader.start(
-              owner.proc() + " stderr",
-              process.getErrorStream(),
-              line -> {
-                tail.add(line);
-                owner.log().add(line);
-                output.line(owner.proc(), OutputSink.Stream.STDERR, line);
-              });
-      CompletableFuture<Void> forwarded =
-          CompletableFuture.allOf(stdout, stderr).thenCompose(read -> output.flush());
-      ChildProcess child =
-          new ChildProcess(process, owner, forwarded, outputTimeout, orphans, mark, tail, oomKills);
+      ProcessPipes pipes =
+          new ProcessPipes(proc.toString(), process, output, outputTimeout, stderrTailLines);
+      ChildProcess child = new ChildProcess(process, pipes, orphans, mark, oomKills);
       watched = true;
       return child;
     } finally {

@@ -6,7 +6,7 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.environment.ProgramEnvironment;
-import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.shell.NativeText;
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.internal.shell.UserEnvironment;
@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Starts programs that are unaware of the mesh, and detects when they are ready. Thread-safe. */
@@ -50,7 +49,7 @@ public final class ProgramLauncher {
    * @param directory working directory; by default, as {@link Exec#directory()} describes
    * @param group the variables of its process group, which the program can replace
    * @param identity the variables of {@link ProcEnvironment}, which it can't replace
-   * @param log stores the output of the program
+   * @param output receives the output of the program
    * @param term the program runs only during this term; empty if it needs no lease
    */
   public ChildProcess launch(
@@ -59,7 +58,7 @@ public final class ProgramLauncher {
       Optional<String> directory,
       Optional<ProgramEnvironment> group,
       Map<String, String> identity,
-      OutputLog log,
+      ProcessOutput output,
       Optional<LeaseTerm> term)
       throws IOException {
     Map<String, String> variables = new HashMap<>();
@@ -76,7 +75,7 @@ public final class ProgramLauncher {
         Stream.concat(Stream.of(program.program()), program.arguments().stream())
             .map(NativeText::fromPortable)
             .toList();
-    ChildProcess process = processes.launch(proc, command, variables, chosen, log, term);
+    ChildProcess process = processes.launch(proc, command, variables, chosen, output, term);
     if (!program.hasInput() || proc.rank().value() > 0) {
       process.closeInput();
     }
@@ -93,9 +92,9 @@ public final class ProgramLauncher {
   }
 
   /** Completes when a program is ready. */
-  public CompletableFuture<Void> whenReady(ChildProcess process, Exec program, OutputLog log) {
-    if (program.ready() instanceof Ready.Printed printed) {
-      return log.await(Pattern.compile(printed.expression()));
+  public CompletableFuture<Void> whenReady(ChildProcess process, Exec program) {
+    if (program.ready() instanceof Ready.Printed) {
+      return process.output().whenPrinted();
     }
     CompletableFuture<Void> ready = new CompletableFuture<>();
     if (program.ready() instanceof Ready.Listening listening) {

@@ -9,10 +9,10 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.internal.code.ClassPathJars;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
-import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.code.CodeMessage;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.testing.ManualScheduler;
@@ -79,7 +79,7 @@ class CodeOfProcsTest {
     read.replyTo().tell(CodeAgent.piece(read, code.file(read.jar())));
 
     assertThat(Stream.generate(host.lines::receiveMessage).limit(4))
-        .contains(new TestHost.Line(PROC, OutputSink.Stream.STDOUT, "the code of the world"));
+        .contains(new TestHost.Line(PROC, RankOutput.Stream.STDOUT, "the code of the world"));
     host.exits.expectMessage(TestHost.exited(PROC, new Exited(3), "bye"));
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.NotStarted;
-import io.rankmesh.internal.process.output.OutputSink;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.topology.ProcId;
@@ -143,8 +143,8 @@ class ExecProcsTest extends HostTest {
 
     assertThat(List.of(host.lines.receiveMessage(), host.lines.receiveMessage()))
         .containsExactlyInAnyOrder(
-            new TestHost.Line(TRAIN.proc(0), OutputSink.Stream.STDOUT, "0"),
-            new TestHost.Line(TRAIN.proc(1), OutputSink.Stream.STDOUT, "1"));
+            new TestHost.Line(TRAIN.proc(0), RankOutput.Stream.STDOUT, "0"),
+            new TestHost.Line(TRAIN.proc(1), RankOutput.Stream.STDOUT, "1"));
   }
 
   @Test
@@ -155,9 +155,9 @@ class ExecProcsTest extends HostTest {
 
     assertThat(Stream.generate(host.lines::receiveMessage).limit(3))
         .containsExactlyInAnyOrder(
-            new TestHost.Line(TRAIN.proc(3), OutputSink.Stream.STDOUT, "I am train[3], a test"),
-            new TestHost.Line(TRAIN.proc(3), OutputSink.Stream.STDOUT, "1 thread"),
-            new TestHost.Line(TRAIN.proc(3), OutputSink.Stream.STDERR, "bye"));
+            new TestHost.Line(TRAIN.proc(3), RankOutput.Stream.STDOUT, "I am train[3], a test"),
+            new TestHost.Line(TRAIN.proc(3), RankOutput.Stream.STDOUT, "1 thread"),
+            new TestHost.Line(TRAIN.proc(3), RankOutput.Stream.STDERR, "bye"));
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(3), new Exited(3), "bye"));
   }
 

@@ -6,7 +6,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.admin.Environment;
-import io.rankmesh.internal.process.output.OutputSink;
+import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.testing.TestKits;
@@ -111,7 +111,7 @@ class HostEndTest {
     Path work = directory.resolve("work");
     String script = "sleep 600 & trap 'sleep 0.1; echo saved >" + work + "' TERM; echo up; wait";
     host.spawn(TestHost.sh(script), TRAIN, 0);
-    host.lines.expectMessage(new TestHost.Line(TRAIN.proc(0), OutputSink.Stream.STDOUT, "up"));
+    host.lines.expectMessage(new TestHost.Line(TRAIN.proc(0), Stream.STDOUT, "up"));
 
     kit.system().terminate();
 

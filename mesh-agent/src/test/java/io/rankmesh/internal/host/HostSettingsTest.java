@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Path;
@@ -28,7 +29,11 @@ class HostSettingsTest {
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(45),
                 50,
-                5000,
+                new OutputSettings(
+                    Path.of(System.getProperty("java.io.tmpdir")),
+                    4 << 20,
+                    Duration.ofHours(24),
+                    Duration.ofSeconds(10)),
                 100,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(2),
@@ -51,7 +56,7 @@ class HostSettingsTest {
   void readsConfiguredValues() {
     Config set =
         with(
-            "advanced.terminate-after = 4s, kill-after = 0s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, log-lines = 0, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, advanced.orphan-grace = 8s, spare-procs = 2, labels { zone = a, \"gpu.type\" = h100 },"
+            "advanced.terminate-after = 4s, kill-after = 0s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, output { directory = /spool, spool-size = 1MiB, retention = 1h, shutdown-timeout = 0s }, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, advanced.orphan-grace = 8s, spare-procs = 2, labels { zone = a, \"gpu.type\" = h100 },"
                 + " jvm { options = [\"-Xmx1g\"], shared-archive = \"/tmp/mesh.jsa\" }, advanced.concurrent-jvm-starts = 3");
 
     assertThat(HostSettings.from(set))
@@ -61,7 +66,7 @@ class HostSettingsTest {
                 Duration.ZERO,
                 Duration.ofSeconds(5),
                 0,
-                0,
+                new OutputSettings(Path.of("/spool"), 1 << 20, Duration.ofHours(1), Duration.ZERO),
                 7,
                 Duration.ofSeconds(6),
                 Duration.ofSeconds(8),
@@ -81,7 +86,7 @@ class HostSettingsTest {
     "proc-start-timeout, -1s, must be 0 or longer",
     "advanced.stderr-tail-lines, -1, must be in 0..10000",
     "advanced.stderr-tail-lines, 10001, must be in 0..10000",
-    "log-lines, -1, must be in 0..100000",
+    "output.spool-size, 1KiB, must be",
     "advanced.stderr-tail-lines, many, stderr-tail-lines",
     "labels, zone, labels",
     "jvm.options, -Xmx1g, jvm.options",
@@ -103,7 +108,7 @@ class HostSettingsTest {
             Duration.ZERO,
             Duration.ZERO,
             0,
-            0,
+            TestHost.OUTPUT,
             0,
             Duration.ZERO,
             Duration.ZERO,

@@ -80,7 +80,7 @@ class ManyLocalProcsTest {
                 TestHost.LONG,
                 Duration.ZERO,
                 50,
-                TestHost.LOG_LINES,
+                TestHost.OUTPUT,
                 100,
                 Duration.ZERO,
                 Duration.ZERO,
@@ -229,6 +229,7 @@ class ManyLocalProcsTest {
             Optional.empty(),
             false,
             TestHost.LONG,
+            Optional.empty(),
             caller.getRef()));
     caller.expectMessage(new SpawnProcReply.Starting(TestHost.TRAIN));
   }

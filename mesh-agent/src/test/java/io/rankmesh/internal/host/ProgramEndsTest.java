@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ChildState;
 import io.rankmesh.admin.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
-import io.rankmesh.admin.ProcLog;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
-import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.WorldId;
@@ -116,8 +114,14 @@ class ProgramEndsTest {
     host.spawn(TestHost.sh("cat " + text), TRAIN, 0);
 
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Exited(0)));
-    assertThat(log(0).first()).isEqualTo(lines - TestHost.LOG_LINES);
-    assertThat(log(-1).next()).isEqualTo(lines);
+    TestReader reader = TestReader.ofRanks(host, 0).readToEnd();
+    assertThat(reader.text(0, Stream.STDOUT).length())
+        .isBetween(TestHost.SPOOL_BYTES / 2, 2 * TestHost.SPOOL_BYTES);
+    assertThat(reader.losses())
+        .singleElement()
+        .asString()
+        .startsWith(
+            TEN_MB - reader.text(0, Stream.STDOUT).length() + " bytes of output are missing");
   }
 
   @Test
@@ -140,11 +144,5 @@ class ProgramEndsTest {
     assertThat(host.list())
         .extracting(HostProc::state, HostProc::exit)
         .containsExactly(tuple(state, outcome.toString()));
-  }
-
-  private ProcLog.Lines log(long from) {
-    TestProbe<ProcLog> caller = host.probe(ProcLog.class);
-    host.agent.tell(new HostMessage.ReadLog(TestHost.proc(TRAIN, 0), from, caller.getRef()));
-    return caller.expectMessageClass(ProcLog.Lines.class);
   }
 }

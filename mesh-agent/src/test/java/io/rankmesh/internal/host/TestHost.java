@@ -12,11 +12,12 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.internal.code.CodeAgent;
+import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.ProcSettings;
-import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostMessage;
@@ -40,6 +41,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,7 +66,9 @@ final class TestHost implements AutoCloseable {
   static final long START = 7;
   static final String THREADS =
       "akka.actor.default-blocking-io-dispatcher.thread-pool-executor.fixed-pool-size";
-  static final int LOG_LINES = 20;
+  static final int SPOOL_BYTES = 512 * 1024;
+  static final OutputSettings OUTPUT =
+      new OutputSettings(Path.of("target"), SPOOL_BYTES, LONG, LONG);
   static final int ENDED_PROCS = 100;
   static final int CONCURRENT_STARTS = 2;
   static final Labels LABELS = Labels.of("zone", "a");
@@ -82,12 +86,13 @@ final class TestHost implements AutoCloseable {
   final TestLease lease = new TestLease();
   final ActorRef<HostMessage> agent;
   Optional<ProcessGroup> group = Optional.empty();
+  Optional<String> outputReader = Optional.empty();
   boolean isLeased;
 
   private final ActorTestKit kit;
 
   /** A line of a child's output. */
-  record Line(ProcId proc, OutputSink.Stream stream, String text) {}
+  record Line(ProcId proc, Stream stream, String text) {}
 
   TestHost(ActorTestKit kit) {
     this(kit, LONG, Duration.ZERO);
@@ -98,7 +103,11 @@ final class TestHost implements AutoCloseable {
   }
 
   TestHost(ActorTestKit kit, FailureDetection detection) {
-    this(kit, LONG, LONG, detection, kit.system().ignoreRef());
+    this(kit, LONG, LONG, detection, kit.system().ignoreRef(), OUTPUT);
+  }
+
+  TestHost(ActorTestKit kit, OutputSettings output) {
+    this(kit, LONG, Duration.ZERO, DETECTION, kit.system().ignoreRef(), output);
   }
 
   TestHost(
@@ -106,7 +115,7 @@ final class TestHost implements AutoCloseable {
       Duration killAfter,
       Duration procStartTimeout,
       ActorRef<CodeAgent.Command> code) {
-    this(kit, killAfter, procStartTimeout, DETECTION, code);
+    this(kit, killAfter, procStartTimeout, DETECTION, code, OUTPUT);
   }
 
   private TestHost(
@@ -114,7 +123,8 @@ final class TestHost implements AutoCloseable {
       Duration killAfter,
       Duration procStartTimeout,
       FailureDetection detection,
-      ActorRef<CodeAgent.Command> code) {
+      ActorRef<CodeAgent.Command> code,
+      OutputSettings output) {
     this.kit = kit;
     this.joins = kit.createTestProbe(Join.class);
     this.loading = kit.createTestProbe(ProcLoading.class);
@@ -138,7 +148,7 @@ final class TestHost implements AutoCloseable {
                 killAfter,
                 procStartTimeout,
                 50,
-                LOG_LINES,
+                output,
                 ENDED_PROCS,
                 LONG,
                 Duration.ZERO,
@@ -215,7 +225,15 @@ final class TestHost implements AutoCloseable {
     ProcStarts starts = ProcStarts.of(procs).get(0);
     agent.tell(
         new HostMessage.SpawnProc(
-            epoch, environment, starts, SHAPE, group, isLeased, LONG, caller.getRef()));
+            epoch,
+            environment,
+            starts,
+            SHAPE,
+            group,
+            isLeased,
+            LONG,
+            outputReader,
+            caller.getRef()));
     return caller.receiveMessage();
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
@@ -65,11 +64,10 @@ class ChildGuardTest {
    */
   static final class KilledHost {
     public static void main(String[] args) throws Exception {
-      ProcLauncher launcher =
-          Children.patient((proc, stream, text) -> System.out.println(text), Duration.ZERO);
+      ProcLauncher launcher = Children.patient(Duration.ZERO);
       for (List<String> command : commands()) {
         ChildProcess child =
-            launcher.launch(Children.PROC, command, Map.of(), Optional.empty(), new OutputLog(0));
+            launcher.launch(Children.PROC, command, Map.of(), Optional.empty(), Children.printed());
         System.out.println(child.pid());
       }
       new CompletableFuture<Void>().join();

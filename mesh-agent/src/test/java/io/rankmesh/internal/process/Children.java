@@ -3,9 +3,12 @@ package io.rankmesh.internal.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.internal.process.environment.JvmCommand;
-import io.rankmesh.internal.process.output.OutputLog;
+import io.rankmesh.internal.process.output.OutputForwarder;
 import io.rankmesh.internal.process.output.OutputSink;
+import io.rankmesh.internal.process.output.ProcessOutput;
+import io.rankmesh.internal.process.output.SpoolDirectory;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcId;
 import java.io.IOException;
@@ -28,7 +31,8 @@ public final class Children implements AutoCloseable {
   private final BlockingQueue<String> stdout = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> stderr = new LinkedBlockingQueue<>();
   private final List<ChildProcess> started = new ArrayList<>();
-  private final ProcLauncher keeping = patient(this::keep);
+  private final ProcLauncher keeping = patient(Duration.ZERO);
+  private final OutputForwarder echo = new OutputForwarder(this::keep, Waiting.LIMIT);
   private final Set<ProcLauncher> launchers = new HashSet<>();
 
   public ChildProcess sh(String script) throws IOException {
@@ -38,28 +42,38 @@ public final class Children implements AutoCloseable {
   ChildProcess sh(LeaseTerm term, String script) throws IOException {
     List<String> command = List.of("sh", "-c", script);
     ChildProcess child =
-        keeping.launch(
-            PROC, command, Map.of(), Optional.empty(), new OutputLog(0), Optional.of(term));
+        keeping.launch(PROC, command, Map.of(), Optional.empty(), output(echo), Optional.of(term));
     started.add(child);
     return child;
   }
 
   public ChildProcess launch(Map<String, String> environment, String... command)
       throws IOException {
-    return launch(keeping, environment, command);
+    return launch(keeping, echo, environment, command);
   }
 
   ChildProcess launch(ProcLauncher launcher, String script) throws IOException {
-    return launch(launcher, Map.of(), "sh", "-c", script);
+    return launch(launcher, echo, Map.of(), "sh", "-c", script);
   }
 
-  /** Returns a launcher that drops no lines, even if the sink is slow. */
-  static ProcLauncher patient(OutputSink sink) {
-    return patient(sink, Duration.ZERO);
+  ChildProcess launch(OutputSink sink, String script) throws IOException {
+    return launch(keeping, new OutputForwarder(sink, Waiting.LIMIT), Map.of(), "sh", "-c", script);
   }
 
-  static ProcLauncher patient(OutputSink sink, Duration guardGrace) {
-    return new ProcLauncher(sink, Waiting.LIMIT, STDERR_LINES, guardGrace);
+  /** Returns a launcher that waits for all output, even if the sink is slow. */
+  static ProcLauncher patient(Duration guardGrace) {
+    return new ProcLauncher(Waiting.LIMIT, STDERR_LINES, guardGrace);
+  }
+
+  /** Returns an output whose lines this JVM prints. */
+  static ProcessOutput printed() {
+    return output(
+        new OutputForwarder((proc, stream, text) -> System.out.println(text), Waiting.LIMIT));
+  }
+
+  private static ProcessOutput output(OutputForwarder lines) {
+    SpoolDirectory spools = new SpoolDirectory(Path.of("target"), 1, () -> {});
+    return new ProcessOutput(PROC, spools.newSpool(false), Optional.of(lines), Optional.empty());
   }
 
   /** Returns the next line that a child has printed to stdout. */
@@ -109,17 +123,20 @@ public final class Children implements AutoCloseable {
   }
 
   private ChildProcess launch(
-      ProcLauncher launcher, Map<String, String> environment, String... command)
+      ProcLauncher launcher,
+      OutputForwarder lines,
+      Map<String, String> environment,
+      String... command)
       throws IOException {
     launchers.add(launcher);
     ChildProcess child =
-        launcher.launch(PROC, List.of(command), environment, Optional.empty(), new OutputLog(0));
+        launcher.launch(PROC, List.of(command), environment, Optional.empty(), output(lines));
     started.add(child);
     return child;
   }
 
-  private void keep(ProcId proc, OutputSink.Stream stream, String text) {
+  private void keep(ProcId proc, Stream stream, String text) {
     assertThat(proc).isEqualTo(PROC);
-    (stream == OutputSink.Stream.STDOUT ? stdout : stderr).add(text);
+    (stream == Stream.STDOUT ? stdout : stderr).add(text);
   }
 }

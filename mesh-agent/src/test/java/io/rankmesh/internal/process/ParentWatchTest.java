@@ -2,7 +2,6 @@ package io.rankmesh.internal.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.process.output.OutputLog;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,12 +73,20 @@ class ParentWatchTest {
   /** Serves as a host: starts two children and waits until it is killed. */
   static final class KilledHost {
     public static void main(String[] args) throws Exception {
-      ProcLauncher launcher =
-          Children.patient((proc, stream, text) -> System.out.println(text), Waiting.LIMIT);
+      ProcLauncher launcher = Children.patient(Waiting.LIMIT);
       String shell = "echo shell is up; cat >/dev/null; echo shell saw it >$FIFO; exit 7";
-      OutputLog log = new OutputLog(0);
-      launcher.launch(Children.PROC, List.of("sh", "-c", shell), Map.of(), Optional.empty(), log);
-      launcher.launch(Children.PROC, Children.jvm(Orphan.class), Map.of(), Optional.empty(), log);
+      launcher.launch(
+          Children.PROC,
+          List.of("sh", "-c", shell),
+          Map.of(),
+          Optional.empty(),
+          Children.printed());
+      launcher.launch(
+          Children.PROC,
+          Children.jvm(Orphan.class),
+          Map.of(),
+          Optional.empty(),
+          Children.printed());
       new CompletableFuture<Void>().join();
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
+import io.rankmesh.internal.process.output.OutputSink;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -53,8 +54,7 @@ class ProcLauncherTest {
 
   @Test
   void limitsTheNumberOfStderrLines() throws Exception {
-    ProcLauncher launcher =
-        new ProcLauncher((proc, stream, text) -> {}, Waiting.LIMIT, 2, Duration.ZERO);
+    ProcLauncher launcher = new ProcLauncher(Waiting.LIMIT, 2, Duration.ZERO);
 
     ChildProcess child = children.launch(launcher, "for i in 1 2 3 4; do echo $i >&2; done");
 
@@ -66,13 +66,12 @@ class ProcLauncherTest {
   @EnabledOnOs(OS.LINUX)
   void anExitWaitsForOutputThatIsReadLate() throws Exception {
     CompletableFuture<String> orphan = new CompletableFuture<>();
-    ProcLauncher late =
-        Children.patient(
-            (proc, stream, text) -> {
-              if (orphan.complete(text)) { // blocks until the grace period of orphans has expired
-                ProcessHandle.of(Long.parseLong(text)).ifPresent(Processes::awaitEnd);
-              }
-            });
+    OutputSink late =
+        (proc, stream, text) -> {
+          if (orphan.complete(text)) { // blocks until the grace period of orphans has expired
+            ProcessHandle.of(Long.parseLong(text)).ifPresent(Processes::awaitEnd);
+          }
+        };
 
     ChildProcess child =
         children.launch(late, "exec >&2; sleep 600 & echo $!; yes '' | head -n 40000; echo last");
@@ -137,8 +136,7 @@ class ProcLauncherTest {
   @Test
   void readsTenMegabytesOfLines() throws Exception {
     AtomicLong bytes = new AtomicLong();
-    ProcLauncher counting =
-        Children.patient((proc, stream, text) -> bytes.addAndGet(text.length()));
+    OutputSink counting = (proc, stream, text) -> bytes.addAndGet(text.length());
 
     ChildProcess child =
         children.launch(
@@ -152,12 +150,11 @@ class ProcLauncherTest {
   void readsTenMegabytesWithoutNewline() throws Exception {
     AtomicLong bytes = new AtomicLong();
     AtomicLong longest = new AtomicLong();
-    ProcLauncher counting =
-        Children.patient(
-            (proc, stream, text) -> {
-              bytes.addAndGet(text.length());
-              longest.accumulateAndGet(text.length(), Math::max);
-            });
+    OutputSink counting =
+        (proc, stream, text) -> {
+          bytes.addAndGet(text.length());
+          longest.accumulateAndGet(text.length(), Math::max);
+        };
 
     ChildProcess child =
         children.launch(counting, "head -c " + TEN_MB + " /dev/zero | tr '\\0' x >&2; exit 5");
@@ -171,14 +168,10 @@ class ProcLauncherTest {
 
   @Test
   void readsOnWhenTheSinkFailsAndReportsItOnce() throws Exception {
-    ProcLauncher failing =
-        new ProcLauncher(
-            (proc, stream, text) -> {
-              throw new IllegalStateException(text);
-            },
-            Waiting.LIMIT,
-            50,
-            Duration.ZERO);
+    OutputSink failing =
+        (proc, stream, text) -> {
+          throw new IllegalStateException(text);
+        };
     Queue<String> uncaught = new ConcurrentLinkedQueue<>();
     Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
     Thread.setDefaultUncaughtExceptionHandler(

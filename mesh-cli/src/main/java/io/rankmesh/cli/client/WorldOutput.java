@@ -5,7 +5,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
-import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.LineDecoder;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
@@ -13,6 +13,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +35,7 @@ public final class WorldOutput implements AutoCloseable {
   private final RankOutput output;
   private final Printer printer;
   private final Set<CompletableFuture<Done>> streams = ConcurrentHashMap.newKeySet();
-  private final Map<ProcId, Long> next = new ConcurrentHashMap<>(); // next expected line number
+  private final Map<List<Object>, LineDecoder> decoders = new ConcurrentHashMap<>();
   private Optional<EventSubscription> events = Optional.empty();
   private volatile boolean isMissing;
 
@@ -90,25 +91,21 @@ public final class WorldOutput implements AutoCloseable {
    */
   public CompletableFuture<EventSubscription> print(
       SliceName ranks, int lastLines, boolean follow) {
-    return mesh.admin().output(ranks, lastLines, follow, log -> print(log, lastLines > 0));
+    return mesh.admin().output(ranks, lastLines, follow, this::onOutput);
   }
 
-  private void print(ProcLog log, boolean mayBeginLater) {
-    if (log instanceof ProcLog.None none) {
-      isMissing = true;
-      output.add(none.proc(), System.err, "no output: " + none.why());
-      return;
-    }
-    ProcLog.Lines part = (ProcLog.Lines) log;
-    long expected = next.getOrDefault(part.proc(), mayBeginLater ? part.first() : 0);
-    if (part.first() > expected) {
-      output.add(
-          part.proc(), System.err, (part.first() - expected) + " lines of output were dropped");
-    }
-    next.put(part.proc(), part.next());
-    long number = part.first();
-    for (String line : part.lines()) {
-      printer.print(part.proc(), number++, line);
+  private void onOutput(io.rankmesh.admin.RankOutput event) {
+    ProcId proc = event.proc();
+    if (event instanceof io.rankmesh.admin.RankOutput.Bytes some) {
+      decoders
+          .computeIfAbsent(
+              List.of(proc, some.stream()),
+              key -> new LineDecoder(line -> printer.print(proc, 0, line)))
+          .accept(some.bytes());
+    } else if (event instanceof io.rankmesh.admin.RankOutput.End end) {
+      Optional.ofNullable(decoders.remove(List.of(proc, end.stream()))).ifPresent(LineDecoder::end);
+    } else if (event instanceof io.rankmesh.admin.RankOutput.Lost lost) {
+      output.add(proc, System.err, lost.why());
     }
   }
 

@@ -1,19 +1,17 @@
 package io.rankmesh.cli.inspect;
 
-import akka.Done;
 import io.rankmesh.EventSubscription;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.OutputWatch;
-import io.rankmesh.cli.client.RankOutput;
-import io.rankmesh.cli.client.WorldOutput;
 import io.rankmesh.cli.options.Arguments;
-import io.rankmesh.report.Report;
-import io.rankmesh.topology.ProcId;
+import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.topology.SliceName;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
@@ -23,11 +21,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "logs",
     description = {
-      "Prints the recent output (stdout and stderr) of ranks.",
-      "Each line is prefixed with its rank, unless only one rank is selected. Identical"
-          + " lines from several ranks are printed once. Output remains available for a while"
-          + " after a rank exits. Procs inside their host's JVM have no output of their own."
-          + " Exits with 1 if the output of a rank is unavailable."
+      "Prints the recent output of ranks: their stdout on stdout, and their stderr on stderr.",
+      "Each line is prefixed with its rank, unless only one rank is selected. On a terminal,"
+          + " identical lines from several ranks are printed once, and control characters are"
+          + " replaced. Output remains available for a while after a rank exits. Procs inside"
+          + " their host's JVM have no output of their own. Exits with 1 if there is no output"
+          + " and that of a rank is unavailable."
     })
 public final class LogsCommand extends MeshCommand {
   @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
@@ -47,47 +46,41 @@ public final class LogsCommand extends MeshCommand {
               + " restarted ranks.")
   private boolean follow;
 
-  private final CompletableFuture<Done> pipeBroken = new CompletableFuture<>();
-  private volatile boolean hasPrinted;
+  private volatile boolean hasOutput;
+  private volatile boolean isUnavailable;
 
   @Override
   protected int run(Connection connection) {
-    boolean isOneRank = where.rank().isPresent();
-    try (OutputWatch stdout = new OutputWatch();
-        RankOutput output = new RankOutput(true)) {
-      WorldOutput.Printer printer =
-          isOneRank || isJson()
-              ? this::print
-              : (proc, number, line) ->
-                  output.add(proc, System.out, Report.ofLine(proc, number, line).text());
-      WorldOutput world =
-          new WorldOutput(
-              connection.attach(),
-              connection.settings(),
-              output,
-              (proc, number, line) -> {
-                hasPrinted = true;
-                printer.print(proc, number, line);
-              });
-      try (EventSubscription logs = Await.value(world.print(where, lines.orElse(0), follow))) {
-        Await.value(
-            CompletableFuture.anyOf(
-                logs.whenTerminated(),
-                stdout.whenPipeBroken().copy(),
-                output.whenPipeBroken().copy(),
-                pipeBroken));
-      }
-      if (!hasPrinted && !follow && !world.isMissing()) {
-        log(where + " has not printed anything");
-      }
-      return world.isMissing() && !hasPrinted ? ExitCode.SOFTWARE : ExitCode.OK;
+    boolean hasPrefixes = where.rank().isEmpty() && !isJson();
+    OutputPrinter printer = OutputPrinter.open(spec.qualifiedName(), hasPrefixes);
+    if (where.rank().isPresent()) {
+      printer.expectOneRank();
     }
+    try (printer;
+        DecodedOutput decoded = new DecodedOutput(printer, isJson());
+        OutputWatch stdout = new OutputWatch();
+        EventSubscription logs = subscribe(connection, decoded.andThen(this::onOutput))) {
+      Await.value(
+          CompletableFuture.anyOf(
+              logs.whenTerminated(), stdout.whenPipeBroken(), printer.whenFailed()));
+    }
+    if (!hasOutput && !follow && !isUnavailable) {
+      log(where + " has not printed anything");
+    }
+    boolean isUnwritten = printer.whenFailed().isDone() && !printer.isClosedByReader();
+    return isUnwritten || isUnavailable && !hasOutput ? ExitCode.SOFTWARE : ExitCode.OK;
   }
 
-  private void print(ProcId proc, long number, String line) {
-    print(Report.ofLine(proc, number, line));
-    if (out().checkError()) {
-      pipeBroken.complete(Done.getInstance());
+  private EventSubscription subscribe(Connection connection, Consumer<RankOutput> consumer) {
+    return Await.value(
+        connection.attach().admin().output(where, lines.orElse(0), follow, consumer));
+  }
+
+  private void onOutput(RankOutput output) {
+    if (output instanceof RankOutput.Bytes) {
+      hasOutput = true;
+    } else if (output instanceof RankOutput.Lost || output instanceof RankOutput.InHost) {
+      isUnavailable = true;
     }
   }
 }

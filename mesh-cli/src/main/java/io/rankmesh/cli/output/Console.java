@@ -1,7 +1,5 @@
 package io.rankmesh.cli.output;
 
-import java.nio.channels.WritableByteChannel;
-
 /**
  * The command's stdout or stderr.
  *
@@ -16,9 +14,9 @@ record Console(String name, LineWriter writer, Kind kind) {
     FILE
   }
 
-  static Console of(StandardStream stream, WritableByteChannel channel) {
+  static Console of(StandardStream stream) {
     Kind kind = stream.isTerminal() ? Kind.TERMINAL : stream.isPipe() ? Kind.PIPE : Kind.FILE;
-    return new Console(stream.toString(), new LineWriter(channel), kind);
+    return new Console(stream.toString(), new LineWriter(stream.channel()), kind);
   }
 
   /** Returns the layout for any number of ranks. */

@@ -33,11 +33,6 @@ public final class OutputOptions {
    */
   public OutputPrinter open() {
     directory.ifPresent(RankFiles::prepare);
-    Console stdout = Console.of(StandardStream.STDOUT, StandardStream.STDOUT.channel());
-    Console stderr =
-        StandardStream.areMerged()
-            ? stdout
-            : Console.of(StandardStream.STDERR, StandardStream.STDERR.channel());
-    return new OutputPrinter(command.qualifiedName(), stdout, stderr, !noPrefix, directory);
+    return OutputPrinter.open(command.qualifiedName(), !noPrefix, directory);
   }
 }

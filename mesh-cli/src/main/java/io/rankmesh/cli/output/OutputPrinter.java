@@ -62,12 +62,27 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
     this.stdout = stdout;
     this.stderr = stderr;
     this.hasPrefixes = hasPrefixes;
-    consoles.computeIfAbsent(stdout, this::open);
-    consoles.computeIfAbsent(stderr, this::open);
-    files = directory.map(this::open);
+    consoles.computeIfAbsent(stdout, this::destination);
+    consoles.computeIfAbsent(stderr, this::destination);
+    files = directory.map(this::destination);
   }
 
-  private Destination open(Console console) {
+  /**
+   * Returns a printer for the standard streams, which the caller must close.
+   *
+   * @param command the name in front of the command's own messages
+   */
+  public static OutputPrinter open(String command, boolean hasPrefixes) {
+    return open(command, hasPrefixes, Optional.empty());
+  }
+
+  static OutputPrinter open(String command, boolean hasPrefixes, Optional<Path> directory) {
+    Console stdout = Console.of(StandardStream.STDOUT);
+    Console stderr = StandardStream.areMerged() ? stdout : Console.of(StandardStream.STDERR);
+    return new OutputPrinter(command, stdout, stderr, hasPrefixes, directory);
+  }
+
+  private Destination destination(Console console) {
     Destination destination = new Destination(console.lines(hasPrefixes));
     destination.whenFailed().thenAccept(error -> onFailure(console, error));
     if (console.kind() == Console.Kind.TERMINAL) {
@@ -76,7 +91,7 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
     return destination;
   }
 
-  private Destination open(Path directory) {
+  private Destination destination(Path directory) {
     Destination destination = new Destination(new RankFiles(directory, reports::add));
     destination.whenFailed().thenAccept(error -> onFailure(directory.toString(), error));
     return destination;

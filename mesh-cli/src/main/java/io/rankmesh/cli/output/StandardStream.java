@@ -3,10 +3,13 @@ package io.rankmesh.cli.output;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
 
@@ -21,6 +24,8 @@ public enum StandardStream {
   private static final int S_IFCHR = 0020000;
   private static final int S_IFSOCK = 0140000;
 
+  private static volatile List<PrintStream> systemStreams = List.of();
+
   private final int number;
   private final FileDescriptor descriptor;
 
@@ -29,8 +34,19 @@ public enum StandardStream {
     this.descriptor = descriptor;
   }
 
+  /**
+   * Takes note that {@link System#out} and {@link System#err} lead to the descriptors. Other
+   * streams in their place, as in {@code mesh top}, get the output instead.
+   */
+  public static void rememberSystemStreams() {
+    systemStreams = List.of(System.out, System.err);
+  }
+
   /** Returns whether both streams lead to the same file, pipe or terminal. */
   static boolean areMerged() {
+    if (STDOUT.isReplaced() || STDERR.isReplaced()) {
+      return System.out == System.err;
+    }
     try {
       return Files.isSameFile(STDOUT.path(), STDERR.path());
     } catch (IOException e) {
@@ -68,7 +84,17 @@ public enum StandardStream {
    * accepted. An interrupt of the writing thread closes the descriptor.
    */
   WritableByteChannel channel() {
-    return new FileOutputStream(descriptor).getChannel();
+    return isReplaced()
+        ? Channels.newChannel(printStream())
+        : new FileOutputStream(descriptor).getChannel();
+  }
+
+  private boolean isReplaced() {
+    return !systemStreams.contains(printStream());
+  }
+
+  private PrintStream printStream() {
+    return this == STDOUT ? System.out : System.err;
   }
 
   private OptionalInt fileType() {

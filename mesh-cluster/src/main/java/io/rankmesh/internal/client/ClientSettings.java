@@ -2,6 +2,7 @@ package io.rankmesh.internal.client;
 
 import com.typesafe.config.Config;
 import io.rankmesh.Restarts;
+import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.topology.Labels;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import java.util.List;
  * @param maxRestarts maximum number of restarts of a lost rank or failed member within {@code
  *     restartWindow}
  * @param restartWindow period in which restarts are counted
- * @param labels labels of every world that the client creates
+ * @param labels labels of every world that the client creates, including its output reader
  * @param code class path that JVM procs get if their world does not set one
  * @param debugging how the worlds that the client creates are debugged
  */
@@ -86,9 +87,15 @@ public record ClientSettings(
         in.positiveDuration("advanced.retry-interval"),
         in.integer("max-restarts", 1, 1_000_000),
         in.positiveDuration("restart-window"),
-        new Labels(in.textsByName("labels")),
+        labels(in),
         in.texts("code").stream().map(Path::of).toList(),
         Debugging.from(root));
+  }
+
+  private static Labels labels(Settings in) {
+    Labels labels = new Labels(in.textsByName("labels"));
+    String reader = in.text("output-reader");
+    return reader.isEmpty() ? labels : labels.and(new OutputSelection.OfReader(reader).label());
   }
 
   /** Outlasts the timeouts of the hosts, so that the error contains the cause that they report. */

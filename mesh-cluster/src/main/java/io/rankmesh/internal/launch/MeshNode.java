@@ -19,6 +19,7 @@ import akka.cluster.typed.Leave;
 import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
+import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.downing.Leases;
@@ -228,8 +229,7 @@ public final class MeshNode implements Extension {
         .<OutputSink>map(
             its ->
                 (proc, stream, text) ->
-                    (stream == OutputSink.Stream.STDOUT ? its.stdout() : its.stderr())
-                        .accept(proc, text))
+                    (stream == Stream.STDOUT ? its.stdout() : its.stderr()).accept(proc, text))
         .orElseGet(OutputSink::standard);
   }
 

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.Done;
@@ -12,10 +13,10 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.LocalMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.admin.ProcLog;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.diagnosis.LogStream;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.output.OutputFeed;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
@@ -85,8 +86,10 @@ class SilentControlPlaneTest {
             .systemActorOf(controlPlane(), "proxy-" + PROXIES.incrementAndGet(), Props.empty()));
   }
 
-  private void add(ProcLog log) {
-    lines.addAll(((ProcLog.Lines) log).lines());
+  private void add(RankOutput event) {
+    if (event instanceof RankOutput.Bytes some) {
+      new String(some.bytes(), UTF_8).lines().forEach(lines::add);
+    }
   }
 
   @Test
@@ -101,16 +104,13 @@ class SilentControlPlaneTest {
                     WorldSpec.named("quiet")
                         .shape("slot=1")
                         .program("sh", "-c", script, directory.toString())));
-    ControlPlaneClient client = client();
-    CompletableFuture<Done> ended = new CompletableFuture<>();
-    client.start(
-        LogStream.create(
-            client, SliceName.all(world.id()), 0, true, this::add, client.pending(), ended),
-        "logs");
+    CompletableFuture<Done> ended =
+        OutputFeed.ofRanks(client(), SliceName.all(world.id()), 0, true, this::add)
+            .whenTerminated();
     Waiting.until("the first line", () -> lines.contains("up"));
 
     LoggingTestKit.warn("world quiet: the control plane does not respond")
-        .withLoggerName(LogStream.class.getName())
+        .withLoggerName(OutputFeed.class.getName())
         .withCheckExcess(false)
         .expect(
             LOCAL.system(),

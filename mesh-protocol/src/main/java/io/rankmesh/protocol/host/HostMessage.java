@@ -5,7 +5,6 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.NodeLinks;
-import io.rankmesh.admin.ProcLog;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.protocol.Ack;
@@ -92,6 +91,7 @@ public sealed interface HostMessage extends MeshSerializable {
    * @param isLeased whether the ranks can be restarted elsewhere, and so may run only while the
    *     host holds its lease
    * @param gracePeriod how long a proc may take to stop before it is killed
+   * @param outputReader the reader for which the host keeps all output of the procs
    */
   record SpawnProc(
       Epoch epoch,
@@ -101,6 +101,7 @@ public sealed interface HostMessage extends MeshSerializable {
       Optional<ProcessGroup> group,
       boolean isLeased,
       Duration gracePeriod,
+      Optional<String> outputReader,
       ActorRef<SpawnProcReply> replyTo)
       implements HostMessage, OfEpoch {
     public SpawnProc {
@@ -155,53 +156,36 @@ public sealed interface HostMessage extends MeshSerializable {
       implements HostMessage {}
 
   /**
-   * Requests output lines of one start of a proc. Sent by clients; the reply is {@link ProcLog},
-   * which contains some of the lines that the host has kept. To follow the output, send the message
-   * again with {@link ProcLog.Lines#next()}.
+   * Requests the next output of the host's procs, and acknowledges all earlier batches. A client
+   * sends this message, and repeats it until it receives the {@link OutputBatch}. A repetition gets
+   * the same batch; an older request is ignored.
    *
-   * @param from number of the first line to return, from 0. Lines that the host has discarded are
-   *     skipped. A negative value counts from the end: -10 requests the last 10 lines.
+   * @param subscription unique id of the client's subscription to this host
+   * @param sequence number of batches that the client has received
+   * @param timeout how long the host waits for output before it replies with an empty batch
    */
-  record ReadLog(ProcStart proc, long from, ActorRef<ProcLog> replyTo) implements HostMessage {}
+  record ReadOutput(
+      long subscription,
+      OutputSelection selection,
+      long sequence,
+      Mode mode,
+      Duration timeout,
+      ActorRef<OutputBatch> replyTo)
+      implements HostMessage {
+    /** What the client wants. */
+    public enum Mode {
+      /** The output of present and future procs. */
+      FOLLOW,
+      /** The rest of the output of the present procs. */
+      FINISH,
+      /** No reply, because its consumer is behind. */
+      PAUSE,
+      /** No reply, because the subscription has ended. */
+      CLOSE;
 
-  /**
-   * Requests output lines of some ranks of a world, from all their processes on this host. Sent by
-   * clients; the reply is {@link HostLog}. To follow the output, send the message again with {@link
-   * HostLog#next()}.
-   *
-   * @param ranks ranks that the host does not run are ignored
-   */
-  record ReadLogs(WorldId world, RankSet ranks, LogPosition from, ActorRef<HostLog> replyTo)
-      implements HostMessage {}
-
-  /**
-   * A position in the output of all processes of one host, which numbers the lines in the order in
-   * which it reads them.
-   *
-   * @param after number of the last line that was read; 0 if none
-   * @param start number of the last line at the time of the first request; negative in that request
-   * @param last number of lines before {@code start} to read for each rank; 0 for all
-   */
-  record LogPosition(long after, long start, int last) {
-    /** Returns the position for a first request. */
-    public static LogPosition first(int last) {
-      return new LogPosition(0, -1, last);
-    }
-  }
-
-  /**
-   * Reply to {@link ReadLogs}.
-   *
-   * @param logs consecutive lines of one rank after another, in the order in which the host read
-   *     them, and the reason for each rank that has no output of its own
-   * @param next the position for the next request
-   * @param hasMore whether more lines are already available
-   * @param isRunning whether one of the ranks is running on this host
-   */
-  record HostLog(List<ProcLog> logs, LogPosition next, boolean hasMore, boolean isRunning)
-      implements MeshSerializable {
-    public HostLog {
-      logs = List.copyOf(logs);
+      public boolean expectsReply() {
+        return this == FOLLOW || this == FINISH;
+      }
     }
   }
 

@@ -64,6 +64,7 @@ class LargeWorldsOnTheWireTest {
             Optional.empty(),
             true,
             Duration.ofSeconds(30),
+            Optional.empty(),
             someone.unsafeUpcast()));
   }
 

@@ -157,6 +157,7 @@ final class EffectRunner {
                 spawn.group(),
                 spawn.isLeased(),
                 spawn.gracePeriod(),
+                spawn.outputReader(),
                 reply),
         reply -> new SpawnReplied(spawn, reply));
   }

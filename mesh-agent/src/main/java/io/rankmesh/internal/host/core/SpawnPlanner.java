@@ -32,7 +32,8 @@ public final class SpawnPlanner {
       Shape shape,
       Optional<ProcessGroup> group,
       boolean isLeased,
-      Duration gracePeriod) {
+      Duration gracePeriod,
+      Optional<String> outputReader) {
     /** Returns one launch per proc, in the order of ranks. */
     public static List<Launch> of(SpawnProc spawn) {
       return spawn.procs().stream()
@@ -44,7 +45,8 @@ public final class SpawnPlanner {
                       spawn.shape(),
                       spawn.group(),
                       spawn.isLeased(),
-                      spawn.gracePeriod()))
+                      spawn.gracePeriod(),
+                      spawn.outputReader()))
           .toList();
     }
 

@@ -2,6 +2,7 @@ package io.rankmesh.internal.process.output;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -41,12 +42,12 @@ public final class OutputForwarder {
     writer.allowCoreThreadTimeOut(true);
   }
 
-  public void line(ProcId proc, OutputSink.Stream stream, String text) {
+  public void line(ProcId proc, Stream stream, String text) {
     long droppedBefore = dropped.getAndSet(0);
     Runnable writing =
         () -> {
           if (droppedBefore > 0) {
-            write(proc, OutputSink.Stream.STDERR, droppedBefore + " lines of output were dropped");
+            write(proc, Stream.STDERR, droppedBefore + " lines of output were dropped");
           }
           write(proc, stream, text);
           stuck &= waiting.size() > MAX_WAITING_LINES / 2;
@@ -69,7 +70,7 @@ public final class OutputForwarder {
    * Writes a line to the sink. If the sink fails, the line is lost. Only the first failure is
    * reported.
    */
-  private void write(ProcId proc, OutputSink.Stream stream, String text) {
+  private void write(ProcId proc, Stream stream, String text) {
     try {
       sink.line(proc, stream, text);
     } catch (RuntimeException e) {

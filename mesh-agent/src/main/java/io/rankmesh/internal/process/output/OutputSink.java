@@ -1,5 +1,6 @@
 package io.rankmesh.internal.process.output;
 
+import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.topology.ProcId;
 import java.io.PrintStream;
 
@@ -13,12 +14,6 @@ import java.io.PrintStream;
  */
 @FunctionalInterface
 public interface OutputSink {
-  /** The stream that a child wrote to. */
-  enum Stream {
-    STDOUT,
-    STDERR
-  }
-
   /**
    * Receives one line that {@code proc} wrote.
    *

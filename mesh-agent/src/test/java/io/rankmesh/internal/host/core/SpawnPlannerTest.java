@@ -218,6 +218,7 @@ class SpawnPlannerTest {
         Shape.of(1000),
         Optional.empty(),
         false,
-        Duration.ZERO);
+        Duration.ZERO,
+        Optional.empty());
   }
 }

@@ -3,8 +3,8 @@ package io.rankmesh.internal.process.output;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.internal.process.Children;
-import io.rankmesh.internal.process.output.OutputSink.Stream;
 import io.rankmesh.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -10,6 +10,7 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.OutputSelection.OfReader;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.host.Rendezvous;
@@ -255,7 +256,8 @@ public record RankPlacement(MeshState state, Evictions evictions) {
               request.shape(),
               world.rendezvous().map(at -> group(world, at)),
               world.respawns(),
-              request.gracePeriod()));
+              request.gracePeriod(),
+              OfReader.nameIn(request.labels())));
     }
   }
 

@@ -31,7 +31,8 @@ public sealed interface Effect {
       Shape shape,
       Optional<ProcessGroup> group,
       boolean isLeased,
-      Duration gracePeriod)
+      Duration gracePeriod,
+      Optional<String> outputReader)
       implements Effect {}
 
   /** Asks the host for a free port for the programs of this world. */

@@ -1,4 +1,4 @@
-package io.rankmesh.internal.process.output;
+package io.rankmesh.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class OutputReaderTest {
-  private static final int MAX = OutputReader.MAX_LINE_BYTES;
+class LineDecoderTest {
+  private static final int MAX = LineDecoder.MAX_LINE_BYTES;
 
   @Test
   void deliversLinesWithoutTheirEnd() {
@@ -45,13 +45,13 @@ class OutputReaderTest {
   void doesNotSplitALineThatIsWrittenInPieces() {
     Checked reader = new Checked();
 
-    for (int i = 0; i < 3 * OutputReader.MAX_CHECKS; i++) {
+    for (int i = 0; i < 3 * LineDecoder.MAX_CHECKS; i++) {
       reader.accept("loading");
       reader.check();
       reader.accept(" ... done\n");
     }
 
-    assertThat(reader.lines).hasSize(3 * OutputReader.MAX_CHECKS).containsOnly("loading ... done");
+    assertThat(reader.lines).hasSize(3 * LineDecoder.MAX_CHECKS).containsOnly("loading ... done");
   }
 
   @Test
@@ -59,7 +59,7 @@ class OutputReaderTest {
   void deliversAProgressBarNowAndThen() {
     Checked reader = new Checked();
 
-    for (int i = 1; i <= 2 * OutputReader.MAX_CHECKS; i++) {
+    for (int i = 1; i <= 2 * LineDecoder.MAX_CHECKS; i++) {
       reader.accept("\r" + i);
       reader.check();
     }
@@ -71,10 +71,10 @@ class OutputReaderTest {
   private static final class Checked {
     final List<String> lines = new ArrayList<>();
     final List<Runnable> later = new ArrayList<>();
-    final OutputReader reader = new OutputReader(lines::add, later::add);
+    final LineDecoder reader = new LineDecoder(lines::add, later::add);
 
     void accept(String text) {
-      reader.accept(text.getBytes(UTF_8), text.length());
+      reader.accept(text.getBytes(UTF_8));
     }
 
     void check() {
@@ -138,10 +138,10 @@ class OutputReaderTest {
       }
     }
     List<String> lines = new ArrayList<>();
-    OutputReader reader = new OutputReader(lines::add, never -> {});
+    LineDecoder reader = new LineDecoder(lines::add);
     for (int from = 0; from < bytes.length; ) {
       int to = Math.min(bytes.length, from + random.nextInt(3000));
-      reader.accept(Arrays.copyOfRange(bytes, from, to), to - from);
+      reader.accept(Arrays.copyOfRange(bytes, from, to));
       from = to;
     }
     reader.end();
@@ -155,8 +155,8 @@ class OutputReaderTest {
 
   private static List<String> cut(byte[] bytes) {
     List<String> lines = new ArrayList<>();
-    OutputReader reader = new OutputReader(lines::add, never -> {});
-    reader.accept(bytes, bytes.length);
+    LineDecoder reader = new LineDecoder(lines::add);
+    reader.accept(bytes);
     reader.end();
     return lines;
   }

@@ -1,0 +1,98 @@
+package io.rankmesh.internal.host.output;
+
+import io.rankmesh.internal.process.output.Spool;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.WorldId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides how long a host keeps the output of its procs. Output stays listed while the host
+ * remembers its proc. The latest output of each rank stays listed until its world is removed, so
+ * that clients can read the output of many ranks that exit at the same time. Output that is owed to
+ * a reader is kept regardless.
+ */
+final class OutputCatalog {
+  private final Map<ProcStart, StoredOutput> outputs = new LinkedHashMap<>();
+  private final Set<WorldId> worlds = new HashSet<>(); // until they are removed
+  private final Set<WorldId> stopped = new HashSet<>(); // the next start belongs to a new world
+  private final Map<ProcId, ProcStart> forgotten = new HashMap<>(); // of these worlds
+
+  void add(StoredOutput output) {
+    WorldId world = output.proc().proc().world();
+    if (worlds.add(world) | stopped.remove(world)) { // hides an earlier world of this name
+      matching(old -> old.proc().proc().world().equals(world) && old.isClosed())
+          .forEach(old -> unlist(old.proc()));
+    }
+    outputs.put(output.proc(), output);
+  }
+
+  /** Returns all output, in the order in which its procs were started. */
+  Collection<StoredOutput> all() {
+    return outputs.values();
+  }
+
+  List<StoredOutput> owedTo(String reader) {
+    return matching(output -> output.owedTo().equals(Optional.of(reader)));
+  }
+
+  private List<StoredOutput> matching(Predicate<StoredOutput> condition) {
+    return all().stream().filter(condition).toList();
+  }
+
+  /** Records that output is no longer owed to its reader. */
+  void settle(StoredOutput output) {
+    output.settle();
+    deleteUnlessNeeded(output);
+  }
+
+  /** Called when the host has forgotten an exited proc. */
+  void forget(ProcStart proc) {
+    if (worlds.contains(proc.proc().world())) {
+      Optional.ofNullable(forgotten.put(proc.proc(), proc)).ifPresent(this::unlist);
+    } else {
+      unlist(proc);
+    }
+  }
+
+  /** Handles the request to stop a world. A later world of this name has its own output. */
+  void stopped(WorldId world) {
+    if (worlds.contains(world)) {
+      stopped.add(world);
+    }
+  }
+
+  /** Unlists the output of the forgotten procs of a stopped world. */
+  void remove(WorldId world) {
+    stopped.remove(world);
+    worlds.remove(world);
+    for (ProcStart proc : List.copyOf(forgotten.values())) {
+      if (proc.proc().world().equals(world)) {
+        unlist(forgotten.remove(proc.proc()));
+      }
+    }
+  }
+
+  private void unlist(ProcStart proc) {
+    StoredOutput output = outputs.get(proc);
+    if (output != null) {
+      output.unlist();
+      deleteUnlessNeeded(output);
+    }
+  }
+
+  private void deleteUnlessNeeded(StoredOutput output) {
+    if (!output.isNeeded()) {
+      outputs.remove(output.proc());
+      output.spool().ifPresent(Spool::delete);
+    }
+  }
+}

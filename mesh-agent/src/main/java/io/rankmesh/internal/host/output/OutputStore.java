@@ -1,0 +1,120 @@
+package io.rankmesh.internal.host.output;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import io.rankmesh.admin.Environment.Exec;
+import io.rankmesh.admin.Environment.Ready;
+import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.process.output.OutputForwarder;
+import io.rankmesh.internal.process.output.ProcessOutput;
+import io.rankmesh.internal.process.output.Spool;
+import io.rankmesh.internal.process.output.SpoolDirectory;
+import io.rankmesh.protocol.host.HostMessage.ReadOutput;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.WorldId;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+
+/** The output of a host's procs, as its agent uses it. Thread-safe; no method blocks. */
+public final class OutputStore {
+  private static final DispatcherSelector DISPATCHER =
+      DispatcherSelector.fromConfig("mesh.output-dispatcher");
+
+  private final OutputSettings settings;
+  private final OutputForwarder echo;
+  private final SpoolDirectory directory;
+  private final ActorRef<OutputServer.Command> server;
+  private final AtomicBoolean isListening = new AtomicBoolean();
+  private volatile boolean hasStopped;
+
+  /**
+   * Starts a child of the host's agent, which deletes all output when it stops.
+   *
+   * @param echo receives the lines of procs that have no output reader
+   */
+  public OutputStore(
+      ActorContext<?> host, String node, OutputSettings settings, OutputForwarder echo) {
+    this.settings = settings;
+    this.echo = echo;
+    this.server =
+        host.spawn(OutputServer.create(node, settings, isListening), "output", DISPATCHER);
+    this.directory = new SpoolDirectory(settings.directory(), settings.spoolBytes(), this::changed);
+  }
+
+  private void changed() {
+    if (isListening.compareAndSet(true, false)) {
+      server.tell(new OutputServer.Changed());
+    }
+  }
+
+  /** Returns the output of a process that is about to start. The caller must close it. */
+  public ProcessOutput begin(Launch launch) {
+    Optional<String> reader = launch.outputReader();
+    Spool spool = directory.newSpool(reader.isPresent());
+    server.tell(
+        new OutputServer.Begun(new StoredOutput(launch.proc(), Optional.of(spool), reader)));
+    Optional<Pattern> awaited =
+        launch.environment() instanceof Exec program
+                && program.ready() instanceof Ready.Printed text
+            ? Optional.of(Pattern.compile(text.expression()))
+            : Optional.empty();
+    return new ProcessOutput(
+        launch.proc().proc(),
+        spool,
+        reader.isPresent() ? Optional.empty() : Optional.of(echo),
+        awaited);
+  }
+
+  /** Handles the start of a proc inside this JVM. */
+  public void beginInHost(Launch launch) {
+    server.tell(
+        new OutputServer.Begun(
+            new StoredOutput(launch.proc(), Optional.empty(), launch.outputReader())));
+  }
+
+  /** Returns the output of a process that belongs to no proc yet. It is only echoed. */
+  public ProcessOutput beginSpare() {
+    Spool nothing = directory.newSpool(false);
+    nothing.close();
+    return new ProcessOutput(WorldId.SYSTEM.proc(0), nothing, Optional.of(echo), Optional.empty());
+  }
+
+  /** Called when the host has forgotten an exited proc. */
+  public void forget(ProcStart proc) {
+    server.tell(new OutputServer.Forgotten(proc));
+  }
+
+  /** Handles the request to stop a world. */
+  public void stopped(WorldId world) {
+    server.tell(new OutputServer.WorldStopped(world));
+  }
+
+  public void read(ReadOutput request) {
+    server.tell(new OutputServer.Read(request));
+  }
+
+  /**
+   * Completes when readers have fetched the rest of their output, or after the shutdown timeout.
+   */
+  public CompletionStage<Done> whenRead() {
+    if (hasStopped) {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+    CompletableFuture<Done> read = new CompletableFuture<>();
+    server.tell(new OutputServer.AwaitReaders(read));
+    return read.completeOnTimeout(
+        Done.getInstance(), settings.shutdownTimeout().toMillis(), MILLISECONDS);
+  }
+
+  /** Called when the host's agent has stopped. */
+  public void onStopped() {
+    hasStopped = true;
+  }
+}

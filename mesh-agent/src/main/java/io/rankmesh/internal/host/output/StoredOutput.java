@@ -1,0 +1,77 @@
+package io.rankmesh.internal.host.output;
+
+import io.rankmesh.internal.process.output.Spool;
+import io.rankmesh.internal.process.output.Spool.Position;
+import io.rankmesh.protocol.host.OutputSelection;
+import io.rankmesh.protocol.host.OutputSelection.OfRanks;
+import io.rankmesh.protocol.host.OutputSelection.OfReader;
+import io.rankmesh.topology.ProcStart;
+import java.util.Optional;
+
+/** The output of one start of a proc. It is needed while it is listed, or owed to its reader. */
+final class StoredOutput {
+  private final ProcStart proc;
+  private final Optional<Spool> spool;
+  private Optional<String> owedTo;
+  private Position acknowledged = Position.START;
+  private boolean isListed = true;
+
+  /**
+   * @param spool empty for a LOCAL proc
+   */
+  StoredOutput(ProcStart proc, Optional<Spool> spool, Optional<String> reader) {
+    this.proc = proc;
+    this.spool = spool;
+    this.owedTo = reader;
+  }
+
+  ProcStart proc() {
+    return proc;
+  }
+
+  Optional<Spool> spool() {
+    return spool;
+  }
+
+  /** Returns the reader, until it has acknowledged the end of the output or was given up. */
+  Optional<String> owedTo() {
+    return owedTo;
+  }
+
+  /** Returns how far the reader has read. */
+  Position acknowledged() {
+    return acknowledged;
+  }
+
+  boolean isClosed() {
+    return spool.map(Spool::isClosed).orElse(true);
+  }
+
+  boolean isIn(OutputSelection selection) {
+    if (selection instanceof OfRanks some) {
+      return isListed
+          && proc.proc().world().equals(some.world())
+          && some.ranks().contains(proc.proc().rank().value());
+    }
+    return owedTo.equals(Optional.of(((OfReader) selection).name()));
+  }
+
+  void acknowledge(Position position) {
+    acknowledged = position;
+    spool.ifPresent(held -> held.release(position));
+  }
+
+  /** Records that the output is no longer owed to its reader. */
+  void settle() {
+    owedTo = Optional.empty();
+  }
+
+  /** Hides the output from clients that select ranks. */
+  void unlist() {
+    isListed = false;
+  }
+
+  boolean isNeeded() {
+    return isListed || owedTo.isPresent();
+  }
+}

@@ -1,0 +1,5 @@
+/**
+ * Keeps the output of a host's processes, and serves it to clients. It neither starts nor stops
+ * processes.
+ */
+package io.rankmesh.internal.host.output;

@@ -1,0 +1,120 @@
+package io.rankmesh.internal.process.output;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.rankmesh.admin.LineDecoder;
+import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.topology.ProcId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+
+/**
+ * Receives the output of one process. All bytes go to a spool. They are decoded only while the host
+ * needs lines: to echo them, or to see that a program is ready. Thread-safe.
+ */
+public final class ProcessOutput {
+  /**
+   * Even at 6 bytes per character (an escaped control character), the report of an exit fits in
+   * Artery's frame of 256 KiB.
+   */
+  private static final int STDERR_TAIL_BYTES = 16 * 1024;
+
+  private static final int LAST_LINE_BYTES = 1024;
+
+  /**
+   * Interval at which an unfinished line is checked. Programs write its pieces faster than this.
+   */
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(CHECK_INTERVAL.toMillis(), MILLISECONDS);
+
+  private final ProcId proc;
+  private final Spool spool;
+  private final Optional<OutputForwarder> echo;
+  private final Optional<Pattern> awaited;
+  private final CompletableFuture<Void> printed = new CompletableFuture<>();
+  private final Map<Stream, LineDecoder> decoders = new ConcurrentHashMap<>();
+  private final OutputTail stderr = new OutputTail(STDERR_TAIL_BYTES);
+  private final OutputTail latest = new OutputTail(LAST_LINE_BYTES);
+
+  /**
+   * @param echo receives each line
+   * @param awaited what a line contains when the program is ready
+   */
+  public ProcessOutput(
+      ProcId proc, Spool spool, Optional<OutputForwarder> echo, Optional<Pattern> awaited) {
+    this.proc = proc;
+    this.spool = spool;
+    this.echo = echo;
+    this.awaited = awaited;
+  }
+
+  /** Adds bytes. Blocks while the spool is full, and for a limited time while the echo is. */
+  void accept(Stream stream, byte[] bytes) throws InterruptedException {
+    latest.add(bytes);
+    if (stream == Stream.STDERR) {
+      stderr.add(bytes);
+    }
+    spool.append(stream, bytes);
+    if (echo.isPresent() || awaited.isPresent() && !printed.isDone()) {
+      decoders.computeIfAbsent(stream, this::newDecoder).accept(bytes);
+    }
+  }
+
+  private LineDecoder newDecoder(Stream stream) {
+    return new LineDecoder(line -> onLine(stream, line), LATER);
+  }
+
+  private void onLine(Stream stream, String line) {
+    if (!printed.isDone() && awaited.filter(text -> text.matcher(line).find()).isPresent()) {
+      printed.complete(null);
+    }
+    echo.ifPresent(forwarder -> forwarder.line(proc, stream, line));
+  }
+
+  /** Handles the end of a stream. */
+  void end(Stream stream) {
+    Optional.ofNullable(decoders.remove(stream)).ifPresent(LineDecoder::end);
+  }
+
+  /** Completes when all lines so far have been echoed or dropped. */
+  public CompletableFuture<Void> whenEchoed() {
+    return echo.map(OutputForwarder::flush).orElse(CompletableFuture.completedFuture(null));
+  }
+
+  /** Completes when a line contains the awaited text. */
+  public CompletableFuture<Void> whenPrinted() {
+    return printed.copy();
+  }
+
+  /** Returns the last lines of stderr, oldest first. */
+  public List<String> stderrTail(int maxLines) {
+    return stderr.lines(maxLines);
+  }
+
+  /** Returns the last line of either stream, even if it is unfinished. */
+  public Optional<String> lastLine() {
+    return latest.lines(1).stream().findFirst();
+  }
+
+  public boolean isEmpty() {
+    return spool.size() == 0;
+  }
+
+  /** Handles the exit of the process, so that the rest of its output need not wait for a reader. */
+  public void exited() {
+    spool.openReserve();
+  }
+
+  /** Ends both streams for readers. */
+  public void close() {
+    spool.close();
+  }
+}

@@ -1,0 +1,69 @@
+package io.rankmesh.internal.process.output;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.rankmesh.admin.RankOutput.Stream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads the stdout and stderr of a process. Thread-safe. */
+public final class ProcessPipes {
+  private final Duration timeout;
+  private final int stderrTailLines;
+  private final OutputPump stdout;
+  private final OutputPump stderr;
+  private final CompletableFuture<Void> copied;
+  private volatile ProcessOutput output;
+
+  /**
+   * Starts reading.
+   *
+   * @param timeout maximum time that {@link #finish} takes
+   */
+  public ProcessPipes(
+      String name, Process process, ProcessOutput output, Duration timeout, int stderrTailLines) {
+    this.output = output;
+    this.timeout = timeout;
+    this.stderrTailLines = stderrTailLines;
+    this.stdout =
+        OutputPump.start(name + " stdout", process.getInputStream(), Stream.STDOUT, this::output);
+    this.stderr =
+        OutputPump.start(name + " stderr", process.getErrorStream(), Stream.STDERR, this::output);
+    this.copied = CompletableFuture.allOf(stdout.whenCopied(), stderr.whenCopied());
+  }
+
+  public ProcessOutput output() {
+    return output;
+  }
+
+  /** Sends further bytes to another output, because a spare process has become a proc. */
+  public void redirect(ProcessOutput other) {
+    output = other;
+  }
+
+  /** Returns the last lines of stderr, oldest first. */
+  public List<String> stderrTail() {
+    return output.stderrTail(stderrTailLines);
+  }
+
+  /** Handles the exit of the process. Completes when its descendants have closed the pipes too. */
+  public CompletableFuture<Void> exited() {
+    output.exited();
+    return copied.copy();
+  }
+
+  /**
+   * Copies what is left in the pipes, and then closes the output.
+   *
+   * @return completes when that is done and echoed, or after the timeout. Copying then continues.
+   */
+  public CompletableFuture<Void> finish() {
+    stdout.finish(timeout);
+    stderr.finish(timeout);
+    return copied
+        .thenRun(output::close)
+        .thenCompose(closed -> output.whenEchoed())
+        .completeOnTimeout(null, timeout.toMillis(), MILLISECONDS);
+  }
+}

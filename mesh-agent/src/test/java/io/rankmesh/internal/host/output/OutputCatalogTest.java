@@ -1,0 +1,74 @@
+package io.rankmesh.internal.host.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class OutputCatalogTest {
+  private static final WorldId TRAIN = new WorldId("train");
+  private static final ProcStart FIRST = new ProcStart(TRAIN.proc(0), 1);
+  private static final ProcStart SECOND = new ProcStart(TRAIN.proc(0), 2);
+
+  private final OutputCatalog catalog = new OutputCatalog();
+
+  private void add(ProcStart proc) {
+    catalog.add(new StoredOutput(proc, Optional.empty(), Optional.empty()));
+  }
+
+  private List<ProcStart> kept() {
+    return catalog.all().stream().map(StoredOutput::proc).toList();
+  }
+
+  @Test
+  void theLatestForgottenOutputOfARankIsKeptUntilItsWorldIsRemoved() {
+    add(FIRST);
+    add(SECOND);
+    catalog.forget(FIRST);
+    assertThat(kept()).containsExactly(FIRST, SECOND);
+
+    catalog.forget(SECOND);
+    assertThat(kept()).containsExactly(SECOND);
+
+    catalog.remove(TRAIN);
+    assertThat(kept()).isEmpty();
+  }
+
+  @Test
+  void aProcThatIsForgottenAfterItsWorldWasRemovedHasNoOutput() {
+    add(FIRST);
+    catalog.remove(TRAIN);
+    assertThat(kept()).containsExactly(FIRST);
+
+    catalog.forget(FIRST);
+
+    assertThat(kept()).isEmpty();
+  }
+
+  @Test
+  void aWorldDoesNotHaveTheOutputOfARemovedOneWithItsName() {
+    add(FIRST);
+    catalog.stopped(TRAIN);
+    catalog.remove(TRAIN);
+
+    add(SECOND);
+
+    assertThat(kept()).containsExactly(SECOND);
+  }
+
+  @Test
+  void outputThatIsOwedToAReaderOutlivesItsWorld() {
+    StoredOutput owed = new StoredOutput(FIRST, Optional.empty(), Optional.of("job"));
+    catalog.add(owed);
+    catalog.forget(FIRST);
+    catalog.remove(TRAIN);
+    assertThat(kept()).containsExactly(FIRST);
+
+    catalog.settle(owed);
+
+    assertThat(kept()).isEmpty();
+  }
+}

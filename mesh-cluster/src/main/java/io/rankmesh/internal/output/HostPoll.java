@@ -1,0 +1,169 @@
+package io.rankmesh.internal.output;
+
+import io.rankmesh.admin.RankOutput;
+import io.rankmesh.admin.RankOutput.End;
+import io.rankmesh.admin.RankOutput.Lost;
+import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.protocol.host.OutputBatch;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What a client has read from one host, and whether to keep waiting for it. Silence is counted in
+ * retries instead of time, so that a client that was paused does not blame the host.
+ */
+final class HostPoll {
+  /** Number of retries for which a host is always waited for. One that works is silent for 1. */
+  static final int MIN_SILENCE = 3;
+
+  private final String node;
+  private final long subscription;
+  private final Set<ProcStart> open = new LinkedHashSet<>();
+  private final Set<ProcId> expected = new TreeSet<>(); // placed here since the last reply
+  private Optional<Long> session = Optional.empty();
+  private State state = State.READING;
+  private Health health = Health.ALIVE;
+  private long sequence;
+  private int silence;
+
+  enum State {
+    READING,
+    /** The consumer is behind. */
+    PAUSED,
+    DONE
+  }
+
+  /** What the control plane has said about the host since its last reply. */
+  enum Health {
+    ALIVE,
+    UNREACHABLE,
+    REMOVED
+  }
+
+  HostPoll(String node, long subscription) {
+    this.node = node;
+    this.subscription = subscription;
+  }
+
+  String node() {
+    return node;
+  }
+
+  long subscription() {
+    return subscription;
+  }
+
+  /** Returns the number of the next batch. */
+  long sequence() {
+    return sequence;
+  }
+
+  State state() {
+    return state;
+  }
+
+  void state(State next) {
+    state = next;
+  }
+
+  Health health() {
+    return health;
+  }
+
+  void health(Health reported) {
+    health = reported;
+  }
+
+  int silence() {
+    return silence;
+  }
+
+  boolean hasReplied() {
+    return session.isPresent();
+  }
+
+  /** Records that a rank runs on this host, which may not have said so yet. */
+  void expect(ProcId proc) {
+    expected.add(proc);
+  }
+
+  /** Returns the ranks whose output would be incomplete without another reply. */
+  Set<ProcId> unfinished() {
+    Set<ProcId> ranks = new TreeSet<>(expected);
+    open.forEach(proc -> ranks.add(proc.proc()));
+    return ranks;
+  }
+
+  boolean awaits(OutputBatch batch) {
+    return state == State.READING && batch.sequence() == sequence;
+  }
+
+  /** Handles the awaited batch, and returns the events for the consumer. */
+  List<RankOutput> onBatch(OutputBatch batch) {
+    List<RankOutput> events = new ArrayList<>();
+    expected.clear();
+    if (session.filter(known -> known != batch.session()).isPresent()) {
+      events.addAll(lose("was restarted, or has waited too long for this client"));
+    }
+    session = Optional.of(batch.session());
+    sequence++;
+    silence = 0;
+    health = Health.ALIVE;
+    state = batch.isLast() ? State.DONE : state;
+    open.addAll(batch.begun());
+    for (RankOutput event : batch.events()) {
+      if (event instanceof End end) {
+        open.remove(new ProcStart(end.proc(), end.start()));
+      }
+      events.add(event);
+    }
+    return events;
+  }
+
+  void onRetry() {
+    if (state == State.READING) {
+      silence++;
+    }
+  }
+
+  /**
+   * Returns whether to give up on the host.
+   *
+   * @param isDraining whether the client waits for the end of the output
+   * @param patience number of retries for a host that is not known to have failed
+   */
+  boolean isLost(boolean isDraining, long patience) {
+    if (state != State.READING || silence < MIN_SILENCE) {
+      return false;
+    }
+    boolean isWorthWaiting =
+        health == Health.ALIVE && silence < patience && !unfinished().isEmpty();
+    return health == Health.REMOVED || isDraining && !isWorthWaiting;
+  }
+
+  /** Gives up on the host, and returns the events for the consumer. */
+  List<RankOutput> giveUp() {
+    state = State.DONE;
+    return lose(health == Health.REMOVED ? "was lost" : "does not reply");
+  }
+
+  private List<RankOutput> lose(String cause) {
+    String why = "the rest of its output may be missing, because host " + node + " " + cause;
+    List<RankOutput> events = new ArrayList<>();
+    unfinished().forEach(proc -> events.add(new Lost(proc, why)));
+    for (ProcStart proc : open) {
+      for (Stream stream : Stream.values()) {
+        events.add(new End(proc.proc(), proc.start(), stream));
+      }
+    }
+    open.clear();
+    expected.clear();
+    return events;
+  }
+}

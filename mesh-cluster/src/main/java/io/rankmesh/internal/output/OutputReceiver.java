@@ -1,0 +1,423 @@
+package io.rankmesh.internal.output;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.NodeVersion;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankOutput;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.EventStream;
+import io.rankmesh.internal.client.WorldLookup;
+import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.output.HostPoll.Health;
+import io.rankmesh.internal.output.HostPoll.State;
+import io.rankmesh.protocol.host.HostMessage.ReadOutput;
+import io.rankmesh.protocol.host.HostMessage.ReadOutput.Mode;
+import io.rankmesh.protocol.host.OutputBatch;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.topology.ProcId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Long-polls hosts for output, with one request per host at a time, and passes it to a consumer.
+ * The control plane only tells it which hosts exist, so output keeps arriving during a failover.
+ */
+final class OutputReceiver {
+  /** Number of batches that wait for the consumer before a host that replies is paused. */
+  private static final int MAX_BACKLOG = 4;
+
+  private final ActorContext<Command> context;
+  private final ControlPlaneClient client;
+  private final OutputScope scope;
+  private final ConsumerThread consumer;
+  private final CompletableFuture<Done> established;
+  private final CompletableFuture<Boolean> ended;
+  private final ActorRef<OutputBatch> replyTo;
+  private final Duration retryInterval;
+  private final long patience; // in retries
+  private final Map<String, HostPoll> hosts = new HashMap<>();
+  private final Map<Long, HostPoll> subscriptions = new HashMap<>();
+  private final Set<String> silentHosts = new TreeSet<>();
+  private Optional<ActorRef<EventStream.Command>> events = Optional.empty();
+  private Optional<MeshException> unknownWorld = Optional.empty();
+  private int backlog;
+  private int searches;
+  private int retriesForLastSearch;
+  private boolean mustSearch;
+  private boolean isDraining;
+  private boolean isControlPlaneSilent;
+
+  sealed interface Command {}
+
+  /** Ends the subscription after the last output of the procs that have been started. */
+  record Drain() implements Command {}
+
+  record Close() implements Command {}
+
+  private record Replied(OutputBatch batch) implements Command {}
+
+  private record Consumed(Optional<Throwable> failure) implements Command {}
+
+  private record Retry() implements Command {}
+
+  private record Found(Optional<SystemSnapshot> state) implements Command {}
+
+  private record Happened(WorldEvent event) implements Command {}
+
+  private record EventsFailed(Throwable failure) implements Command {}
+
+  private OutputReceiver(
+      ActorContext<Command> context,
+      ControlPlaneClient client,
+      OutputScope scope,
+      Consumer<RankOutput> consumer,
+      CompletableFuture<Done> established,
+      CompletableFuture<Boolean> ended) {
+    context.setLoggerName(OutputFeed.class);
+    this.context = context;
+    this.client = client;
+    this.scope = scope;
+    this.consumer = new ConsumerThread(consumer);
+    this.established = established;
+    this.ended = ended;
+    this.replyTo = context.messageAdapter(OutputBatch.class, Replied::new);
+    this.retryInterval = client.settings().retryInterval();
+    this.patience = scope.patience(client.settings()).dividedBy(retryInterval);
+  }
+
+  /**
+   * @param state a recent snapshot of all worlds
+   * @param ended completes with true after the last output, and with false if it is closed earlier
+   */
+  static Behavior<Command> create(
+      ControlPlaneClient client,
+      OutputScope scope,
+      SystemSnapshot state,
+      Consumer<RankOutput> consumer,
+      CompletableFuture<Done> established,
+      CompletableFuture<Boolean> ended) {
+    return Behaviors.setup(
+        context ->
+            Timers.withTimers(
+                timers -> {
+                  timers.startTimerWithFixedDelay(new Retry(), client.settings().retryInterval());
+                  return new OutputReceiver(context, client, scope, consumer, established, ended)
+                      .start(state);
+                }));
+  }
+
+  private Behavior<Command> start(SystemSnapshot state) {
+    if (scope.worlds(state).isEmpty()) {
+      unknownWorld = scope.world().map(world -> WorldLookup.unknown(world, state));
+    }
+    isDraining = !scope.follows() || unknownWorld.isPresent();
+    if (!isDraining) {
+      subscribe();
+    }
+    searches++;
+    context.getSelf().tell(new Found(Optional.of(state)));
+    return Behaviors.receive(Command.class)
+        .onMessage(Replied.class, replied -> onBatch(replied.batch()))
+        .onMessage(Consumed.class, this::onConsumed)
+        .onMessage(Retry.class, retry -> onRetry())
+        .onMessage(Found.class, this::onFound)
+        .onMessage(Happened.class, happened -> onEvent(happened.event()))
+        .onMessage(EventsFailed.class, this::onEventsFailed)
+        .onMessage(Drain.class, drain -> onDrain())
+        .onMessage(Close.class, close -> Behaviors.stopped())
+        .onSignal(PostStop.class, stopped -> onStopped())
+        .build();
+  }
+
+  // Reading
+
+  private void request(HostPoll host) {
+    Mode reading = isDraining ? Mode.FINISH : Mode.FOLLOW;
+    send(
+        host,
+        switch (host.state()) {
+          case READING -> reading;
+          case PAUSED -> Mode.PAUSE;
+          case DONE -> Mode.CLOSE;
+        });
+  }
+
+  private void send(HostPoll host, Mode mode) {
+    Duration timeout = retryInterval.dividedBy(2);
+    NodeActors.hostAgent(client.system(), host.node())
+        .tell(
+            new ReadOutput(
+                host.subscription(), scope.selection(), host.sequence(), mode, timeout, replyTo));
+  }
+
+  private List<HostPoll> unfinishedHosts() {
+    return hosts.values().stream().filter(host -> host.state() != State.DONE).toList();
+  }
+
+  private Behavior<Command> onBatch(OutputBatch batch) {
+    HostPoll host = subscriptions.get(batch.subscription());
+    if (host == null || !host.awaits(batch)) {
+      return Behaviors.same();
+    }
+    List<RankOutput> output = host.onBatch(batch);
+    deliver(output);
+    if (!output.isEmpty() && backlog >= MAX_BACKLOG && host.state() == State.READING) {
+      host.state(State.PAUSED);
+    }
+    request(host);
+    return progress();
+  }
+
+  private void deliver(List<RankOutput> output) {
+    if (!output.isEmpty()) {
+      unknownWorld = Optional.empty();
+      backlog++;
+      context.pipeToSelf(
+          consumer.deliver(output), (done, failure) -> new Consumed(Optional.ofNullable(failure)));
+    }
+  }
+
+  private Behavior<Command> onConsumed(Consumed consumed) {
+    if (consumed.failure().isPresent()) {
+      Throwable failure = consumed.failure().get();
+      return fail(failure instanceof CompletionException ? failure.getCause() : failure);
+    }
+    if (--backlog == MAX_BACKLOG - 1) {
+      for (HostPoll host : hosts.values()) {
+        if (host.state() == State.PAUSED) {
+          host.state(State.READING);
+          request(host);
+        }
+      }
+    }
+    return progress();
+  }
+
+  private Behavior<Command> onRetry() {
+    for (HostPoll host : unfinishedHosts()) {
+      host.onRetry();
+      mustSearch |= host.silence() > 1;
+      if (host.isLost(isDraining, patience)) {
+        giveUp(host);
+      } else {
+        request(host);
+      }
+    }
+    if (mustSearch && searches == 0) {
+      search();
+    }
+    retriesForLastSearch = Math.max(0, retriesForLastSearch - 1);
+    return progress();
+  }
+
+  private void giveUp(HostPoll host) {
+    deliver(host.giveUp());
+    if (host.health() == Health.REMOVED) { // a new host may use its address
+      hosts.remove(host.node());
+      subscriptions.remove(host.subscription());
+    } else {
+      silentHosts.add(host.node());
+    }
+  }
+
+  // Finding hosts
+
+  private HostPoll host(String node) {
+    if (!hosts.containsKey(node)) {
+      HostPoll host = new HostPoll(node, ThreadLocalRandom.current().nextLong());
+      hosts.put(node, host);
+      subscriptions.put(host.subscription(), host);
+      request(host);
+    }
+    return hosts.get(node);
+  }
+
+  private void search() {
+    mustSearch = false;
+    searches++;
+    context.pipeToSelf(
+        client.snapshot(SnapshotFilter.all()),
+        (state, failure) -> new Found(Optional.ofNullable(state)));
+  }
+
+  private Behavior<Command> onFound(Found found) {
+    searches--;
+    found.state().ifPresentOrElse(this::onState, () -> mustSearch = true);
+    return progress();
+  }
+
+  private void onState(SystemSnapshot state) {
+    Set<String> members =
+        state.nodes().orElseThrow().stream().map(NodeVersion::node).collect(Collectors.toSet());
+    scope.hosts(state).filter(members::contains).forEach(this::host);
+    for (HostPoll host : hosts.values()) {
+      if (!members.contains(host.node())) {
+        host.health(Health.REMOVED);
+      }
+    }
+    for (WorldSnapshot world : scope.worlds(state)) {
+      mustSearch |= !world.pending().isEmpty(); // they may print before they join
+      for (HostInfo placed : world.hosts()) {
+        HostPoll host = hosts.get(placed.node());
+        if (host != null && !host.hasReplied()) {
+          placed.ranks().stream().forEach(rank -> expect(host, world.world().proc(rank)));
+        }
+      }
+    }
+  }
+
+  private void expect(HostPoll host, ProcId proc) {
+    if (scope.includes(proc)) {
+      host.expect(proc);
+    }
+  }
+
+  private void subscribe() {
+    ActorRef<Command> self = context.getSelf();
+    CompletableFuture<Done> end = new CompletableFuture<>();
+    end.exceptionally(
+        failure -> {
+          self.tell(new EventsFailed(failure));
+          return Done.getInstance();
+        });
+    events =
+        Optional.of(client.events(scope.filter(), event -> self.tell(new Happened(event)), end));
+  }
+
+  private Behavior<Command> onEvent(WorldEvent event) {
+    isControlPlaneSilent = false;
+    if (event instanceof WorldEvent.ProcJoined joined) {
+      onJoined(joined);
+    } else if (event instanceof WorldEvent.ProcLost lost
+        && lost.health() instanceof ProcHealth.Expired expired) {
+      hosts.values().stream()
+          .filter(host -> host.silence() > 0 && host.unfinished().contains(lost.proc()))
+          .forEach(
+              host -> host.health(expired.isPermanent() ? Health.REMOVED : Health.UNREACHABLE));
+    }
+    mustSearch |= !(event instanceof WorldEvent.ActorFailed);
+    return scope.world().isPresent() && isEndOfWorld(event) ? onDrain() : Behaviors.same();
+  }
+
+  /** A JVM proc has an address of its own, so its host is only known from a search. */
+  private void onJoined(WorldEvent.ProcJoined joined) {
+    if (hosts.containsKey(joined.node())) {
+      expect(hosts.get(joined.node()), joined.proc());
+    }
+  }
+
+  private static boolean isEndOfWorld(WorldEvent event) {
+    return event instanceof WorldEvent.Current current
+        ? current.snapshot().worlds().stream().allMatch(world -> world.status().isOver())
+        : event instanceof WorldEvent.Completed
+            || event instanceof WorldEvent.Failed
+            || event instanceof WorldEvent.Stopped
+            || event instanceof WorldEvent.Evicted;
+  }
+
+  /**
+   * Resubscribes, because hosts and ranks keep running without a control plane. Gives up waiting
+   * for the end of a world only if no host replies either.
+   */
+  private Behavior<Command> onEventsFailed(EventsFailed failed) {
+    if (scope.world().isPresent()) {
+      if (hosts.values().stream().allMatch(host -> host.isLost(true, patience))) {
+        return fail(failed.failure());
+      }
+      if (!isControlPlaneSilent) {
+        context
+            .getLog()
+            .warn(
+                "world {}: the control plane does not respond; waiting for it while still reading"
+                    + " from the hosts",
+                scope.world().get());
+      }
+    }
+    isControlPlaneSilent = true;
+    subscribe();
+    return Behaviors.same();
+  }
+
+  // Ending
+
+  /** Searches once more, for hosts that have joined recently, but does not wait long for that. */
+  private Behavior<Command> onDrain() {
+    if (!isDraining) {
+      isDraining = true;
+      retriesForLastSearch = HostPoll.MIN_SILENCE;
+      search();
+      for (HostPoll host : unfinishedHosts()) {
+        if (host.isLost(true, patience)) {
+          giveUp(host);
+        } else {
+          request(host);
+        }
+      }
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> progress() {
+    boolean isSearching = searches > 0 && retriesForLastSearch > 0;
+    if (isDraining && !isSearching && backlog == 0 && unfinishedHosts().isEmpty()) {
+      return complete();
+    }
+    // A reader misses nothing, however late it contacts a host.
+    if (!established.isDone()
+        && (scope.world().isEmpty()
+            || hosts.values().stream().allMatch(host -> host.hasReplied() || host.silence() > 0))) {
+      established.complete(Done.getInstance());
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> complete() {
+    if (scope.world().isPresent() && !silentHosts.isEmpty()) {
+      return fail(
+          new MeshException(
+              "world %s: output is missing: no reply from host %s"
+                  .formatted(scope.world().get(), String.join(", ", silentHosts))));
+    }
+    if (unknownWorld.isPresent()) {
+      return fail(unknownWorld.get());
+    }
+    ended.complete(true);
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Command> fail(Throwable why) {
+    established.completeExceptionally(why);
+    ended.completeExceptionally(why);
+    return Behaviors.stopped();
+  }
+
+  private Behavior<Command> onStopped() {
+    consumer.close();
+    unfinishedHosts().forEach(host -> send(host, Mode.CLOSE));
+    events.ifPresent(stream -> stream.tell(new EventStream.Close()));
+    established.complete(Done.getInstance());
+    ended.complete(false);
+    return Behaviors.same();
+  }
+}

@@ -1,0 +1,62 @@
+package io.rankmesh.http;
+
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.LineDecoder;
+import io.rankmesh.admin.RankOutput;
+import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.report.Json;
+import io.rankmesh.report.Report;
+import io.rankmesh.topology.ProcId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Collects the last lines of one rank. */
+final class RankLog implements Consumer<RankOutput> {
+  private final int maxLines;
+  private final Deque<Object> lines = new ArrayDeque<>();
+  private final Map<Stream, LineDecoder> decoders = new EnumMap<>(Stream.class);
+  private boolean hasExited;
+
+  RankLog(int maxLines) {
+    this.maxLines = maxLines;
+  }
+
+  /**
+   * @throws MeshException if the rank is a LOCAL proc
+   */
+  @Override
+  public void accept(RankOutput event) {
+    if (event instanceof RankOutput.Bytes some) {
+      hasExited = false;
+      decoders
+          .computeIfAbsent(some.stream(), stream -> decoder(some.proc(), stream))
+          .accept(some.bytes());
+    } else if (event instanceof RankOutput.End) {
+      hasExited = true;
+      decoders.values().forEach(LineDecoder::end);
+    } else if (event instanceof RankOutput.InHost local) {
+      throw new MeshException(
+          "proc %s: it runs inside the JVM of host %s, whose output it shares"
+              .formatted(local.proc(), local.node()));
+    }
+  }
+
+  private LineDecoder decoder(ProcId proc, Stream stream) {
+    return new LineDecoder(
+        line -> {
+          lines.addLast(Report.ofLine(proc, stream, line).json());
+          if (lines.size() > maxLines) {
+            lines.removeFirst();
+          }
+        });
+  }
+
+  Report report() {
+    decoders.values().forEach(LineDecoder::end);
+    return new Report("", new Json().with("lines", List.copyOf(lines)).with("exited", hasExited));
+  }
+}

@@ -1,0 +1,37 @@
+package io.rankmesh.protocol.host;
+
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.util.Optional;
+
+/** The output that a client reads from hosts. */
+public sealed interface OutputSelection {
+  /**
+   * The output of all worlds with this output reader. Hosts keep it until the client has
+   * acknowledged it.
+   */
+  record OfReader(String name) implements OutputSelection {
+    /** The label of a world that names its output reader. */
+    private static final String LABEL = "output-reader";
+
+    /** Returns the name of the reader of a world with these labels. */
+    public static Optional<String> nameIn(Labels labels) {
+      return Optional.ofNullable(labels.entries().get(LABEL));
+    }
+
+    /** Returns the label that the worlds of this reader have. */
+    public Labels label() {
+      return Labels.of(LABEL, name);
+    }
+  }
+
+  /**
+   * What the hosts still have of the output of some ranks. Reading it has no effect on the ranks.
+   *
+   * @param lastLines number of earlier lines to read for each rank; 0 for all
+   * @param follow whether to include output that is written after the first request
+   */
+  record OfRanks(WorldId world, RankSet ranks, int lastLines, boolean follow)
+      implements OutputSelection {}
+}
