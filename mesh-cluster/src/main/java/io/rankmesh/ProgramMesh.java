@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.internal.launch.Halt;
+import java.io.File;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,12 +22,30 @@ final class ProgramMesh {
    */
   private static final Config DAEMONIC = ConfigFactory.parseString("akka.daemonic = on");
 
+  /** System property with the file of {@code mesh run --config}. */
+  private static final String FILE = "mesh.program.config";
+
+  /**
+   * Keeps the mesh usable in the program's own shutdown hooks, for example to take a checkpoint.
+   * The parent stops the worlds afterwards.
+   */
+  private static final Config NO_SHUTDOWN_HOOKS =
+      ConfigFactory.parseString("akka.jvm-shutdown-hooks = off");
+
   private ProgramMesh() {}
 
   /** Connects to the mesh of the configured seed nodes, or starts one if there are none. */
   static Mesh connect(Config application) {
-    Optional.ofNullable(Long.getLong(PARENT)).ifPresent(ProgramMesh::haltWith);
-    Config config = NodeConfig.detached().over(application.withFallback(DAEMONIC));
+    Optional<Long> parent = Optional.ofNullable(Long.getLong(PARENT));
+    parent.ifPresent(ProgramMesh::haltWith);
+    Config settings =
+        Optional.ofNullable(System.getProperty(FILE))
+            .map(file -> ConfigFactory.parseFile(new File(file)))
+            .orElse(ConfigFactory.empty())
+            .withFallback(application)
+            .withFallback(DAEMONIC)
+            .withFallback(parent.isPresent() ? NO_SHUTDOWN_HOOKS : ConfigFactory.empty());
+    Config config = NodeConfig.detached().over(settings);
     List<String> seeds = config.getStringList(SEEDS);
     return seeds.isEmpty() ? start() : attach(config, seeds);
   }

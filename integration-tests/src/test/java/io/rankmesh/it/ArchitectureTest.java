@@ -193,6 +193,7 @@ class ArchitectureTest {
                             "io.rankmesh.protocol.settings",
                             "io.rankmesh.protocol.time",
                             "io.rankmesh.internal.feed",
+                            "io.rankmesh.internal.os",
                             "io.rankmesh.internal.shell"))))
         .check(MAIN);
   }

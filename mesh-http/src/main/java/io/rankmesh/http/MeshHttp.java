@@ -12,6 +12,7 @@ import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.model.headers.RawRequestURI;
 import akka.http.javadsl.server.Route;
+import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,10 +65,11 @@ public final class MeshHttp implements AutoCloseable {
    * @throws IllegalArgumentException if a setting is invalid or {@code mesh.http.address} is off
    * @throws MeshException if the address cannot be bound
    */
-  public static MeshHttp start(ActorSystem<?> system) {
+  public static MeshHttp start(Mesh mesh) {
+    ActorSystem<?> system = mesh.system();
     HttpSettings settings = HttpSettings.from(system.settings().config());
     InetSocketAddress address = settings.requireAddress();
-    MeshRoute route = new MeshRoute(system, settings);
+    MeshRoute route = new MeshRoute(mesh, settings);
     try {
       ConnectionLimits limits = new ConnectionLimits(settings);
       ServerBinding binding =

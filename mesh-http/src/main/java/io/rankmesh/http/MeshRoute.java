@@ -46,7 +46,7 @@ import scala.jdk.javaapi.DurationConverters;
  * HTTP server. {@link MeshHttp} runs a dedicated server instead. Thread-safe.
  *
  * <pre>{@code
- * MeshRoute mesh = MeshRoute.create(system);
+ * MeshRoute mesh = MeshRoute.create(Mesh.get(system));
  * Route routes = concat(pathPrefix("mesh", mesh::route), applicationRoutes);
  * }</pre>
  *
@@ -69,13 +69,13 @@ public final class MeshRoute implements AutoCloseable {
   private final Route api;
   private final Cancellable shutdownTask;
 
-  MeshRoute(ActorSystem<?> system, HttpSettings settings) {
-    Mesh mesh = Mesh.get(system);
+  MeshRoute(Mesh mesh, HttpSettings settings) {
+    ActorSystem<?> system = mesh.system();
     this.settings = settings;
     this.tokenFile = TokenFile.open(settings.tokenFile());
     this.guard = new RequestGuard(tokenFile.token(), settings.hosts());
     this.ping = new SharedRequest<>(mesh.admin()::ping, System::nanoTime);
-    this.metrics = MeshMetrics.onDemand(system);
+    this.metrics = MeshMetrics.onDemand(mesh);
     this.events = new EventStreams(mesh, settings);
     this.api = new ApiRoutes(new ApiHandlers(mesh), events, settings).route();
     metrics.bindTo(registry);
@@ -93,8 +93,8 @@ public final class MeshRoute implements AutoCloseable {
    * @return the route, which closes itself when the ActorSystem shuts down
    * @throws IllegalArgumentException if a setting or the token file is invalid
    */
-  public static MeshRoute create(ActorSystem<?> system) {
-    return new MeshRoute(system, HttpSettings.from(system.settings().config()));
+  public static MeshRoute create(Mesh mesh) {
+    return new MeshRoute(mesh, HttpSettings.from(mesh.system().settings().config()));
   }
 
   /** Returns the route. It works under any path prefix, and rejects paths that are not its own. */

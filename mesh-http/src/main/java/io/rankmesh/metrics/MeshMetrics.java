@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * The metrics of the whole mesh, as seen from one node. Thread-safe.
  *
  * <pre>{@code
- * MeshMetrics.polling(system, Duration.ofSeconds(15)).bindTo(registry);
+ * MeshMetrics.polling(Mesh.get(system), Duration.ofSeconds(15)).bindTo(registry);
  * }</pre>
  *
  * <p>Meters never block: they report the result of the latest refresh, and {@code mesh.refresh.age}
@@ -50,8 +50,9 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
   private final Map<MeterRegistry, BoundMeters> registries = new IdentityHashMap<>();
   private Map<Series, Double> samples = Map.of();
 
-  private MeshMetrics(ActorSystem<?> system) {
-    mesh = Mesh.get(system);
+  private MeshMetrics(Mesh mesh) {
+    this.mesh = mesh;
+    ActorSystem<?> system = mesh.system();
     timeout = Settings.at(system.settings().config(), "mesh.metrics").positiveDuration("timeout");
     events = new EventFeed(mesh, rankCounters::onEvent);
     snapshot = new SharedRequest<>(this::requestSnapshot, System::nanoTime);
@@ -65,11 +66,12 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
    * @param interval time between refreshes; each queries every host and JVM proc
    * @throws IllegalArgumentException if the interval is shorter than a second
    */
-  public static MeshMetrics polling(ActorSystem<?> system, Duration interval) {
+  public static MeshMetrics polling(Mesh mesh, Duration interval) {
     if (interval.toSeconds() < 1) {
       throw new IllegalArgumentException("interval: must be at least 1 s, was " + interval);
     }
-    MeshMetrics metrics = new MeshMetrics(system);
+    MeshMetrics metrics = new MeshMetrics(mesh);
+    ActorSystem<?> system = mesh.system();
     Cancellable polling =
         system
             .scheduler()
@@ -80,8 +82,8 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
   }
 
   /** Creates metrics that change only when {@link #refresh} is called, such as before a scrape. */
-  public static MeshMetrics onDemand(ActorSystem<?> system) {
-    return new MeshMetrics(system);
+  public static MeshMetrics onDemand(Mesh mesh) {
+    return new MeshMetrics(mesh);
   }
 
   /** Adds the meters to a registry, and keeps them up to date until {@link #close}. */

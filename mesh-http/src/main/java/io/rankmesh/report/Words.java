@@ -29,7 +29,7 @@ public final class Words {
   }
 
   /** Formats a duration in its two largest units, for example {@code 2m 3s}. */
-  static String time(Duration time) {
+  public static String time(Duration time) {
     if (time.toMinutes() == 0) {
       return time.toSeconds() + "s";
     }

@@ -2,6 +2,7 @@ package io.rankmesh.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rankmesh.Mesh;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -31,7 +32,7 @@ abstract class HttpTest {
 
   @BeforeEach
   void start() {
-    http = MeshHttp.start(mesh.system());
+    http = MeshHttp.start(Mesh.get(mesh.system()));
   }
 
   @AfterEach

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.testkit.TestMesh;
 import java.io.IOException;
@@ -20,14 +21,14 @@ class MeshHttpTest extends HttpTest {
 
   private void serveFrom(IsolatedNode node) {
     http.close();
-    http = MeshHttp.start(node.system());
+    http = MeshHttp.start(Mesh.get(node.system()));
   }
 
   @Test
   void refusesAnAddressThatIsInUse() {
     try (IsolatedNode node = new IsolatedNode("mesh.http.address = " + http.address().getPort())) {
       assertThatExceptionOfType(MeshException.class)
-          .isThrownBy(() -> MeshHttp.start(node.system()))
+          .isThrownBy(() -> MeshHttp.start(Mesh.get(node.system())))
           .withMessageContaining("cannot listen on")
           .withMessageContaining("already in use");
     }

@@ -135,7 +135,7 @@ class MetricsTest extends HttpTest {
         "mesh.http { address = 0, ready-timeout = 50ms }, mesh.metrics.timeout = 50ms";
     try (IsolatedNode node = new IsolatedNode(settings)) {
       http.close();
-      http = MeshHttp.start(node.system());
+      http = MeshHttp.start(Mesh.get(node.system()));
 
       assertThat(get("/metrics").body())
           .contains("mesh_control_plane_up 0.0\n")

@@ -9,6 +9,7 @@ import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.server.Route;
+import io.rankmesh.Mesh;
 import io.rankmesh.testing.Waiting;
 import java.net.URI;
 import java.time.Duration;
@@ -23,7 +24,7 @@ final class MountedRoute implements AutoCloseable {
     int port = 0;
     Route application = path("hello", () -> complete("Hello"));
 
-    MeshRoute mesh = MeshRoute.create(system);
+    MeshRoute mesh = MeshRoute.create(Mesh.get(system));
     Route routes = concat(pathPrefix("mesh", mesh::route), application);
     CompletionStage<ServerBinding> server =
         Http.get(system).newServerAt("127.0.0.1", port).bind(routes);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.server.Directives;
 import akka.http.javadsl.server.Route;
+import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;
@@ -105,7 +106,7 @@ class MountedRouteTest {
   @Test
   @DisplayName("HT-15: the route checks the host of its own paths, and leaves others alone")
   void leavesOtherPathsToTheApplication() {
-    try (MeshRoute route = MeshRoute.create(mesh.system())) {
+    try (MeshRoute route = MeshRoute.create(Mesh.get(mesh.system()))) {
       Route routes = Directives.concat(route.route(), Directives.complete("application"));
 
       assertThat(status(routes, "http://app.example/hello")).isEqualTo(200);

@@ -8,6 +8,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.Authorization;
 import akka.japi.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.rankmesh.Mesh;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import java.io.IOException;
@@ -53,7 +54,7 @@ class OpenApiTest extends HttpTest {
     }
 
     Map<String, String> served = new TreeMap<>();
-    try (MeshRoute route = MeshRoute.create(mesh.system())) {
+    try (MeshRoute route = MeshRoute.create(Mesh.get(mesh.system()))) {
       Function<HttpRequest, CompletionStage<HttpResponse>> handler =
           route.route().handler(mesh.system());
       for (String path : candidates(described.keySet())) {

@@ -14,6 +14,7 @@ import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
@@ -276,7 +277,7 @@ class SecurityTest extends HttpTest {
   @DisplayName("HT-14: each server has a token of its own in a private file, until it stops")
   void createsAToken() throws IOException {
     Path file;
-    try (MeshHttp other = MeshHttp.start(mesh.system())) {
+    try (MeshHttp other = MeshHttp.start(Mesh.get(mesh.system()))) {
       file = other.tokenFile();
       assertThat(other.token()).isNotEqualTo(http.token());
       assertThat(file).hasContent(other.token());

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.http.IsolatedNode;
@@ -31,7 +32,7 @@ class MeshMetricsTest {
 
   @Test
   void pollsAsDocumented() {
-    MeshMetrics metrics = MeshMetrics.polling(system, Duration.ofSeconds(15));
+    MeshMetrics metrics = MeshMetrics.polling(Mesh.get(system), Duration.ofSeconds(15));
     metrics.bindTo(registry);
 
     Waiting.untilAsserted(
@@ -46,7 +47,7 @@ class MeshMetricsTest {
   @Test
   @DisplayName("HT-16: the meters of a world follow its state, and disappear with it")
   void followsAWorld() {
-    try (MeshMetrics metrics = MeshMetrics.polling(system, Duration.ofSeconds(1))) {
+    try (MeshMetrics metrics = MeshMetrics.polling(Mesh.get(system), Duration.ofSeconds(1))) {
       metrics.bindTo(registry);
       Waiting.get(metrics.refresh()); // has subscribed to the events that it counts
       World world = mesh.world(WorldSpec.named("bound").shape("slot=2").procsPerHost(2).respawn());
@@ -75,7 +76,7 @@ class MeshMetricsTest {
   @Test
   @DisplayName("HT-16: meters report the latest refresh and its age")
   void reportsItsAge() {
-    try (MeshMetrics metrics = MeshMetrics.onDemand(system)) {
+    try (MeshMetrics metrics = MeshMetrics.onDemand(Mesh.get(system))) {
       metrics.bindTo(registry);
       Gauge age = registry.get("mesh.refresh.age").gauge();
       assertThat(registry.getMeters()).containsExactly(age);
@@ -104,7 +105,7 @@ class MeshMetricsTest {
   @DisplayName("HT-16: without a control plane, no gauge describes the mesh")
   void reportsAnUnresponsiveControlPlane() {
     try (IsolatedNode node = new IsolatedNode("mesh.metrics.timeout = 50ms");
-        MeshMetrics metrics = MeshMetrics.onDemand(node.system())) {
+        MeshMetrics metrics = MeshMetrics.onDemand(Mesh.get(node.system()))) {
       metrics.bindTo(registry);
 
       Waiting.get(metrics.refresh());

@@ -5,12 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,16 +21,16 @@ class DemoFaultIT {
 
   @ParameterizedTest
   @CsvSource({
-    "starting, cli.Main system, mesh demo: system",
-    "is live,  cli.Main host,   mesh demo: host 0",
-    "is live,  ProcMain,        .*wordcount\\[[01]\\]"
+    "find this mesh, WordCount, mesh demo: .*WordCount, 137",
+    "is live,  ProcMain,  .*wordcount\\[[01]\\], 1"
   })
-  void namesAProcessThatIsKilled(String moment, String process, String name) throws Exception {
+  void namesAProcessThatIsKilled(String moment, String process, String name, int exitCode)
+      throws Exception {
     try (Program demo = endless()) {
       demo.stderr().awaitLine(moment);
       demo.awaitChild(process).destroyForcibly();
 
-      assertThat(demo.awaitExit()).isEqualTo(1);
+      assertThat(demo.awaitExit()).isEqualTo(exitCode);
       assertThat(demo.stderr().lines())
           .anyMatch(line -> line.matches(name + ".* was killed by signal 9.*"));
       assertThat(demo.stdout().lines()).isEmpty();
@@ -43,7 +39,7 @@ class DemoFaultIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"starting, TERM", "is live, INT", "is live, TERM"})
+  @CsvSource({"find this mesh, TERM", "is live, INT", "is live, TERM"})
   void endsAllProcessesWhenItIsInterrupted(String moment, Signal signal) throws Exception {
     try (Program demo = endless()) {
       demo.stderr().awaitLine(moment);
@@ -61,7 +57,7 @@ class DemoFaultIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"starting", "is live"})
+  @CsvSource({"find this mesh", "is live"})
   void endsAllProcessesWhenItIsKilled(String moment) throws Exception {
     try (Program demo = endless()) {
       demo.stderr().awaitLine(moment);
@@ -69,28 +65,6 @@ class DemoFaultIT {
 
       assertThat(demo.awaitExit()).isEqualTo(Signal.KILL.exitCode());
       demo.awaitNoneLeft();
-    }
-  }
-
-  @Test
-  void reportsAPortInUseAndTheFailedProcess() throws IOException {
-    try (ServerSocket taken = new ServerSocket()) {
-      taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      String port = Integer.toString(taken.getLocalPort());
-
-      try (Program demo = Program.mesh("demo", "--port", port, directory.toString())) {
-        assertThat(demo.awaitExit()).isEqualTo(1);
-
-        assertThat(demo.stderr().lines())
-            .noneMatch(line -> line.contains("\tat "))
-            .anyMatch(line -> line.startsWith("mesh demo: system exited with code 1"))
-            .last()
-            .asString()
-            .contains("system can't start", "127.0.0.1:" + port, "Address already in use")
-            .endsWith("see --bind and --port");
-        assertThat(demo.stdout().lines()).isEmpty();
-        assertThat(demo.left()).isEmpty();
-      }
     }
   }
 

@@ -103,7 +103,7 @@ class RunRanksIT {
 
       run.pressCtrlC(); // also reaches the other processes of the terminal
 
-      assertThat(run.awaitExit()).isEqualTo(Signal.INT.exitCode());
+      assertThat(run.awaitExit()).isZero();
       assertThat(run.stdout().text()).contains("saved 0", "saved 1");
       assertThat(run.left()).isEmpty();
     }

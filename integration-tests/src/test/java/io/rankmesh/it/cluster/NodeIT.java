@@ -58,7 +58,7 @@ class NodeIT {
   @DisplayName("HT-1, HT-14: a control plane node serves HTTP until it ends, and logs no token")
   void servesHttp() throws IOException {
     try (Program system = Program.mesh("system", "--port", "0", "--http", "0")) {
-      String line = system.stdout().awaitLine("system serves HTTP at ");
+      String line = system.stdout().awaitLine("serving HTTP at ");
       URI worlds = URI.create(line.replaceFirst(".* ", "") + "/api/v1/worlds");
       String login = system.stdout().awaitLine("to log in");
       Path file = Path.of(login.replaceFirst(".*/#token=\\$\\(cat (.*)\\)", "$1"));

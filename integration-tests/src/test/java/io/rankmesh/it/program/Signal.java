@@ -6,13 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The signals that end a program. */
+/** Signals, with their numbers on Linux. */
 public enum Signal {
   INT(2),
   KILL(9),
+  USR1(10),
+  USR2(12),
   TERM(15),
   CONT(18),
-  STOP(19);
+  STOP(19),
+  TSTP(20);
 
   private static final int EXIT_BASE = 128;
   private static final Path SETSID = Path.of("/usr/bin/setsid");

@@ -17,6 +17,8 @@ public final class Signals {
    */
   public static final Map<String, String> FREE_USR2 = Map.of("_JAVA_SR_SIGNUM", "16");
 
+  private static final String HANDLER = "sun.misc.SignalHandler";
+
   private Signals() {}
 
   /**
@@ -42,28 +44,43 @@ public final class Signals {
 
   /**
    * Runs the handler on a new thread whenever this JVM receives the signal. Uses reflection,
-   * because the compiler's warning about {@code sun.misc.Signal} can't be suppressed.
+   * because the compiler's warning about {@code sun.misc.Signal} can't be suppressed. SIGINT,
+   * SIGTERM and SIGHUP stay ignored if they are, as under {@code nohup}.
+   *
+   * @return restores the previous handler
    */
-  public static void handle(String name, Runnable handler) {
+  public static Runnable handle(String name, Runnable handler) {
+    Object proxy =
+        Proxy.newProxyInstance(
+            Signals.class.getClassLoader(),
+            new Class<?>[] {type(HANDLER)},
+            (self, method, arguments) -> {
+              if (method.getDeclaringClass() == Object.class) {
+                return method.invoke(handler, arguments);
+              }
+              handler.run();
+              return null;
+            });
+    Object previous = install(name, proxy);
+    return () -> install(name, previous);
+  }
+
+  private static Object install(String name, Object handler) {
     try {
-      Class<?> signal = Class.forName("sun.misc.Signal");
-      Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
-      Object proxy =
-          Proxy.newProxyInstance(
-              Signals.class.getClassLoader(),
-              new Class<?>[] {handlerType},
-              (self, method, arguments) -> {
-                if (method.getDeclaringClass() == Object.class) {
-                  return method.invoke(handler, arguments);
-                }
-                handler.run();
-                return null;
-              });
-      signal
-          .getMethod("handle", signal, handlerType)
-          .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+      Class<?> signal = type("sun.misc.Signal");
+      return signal
+          .getMethod("handle", signal, type(HANDLER))
+          .invoke(null, signal.getConstructor(String.class).newInstance(name), handler);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("this JVM can't handle SIG" + name, e);
+    }
+  }
+
+  private static Class<?> type(String name) {
+    try {
+      return Class.forName(name);
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException("signals need the module jdk.unsupported", e);
     }
   }
 }

@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.cli.options.Arguments;
@@ -64,16 +63,12 @@ public abstract class MeshCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * Returns the configuration of the client. It listens on a free port, even if the file configures
-   * the port of a node.
-   */
+  /** Returns the configuration of the client. */
   final Config settings() {
     Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0, Arguments.DEFAULT_SEED));
     // The mesh counts as lost after six intervals, which must outlast a takeover.
     defaults.put("mesh.client.advanced.subscription-renewal", "3s");
-    Config anyPort = ConfigFactory.parseMap(Map.of(NodeOptions.PORT, 0));
-    return options.load(NodeConfig.detached(), anyPort, defaults);
+    return options.loadClient(ConfigFactory.empty(), defaults);
   }
 
   /** Throws a ParameterException if valid options can't be combined. */

@@ -4,19 +4,21 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.cli.options.HttpOptions;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.output.StandardStream;
-import io.rankmesh.http.MeshHttp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code mesh system}. */
@@ -41,7 +43,6 @@ import picocli.CommandLine.Option;
 public final class SystemCommand extends NodeCommand {
   private static final String STORE = "mesh.store.directory";
   private static final String JOURNAL = "mesh.journal.file";
-  private static final String HTTP = "mesh.http.address";
   private static final String OFF = "off";
 
   /** Placeholder for the user's state directory until the address of the node is known. */
@@ -85,21 +86,7 @@ public final class SystemCommand extends NodeCommand {
               + " journal.jsonl in the --store directory.")
   private Optional<String> journal = Optional.empty();
 
-  @Option(
-      names = "--http",
-      paramLabel = "[HOST:]PORT",
-      description =
-          "Serve the web page, API, metrics and health checks, on loopback unless HOST is"
-              + " given. Port 0 selects a free port. Prints a login URL.")
-  private Optional<String> http = Optional.empty();
-
-  @Option(
-      names = "--http-token",
-      paramLabel = "FILE",
-      description =
-          "File with the token for HTTP requests; created if missing. Default: a temporary"
-              + " file with a new token at each start.")
-  private Optional<String> httpToken = Optional.empty();
+  @Mixin private HttpOptions http;
 
   @Override
   public Integer call() {
@@ -110,33 +97,19 @@ public final class SystemCommand extends NodeCommand {
     }
     store.ifPresent(directory -> options.put(STORE, directory));
     journal.ifPresent(file -> options.put(JOURNAL, file));
-    http.ifPresent(address -> options.put(HTTP, address));
-    httpToken.ifPresent(file -> options.put("mesh.http.token-file", file));
     Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(Arguments.DEFAULT_PORT));
     defaults.put(STORE, DEFAULT);
     defaults.put(JOURNAL, DEFAULT);
     return run(
         "system",
         NodeConfig.withRoles(MeshRoles.SYSTEM),
-        ConfigFactory.parseMap(options),
+        ConfigFactory.parseMap(options).withFallback(http.settings()),
         defaults);
   }
 
   @Override
   void onStarted(ActorSystem<?> system) {
-    if (!system.settings().config().getString(HTTP).equals(OFF)) {
-      MeshHttp server = MeshHttp.start(system);
-      System.out.println("system serves HTTP at " + server.address());
-      System.out.println("the HTTP token is in " + server.tokenFile());
-      System.out.println("to log in, paste this URL into a browser: " + loginUrl(server));
-    }
-  }
-
-  /** Reveals the token only to a terminal, because other users may read logs and job output. */
-  private static String loginUrl(MeshHttp server) {
-    return StandardStream.STDOUT.isTerminal()
-        ? server.loginUrl().toString()
-        : server.loginUrl().resolve("/") + "#token=$(cat " + server.tokenFile() + ")";
+    HttpOptions.serve(Mesh.get(system), System.out::println, StandardStream.STDOUT::isTerminal);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.rankmesh.cli.options;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.topology.ActorId;
@@ -17,6 +18,7 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
@@ -37,7 +39,6 @@ public final class Arguments {
       "A world (train), a rank (train[3]) or a slice ('train[host=0,gpu=0..8:2]').";
 
   private static final int MAX_PORT = 65_535;
-  private static final Duration MAX_DURATION = Duration.ofHours(24);
 
   private Arguments() {}
 
@@ -81,10 +82,15 @@ public final class Arguments {
 
   static Duration duration(String text) {
     require(text.matches("\\d{1,9}(ms|s|m|h)"), "be a number with ms, s, m or h, such as 5s", text);
-    Duration time = ConfigFactory.parseMap(Map.of("time", text)).getDuration("time");
+    return duration(text, "24h");
+  }
+
+  private static Duration duration(String text, String max) {
+    Config times = ConfigFactory.parseMap(Map.of("time", text, "max", max));
+    Duration time = Duration.ofMillis(times.getDuration("time", TimeUnit.MILLISECONDS));
     require(
-        !time.isZero() && time.compareTo(MAX_DURATION) <= 0,
-        "be more than 0 and at most 24h",
+        !time.isZero() && time.compareTo(times.getDuration("max")) <= 0,
+        "be more than 0 and at most " + max,
         text);
     return time;
   }
@@ -155,6 +161,16 @@ public final class Arguments {
       } catch (IllegalArgumentException e) {
         throw new TypeConversionException(e.getMessage());
       }
+    }
+  }
+
+  /** A duration that may last days. */
+  public static final class LongDuration implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      require(
+          text.matches("\\d{1,9}(ms|s|m|h|d)"), "be a number with s, m, h or d, such as 90m", text);
+      return duration(text, "365d");
     }
   }
 

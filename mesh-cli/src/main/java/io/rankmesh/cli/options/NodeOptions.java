@@ -22,7 +22,7 @@ public final class NodeOptions {
   public static final String PORT = "akka.remote.artery.canonical.port";
   public static final String DISCOVERY = "mesh.discovery.source";
   public static final String OFF = "off";
-  private static final String SEEDS = "akka.cluster.seed-nodes";
+  public static final String SEEDS = "akka.cluster.seed-nodes";
 
   @ArgGroup private Others others = new Others();
 
@@ -51,7 +51,7 @@ public final class NodeOptions {
         description = {
           "Address of a node, as HOST:PORT or as an Akka address. HOST must match the node's"
               + " --bind. Repeatable.",
-          "Default: 127.0.0.1:25520, except for `mesh system`."
+          "Default: 127.0.0.1:25520, except for `mesh system` and `mesh run`."
         },
         converter = Arguments.Seed.class)
     private List<String> seeds = List.of();
@@ -77,10 +77,7 @@ public final class NodeOptions {
    *     the host name or the keys can't be used
    */
   public Config load(NodeConfig node, Config options, Map<String, Object> defaults) {
-    Config settings =
-        options
-            .withFallback(file.map(NodeOptions::read).orElseGet(ConfigFactory::empty))
-            .withFallback(ConfigFactory.parseMap(defaults));
+    Config settings = options.withFallback(file()).withFallback(ConfigFactory.parseMap(defaults));
     String hostname = bind.orElse(settings.getString(HOSTNAME));
     if (hostname.isEmpty()) {
       throw new IllegalArgumentException(
@@ -106,11 +103,49 @@ public final class NodeOptions {
         .over(settings.withFallback(ConfigFactory.defaultApplication()));
   }
 
+  /**
+   * Returns the complete configuration of a client, like {@link #load}. It listens on a free port,
+   * even if the file configures the port of a node.
+   */
+  public Config loadClient(Config options, Map<String, Object> defaults) {
+    Config anyPort = ConfigFactory.parseMap(Map.of(PORT, 0));
+    return load(NodeConfig.detached(), anyPort.withFallback(options), defaults);
+  }
+
+  /** Returns the settings of {@code --config}. */
+  public Config file() {
+    return file.map(NodeOptions::read).orElseGet(ConfigFactory::empty);
+  }
+
+  /** Returns the absolute path of {@code --config}. */
+  public Optional<Path> path() {
+    return file.map(Path::toAbsolutePath);
+  }
+
+  /** Returns whether the options or the file say how to find a running mesh. */
+  public boolean namesMesh() {
+    Config settings = file();
+    return !others.seeds.isEmpty()
+        || !source(settings).equals(OFF)
+        || settings.hasPath(SEEDS) && !settings.getStringList(SEEDS).isEmpty();
+  }
+
+  public boolean hasAddress() {
+    return bind.isPresent();
+  }
+
+  public TlsOptions tls() {
+    return tls;
+  }
+
+  private String source(Config settings) {
+    return others.source.orElse(settings.hasPath(DISCOVERY) ? settings.getString(DISCOVERY) : OFF);
+  }
+
   /** The option for seeds overrides a source in the file. */
   private void findOthers(NodeConfig node, Config settings) {
     List<String> seeds = others.seeds;
-    String found =
-        others.source.orElse(settings.hasPath(DISCOVERY) ? settings.getString(DISCOVERY) : OFF);
+    String found = source(settings);
     if (seeds.isEmpty() && !found.equals(OFF)) {
       node.discover(found);
     } else {

@@ -1,16 +1,17 @@
 package io.rankmesh.cli.options;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.TlsKeys;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options for TLS. They are mutually exclusive, and override the configuration. */
 public final class TlsOptions {
   public static final String SETTING = "mesh.tls";
-  public static final String WARNING =
+  private static final String WARNING =
       "warning: --insecure turns TLS off; anyone who can connect to a node, including other users"
           + " of its machine, can control the mesh and run programs as its owner";
 
@@ -44,10 +45,12 @@ public final class TlsOptions {
     return insecure ? node.insecure() : directory.map(TlsKeys::in).map(node::tls).orElse(node);
   }
 
-  /** Returns the same options for another command. */
-  public List<String> arguments() {
-    return insecure
-        ? List.of("--insecure")
-        : directory.map(keys -> List.of("--tls=" + keys.toAbsolutePath())).orElse(List.of());
+  /** Returns settings that include the options, for another JVM. */
+  public Config applyTo(Config settings) {
+    Optional<String> value =
+        insecure ? Optional.of("off") : directory.map(keys -> keys.toAbsolutePath().toString());
+    return value
+        .map(chosen -> settings.withValue(SETTING, ConfigValueFactory.fromAnyRef(chosen)))
+        .orElse(settings);
   }
 }

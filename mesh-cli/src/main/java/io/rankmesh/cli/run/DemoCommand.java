@@ -1,17 +1,24 @@
 package io.rankmesh.cli.run;
 
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.cli.application.Application;
+import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.application.Examples;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.TlsOptions;
+import io.rankmesh.cli.output.OutputOptions;
+import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.cli.world.WorldCreateCommand;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -64,6 +71,7 @@ public final class DemoCommand implements Callable<Integer> {
   private int port;
 
   @ArgGroup private TlsOptions tls = new TlsOptions();
+  @Mixin private OutputOptions output;
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
@@ -80,8 +88,16 @@ public final class DemoCommand implements Callable<Integer> {
       arguments.add("--json");
     }
     tls.warnIfInsecure();
-    return new ApplicationRun("mesh demo", Examples.wordCount(), arguments)
-        .onNewMesh(hosts, port == 0 ? MeshProcesses.freePort() : port, port == 0, tls);
+    Application wordCount = Examples.wordCount();
+    ClassPath.add(wordCount.classPath());
+    JobWorlds worlds =
+        JobWorlds.withNewId(ConfigFactory.load().getDuration("mesh.client.grace-period"));
+    OutputPrinter printer = output.open();
+    printer.hostsShareStreams();
+    Job job =
+        new ApplicationJob(wordCount, arguments, worlds.driverSettings(), Messages.of(printer));
+    RunMesh mesh = new OwnMesh(hosts, port, ConfigFactory.empty(), tls, printer::report);
+    return new Run(job, worlds, printer).execute(mesh, Optional.empty());
   }
 
   private static Path existing(Path path) throws IOException {

@@ -4,10 +4,11 @@ import akka.Done;
 import io.rankmesh.MeshException;
 import io.rankmesh.Restarts;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
-import io.rankmesh.cli.client.RankOutput;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.report.ProblemsReport;
 import io.rankmesh.rootcause.RootCauses;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,30 +40,33 @@ final class RankFailures {
 
   private final WorldSpec spec;
   private final boolean failFast;
-  private final RankOutput output;
+  private final Messages messages;
   private final Executor delayed;
   private final Set<ProcId> completed = new HashSet<>();
   private final Map<ProcId, WorldEvent.ProcJoined> joined = new HashMap<>();
   private final Map<ProcId, RankFailure> failures = new LinkedHashMap<>();
   private final CompletableFuture<Done> first = new CompletableFuture<>();
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+  private boolean isTerminating;
 
   /**
    * @param failFast whether to stop all ranks when one fails
-   * @param output the output of the ranks; flushed before a failure is reported
    */
-  RankFailures(WorldSpec spec, boolean failFast, RankOutput output) {
+  RankFailures(WorldSpec spec, boolean failFast, Messages messages) {
     this(
-        spec, failFast, output, CompletableFuture.delayedExecutor(GRACE_MS, TimeUnit.MILLISECONDS));
+        spec,
+        failFast,
+        messages,
+        CompletableFuture.delayedExecutor(GRACE_MS, TimeUnit.MILLISECONDS));
   }
 
   /**
    * @param delayed runs a task after other ranks have had time to fail as well
    */
-  RankFailures(WorldSpec spec, boolean failFast, RankOutput output, Executor delayed) {
+  RankFailures(WorldSpec spec, boolean failFast, Messages messages, Executor delayed) {
     this.spec = spec;
     this.failFast = failFast;
-    this.output = output;
+    this.messages = messages;
     this.delayed = delayed;
   }
 
@@ -78,6 +83,33 @@ final class RankFailures {
     return first;
   }
 
+  /** Records that this command stops the ranks. */
+  synchronized void onTerminating() {
+    isTerminating = true;
+  }
+
+  /**
+   * Handles the outcome of that stop. The job has succeeded only if every rank has exited with 0.
+   */
+  synchronized void onTerminated(List<ProcTermination> ranks) {
+    OptionalInt code = OptionalInt.empty();
+    for (ProcTermination rank : ranks) {
+      if (!(rank.outcome() instanceof Outcome.Exited exited)) {
+        continue;
+      }
+      if (exited.code() == 0) {
+        completed.add(rank.proc());
+      } else if (code.isEmpty()) {
+        code = OptionalInt.of(exited.code());
+      }
+    }
+    if (!failures.isEmpty()) {
+      complete(List.of());
+    }
+    boolean hasSucceeded = completed.size() == spec.shape().size();
+    exitCode.complete(code.orElse(hasSucceeded ? 0 : StopRequest.TERMINATION.exitCode()));
+  }
+
   void onMeshLost(Throwable reason) {
     String cause = reason == null ? "the connection was closed" : reason.getMessage();
     exitCode.completeExceptionally(new MeshException("lost the connection to the mesh: " + cause));
@@ -86,6 +118,7 @@ final class RankFailures {
   synchronized void onEvent(WorldEvent event) {
     if (event instanceof WorldEvent.ProcJoined started) {
       joined.put(started.proc(), started);
+      completed.remove(started.proc()); // a joint restart includes completed ranks
       onJoined(started.proc());
     } else if (event instanceof WorldEvent.ProcLost lost && !lost.health().isStoppedOnRequest()) {
       onLost(lost);
@@ -94,11 +127,18 @@ final class RankFailures {
     } else if (event instanceof WorldEvent.Completed) {
       exitCode.complete(0);
     } else if (event instanceof WorldEvent.Stopped) {
-      complete(List.of());
+      onStopped();
     } else if (event instanceof WorldEvent.Failed failed) {
       complete(restartsRanks() ? failed.causes() : List.of());
     } else if (event instanceof WorldEvent.Evicted evicted) {
       complete(evicted.causes());
+    }
+  }
+
+  private void onStopped() {
+    if (!isTerminating) {
+      String stopped = "world " + spec.id() + " was stopped by another command";
+      complete(failures.isEmpty() ? List.of(stopped) : List.of());
     }
   }
 
@@ -108,9 +148,9 @@ final class RankFailures {
     }
     if (spec.restartsAll()) {
       failures.clear();
-      log("all ranks were restarted");
+      messages.say("all ranks were restarted");
     } else {
-      log(proc + " was restarted");
+      messages.say(proc + " was restarted");
     }
   }
 
@@ -125,7 +165,7 @@ final class RankFailures {
             start.map(WorldEvent.ProcJoined::pid).orElse(0L));
     failures.putIfAbsent(lost.proc(), failure);
     if (failures.size() == 1) {
-      log(lost.proc() + " " + failure.cause());
+      messages.sayAfter(lost.proc(), lost.proc() + " " + failure.cause());
       first.complete(Done.getInstance());
       if (!failFast && !restartsRanks()) {
         delayed.execute(this::reportOthers);
@@ -140,7 +180,7 @@ final class RankFailures {
           running == 1
               ? "1 other rank is still running"
               : running + " other ranks are still running";
-      log(others + " (--fail-fast would stop all ranks)");
+      messages.say(others + " (--fail-fast would stop all ranks)");
     }
   }
 
@@ -157,11 +197,11 @@ final class RankFailures {
     if (exitCode.isDone()) {
       return;
     }
-    causes.forEach(this::log);
+    causes.forEach(messages::say);
     WorldProblems problems = RootCauses.of(failures.values());
     int all = spec.shape().size();
     if (causes.isEmpty() && (failures.size() > 1 || failFast && !failures.isEmpty() && all > 1)) {
-      log(
+      messages.say(
           "%s of %s ranks %s failed\n%s"
               .formatted(
                   failures.size(),
@@ -170,10 +210,5 @@ final class RankFailures {
                   ProblemsReport.text(problems, spec.shape())));
     }
     exitCode.complete(problems.first().flatMap(RankFailure::exitCode).orElse(FAILED));
-  }
-
-  private void log(String text) {
-    output.flush();
-    System.err.println("mesh run: " + text);
   }
 }

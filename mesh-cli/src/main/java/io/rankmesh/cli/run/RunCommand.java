@@ -2,19 +2,24 @@ package io.rankmesh.cli.run;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.rankmesh.NodeConfig;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.cli.application.Application;
+import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.options.Arguments;
+import io.rankmesh.cli.options.HttpOptions;
+import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.options.ProgramOptions;
 import io.rankmesh.cli.options.RecoveryOptions;
-import io.rankmesh.cli.options.TlsOptions;
+import io.rankmesh.cli.output.OutputOptions;
+import io.rankmesh.cli.output.OutputPrinter;
 import io.rankmesh.topology.Shape;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,19 +43,20 @@ import picocli.CommandLine.Spec;
           + " the same library, the mesh's version is used.",
       "%nPROGRAM, after --, is any executable. It runs once per rank, with torchrun's"
           + " environment variables (RANK, WORLD_SIZE, ...).",
-      "%nWithout --seed, the command starts a control plane and hosts on this machine,"
-          + " and stops them afterwards. Options of `mesh run` must precede APP or --.%n"
+      "%nWith --seed or --discover, the job runs on that mesh, and the code of APP is shipped to"
+          + " its JVM procs. Otherwise the command itself is the control plane and the hosts. The"
+          + " job's worlds are stopped when it exits. Options of `mesh run` must precede APP or --.%n"
     },
     exitCodeList = {
       "0:APP exited with 0, or PROGRAM exited with 0 on every rank.",
-      "1:The program could not run, or the control plane or the last host was lost.",
+      "1:The program could not run, the mesh was lost, or output was lost.",
       "2:The command line is invalid.",
+      "124:The time limit was reached.",
       "N:The exit code of APP, or of the rank that failed first (128 + n for signal n)."
     },
     footer = {
-      "%nEach line of output is prefixed with its rank. Identical lines from several"
-          + " ranks are printed once. Ranks of APP that run inside the JVM of their host appear"
-          + " as `host 0 | ...`; with --seed, their output stays on the host.",
+      "%nSIGTERM, SIGHUP and Ctrl-C stop the job with one SIGTERM, and a second Ctrl-C kills it."
+          + " SIGUSR1 and SIGUSR2 are forwarded.",
       "%nExamples:",
       "  mesh run my-app.jar --epochs 8",
       "  mesh run --shape host=2,slot=4 -- python3 train.py"
@@ -76,27 +82,9 @@ public final class RunCommand implements Callable<Integer> {
       converter = Arguments.Port.class)
   private int port = Arguments.DEFAULT_PORT;
 
-  @Option(
-      names = "--seed",
-      paramLabel = "ADDRESS",
-      description =
-          "Use the running mesh at this address instead of starting one. The code of APP is"
-              + " shipped to worlds with JVM procs. The program's worlds are stopped when it exits."
-              + " Repeatable.",
-      converter = Arguments.Seed.class)
-  private List<String> seeds = List.of();
-
-  @Option(
-      names = "--bind",
-      paramLabel = "HOST",
-      defaultValue = "127.0.0.1",
-      description = {
-        "With --seed: address at which the nodes can reach this machine.",
-        "Default: ${DEFAULT-VALUE}."
-      })
-  private String bind;
-
-  @ArgGroup private TlsOptions tls = new TlsOptions();
+  @Mixin private NodeOptions node;
+  @Mixin private HttpOptions http;
+  @Mixin private OutputOptions output;
 
   @Option(
       names = "--main",
@@ -124,6 +112,21 @@ public final class RunCommand implements Callable<Integer> {
   @Option(names = "--fail-fast", description = "Stop all ranks of PROGRAM as soon as one fails.")
   private boolean failFast;
 
+  @Option(
+      names = "--grace",
+      paramLabel = "TIME",
+      description =
+          "Time between SIGTERM and SIGKILL when the job is stopped, such as 2m. Default: 30s.")
+  private Optional<Duration> grace = Optional.empty();
+
+  @Option(
+      names = "--time-limit",
+      paramLabel = "TIME",
+      description =
+          "Print the stacks of the ranks and stop the job after this time, such as 90m or 3d.",
+      converter = Arguments.LongDuration.class)
+  private Optional<Duration> timeLimit = Optional.empty();
+
   @Mixin private RecoveryOptions recovery;
   @Mixin private ProgramOptions programOptions;
 
@@ -137,8 +140,17 @@ public final class RunCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     recovery.check();
     programOptions.check();
-    tls.warnIfInsecure();
-    return followsDoubleDash() ? runRanks() : runApplication();
+    Config settings = http.settings().withFallback(node.file());
+    boolean isShared = node.namesMesh();
+    if (isShared && hosts.isPresent()) {
+      throw invalid("--hosts starts a new mesh, so it can't be combined with --seed or --discover");
+    }
+    if (!isShared && node.hasAddress()) {
+      throw invalid("--bind needs --seed or --discover; a new mesh listens only on loopback");
+    }
+    return followsDoubleDash()
+        ? runProgram(settings, isShared)
+        : runApplication(settings, isShared);
   }
 
   /** Returns whether the program follows {@code --}. */
@@ -148,34 +160,65 @@ public final class RunCommand implements Callable<Integer> {
     return at > 0 && all.get(at - 1).equals("--");
   }
 
-  private int runApplication() throws Exception {
+  private int runApplication(Config settings, boolean isShared) throws Exception {
     if (shape.isPresent() || stdin || programOptions.isAnySet()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw invalid(
           "--shape, --env, --dir, --file, --ready and --stdin are for programs after --: mesh run --shape slot=4 -- "
               + program);
     }
     Application application = Application.of(Path.of(program), mainClass);
-    ApplicationRun run = new ApplicationRun("mesh run", application, arguments);
-    return seeds.isEmpty()
-        ? run.onNewMesh(hosts.orElse(2), MeshProcesses.freePort(port), true, tls)
-        : run.onRunningMesh(client());
-  }
-
-  private int runRanks() {
-    WorldSpec ranks =
-        WorldSpec.named(RankRun.worldName(program, arguments, !seeds.isEmpty()))
-            .shape(shape.orElse(Shape.parse("slot=1")));
-    ranks = programOptions.addTo(ranks, program, arguments, stdin);
-    ranks = recovery.addTo(ranks, () -> ConfigFactory.load().getConfig("mesh.client"));
-    RankRun run = new RankRun(ranks, failFast);
-    if (seeds.isEmpty()) {
-      return run.onNewMesh(hosts, MeshProcesses.freePort(port), tls);
+    Map<String, String> properties = new HashMap<>();
+    if (isShared) {
+      for (int i = 0; i < application.classPath().size(); i++) {
+        properties.put("mesh.client.code." + i, application.classPath().get(i).toString());
+      }
+    } else {
+      ClassPath.add(application.classPath());
     }
-    return run.onRunningMesh(client());
+    node.path().ifPresent(file -> properties.put("mesh.program.config", file.toString()));
+    JobWorlds worlds = worlds(settings);
+    properties.putAll(worlds.driverSettings());
+    OutputPrinter printer = output.open();
+    Job job = new ApplicationJob(application, arguments, properties, Messages.of(printer));
+    return new Run(job, worlds, printer).execute(mesh(settings, 2, printer), timeLimit);
   }
 
-  private Config client() {
-    return tls.applyTo(NodeConfig.detached()).address(bind, 0).seeds(seeds).load();
+  private int runProgram(Config settings, boolean isShared) throws Exception {
+    JobWorlds worlds = worlds(settings);
+    String name = ProgramJob.worldName(program, arguments) + (isShared ? "-" + worlds.id() : "");
+    WorldSpec ranks = WorldSpec.named(name).shape(shape.orElse(Shape.parse("slot=1")));
+    ranks = programOptions.addTo(worlds.include(ranks), program, arguments, stdin);
+    ranks = recovery.addTo(ranks, () -> client(settings));
+    OutputPrinter printer = output.open();
+    if (ranks.shape().size() == 1) {
+      printer.expectOneRank();
+    }
+    int needed = (ranks.shape().size() + ranks.procsPerHost() - 1) / ranks.procsPerHost();
+    Job job = new ProgramJob(ranks, failFast, Messages.of(printer));
+    return new Run(job, worlds, printer).execute(mesh(settings, needed, printer), timeLimit);
+  }
+
+  private JobWorlds worlds(Config settings) {
+    return JobWorlds.withNewId(grace.orElseGet(() -> client(settings).getDuration("grace-period")));
+  }
+
+  private static Config client(Config settings) {
+    return ConfigFactory.load(settings.withFallback(ConfigFactory.defaultApplication()))
+        .getConfig("mesh.client");
+  }
+
+  private RunMesh mesh(Config settings, int neededHosts, OutputPrinter printer) {
+    if (node.namesMesh()) {
+      Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0));
+      defaults.put("mesh.client.attach-timeout", "30s"); // a job is worth waiting for a busy node
+      return new SharedMesh(node.loadClient(http.settings(), defaults));
+    }
+    node.tls().warnIfInsecure();
+    printer.hostsShareStreams();
+    return new OwnMesh(hosts.orElse(neededHosts), port, settings, node.tls(), printer::report);
+  }
+
+  private ParameterException invalid(String reason) {
+    return new ParameterException(spec.commandLine(), reason);
   }
 }

@@ -6,18 +6,15 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.ProcTermination;
+import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.cli.client.RankOutput;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What {@code mesh run} reports about failed ranks. */
@@ -26,19 +23,8 @@ class RankFailuresTest {
   private static final WorldSpec SPEC =
       WorldSpec.named("train").shape("slot=3").program("train.sh");
 
-  private final PrintStream stderr = System.err;
-  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  private final List<String> said = new ArrayList<>();
   private final List<Runnable> later = new ArrayList<>();
-
-  @BeforeEach
-  void captureErrors() {
-    System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
-  }
-
-  @AfterEach
-  void restoreErrors() {
-    System.setErr(stderr);
-  }
 
   @Test
   void saysThatOthersContinueIfTheyDo() {
@@ -50,8 +36,8 @@ class RankFailuresTest {
 
     assertThat(lines())
         .containsExactly(
-            "mesh run: train[1] exited with code 3",
-            "mesh run: 1 other rank is still running (--fail-fast would stop all ranks)");
+            "train[1] exited with code 3",
+            "1 other rank is still running (--fail-fast would stop all ranks)");
   }
 
   @Test
@@ -66,8 +52,7 @@ class RankFailuresTest {
 
     assertThat(lines())
         .startsWith(
-            "mesh run: train[0] could not be started: no such program: train.sh",
-            "mesh run: 3 of 3 ranks have failed")
+            "train[0] could not be started: no such program: train.sh", "3 of 3 ranks have failed")
         .noneMatch(line -> line.contains("continue"));
     assertThat(failures.exitCode()).isCompletedWithValue(1);
   }
@@ -81,7 +66,7 @@ class RankFailuresTest {
 
     assertThat(lines())
         .hasSize(4)
-        .startsWith("mesh run: train[1] exited with code 3", "mesh run: 1 of 3 ranks has failed")
+        .startsWith("train[1] exited with code 3", "1 of 3 ranks has failed")
         .endsWith("  exited with code 3");
     assertThat(lines().get(2)).startsWith("FIRST FAILURE").endsWith("train[1] (slot=1)");
     assertThat(failures.exitCode()).isCompletedWithValue(3);
@@ -89,8 +74,7 @@ class RankFailuresTest {
 
   @Test
   void reportsAJointRestartOnce() {
-    RankFailures failures =
-        new RankFailures(SPEC.restartAll(), false, new RankOutput(), later::add);
+    RankFailures failures = new RankFailures(SPEC.restartAll(), false, said::add, later::add);
     String node = "akka://mesh@10.0.0.1:1";
     ProcAddress agent = new ProcAddress(node + "/system/mesh-proc#1");
 
@@ -102,14 +86,46 @@ class RankFailuresTest {
     }
     failures.onEvent(new WorldEvent.Completed(TRAIN));
 
-    assertThat(lines())
-        .containsExactly(
-            "mesh run: train[2] exited with code 7", "mesh run: all ranks were restarted");
+    assertThat(lines()).containsExactly("train[2] exited with code 7", "all ranks were restarted");
     assertThat(failures.exitCode()).isCompletedWithValue(0);
   }
 
+  @Test
+  void aStoppedJobSucceedsOnlyIfEveryRankExitsWithZero() {
+    Outcome saved = new Outcome.Exited(0);
+
+    assertThat(exitCodeAfterStop(saved, saved)).isZero();
+    assertThat(exitCodeAfterStop(saved, new Outcome.Exited(99))).isEqualTo(99);
+    assertThat(exitCodeAfterStop(saved, new Outcome.Signaled(15))).isEqualTo(143);
+    assertThat(exitCodeAfterStop(saved)).as("a rank has never started").isEqualTo(143);
+    assertThat(lines()).isEmpty();
+  }
+
+  /** Rank 0 has completed before the stop; the outcomes are those of the following ranks. */
+  private int exitCodeAfterStop(Outcome... outcomes) {
+    RankFailures failures = failures(false);
+    failures.onEvent(new WorldEvent.ProcCompleted(TRAIN.proc(0), false));
+    failures.onTerminating();
+    failures.onEvent(new WorldEvent.Stopped(TRAIN));
+    failures.onTerminated(
+        IntStream.range(0, outcomes.length)
+            .mapToObj(i -> new ProcTermination(TRAIN.proc(i + 1), outcomes[i], Step.TERMINATED))
+            .toList());
+    return failures.exitCode().getNow(-1);
+  }
+
+  @Test
+  void saysThatAnotherCommandHasStoppedTheWorld() {
+    RankFailures failures = failures(false);
+
+    failures.onEvent(new WorldEvent.Stopped(TRAIN));
+
+    assertThat(lines()).containsExactly("world train was stopped by another command");
+    assertThat(failures.exitCode()).isCompletedWithValue(1);
+  }
+
   private RankFailures failures(boolean failFast) {
-    return new RankFailures(SPEC, failFast, new RankOutput(), later::add);
+    return new RankFailures(SPEC, failFast, said::add, later::add);
   }
 
   private static WorldEvent lost(int rank, Outcome outcome) {
@@ -118,6 +134,6 @@ class RankFailuresTest {
   }
 
   private List<String> lines() {
-    return printed.toString(StandardCharsets.UTF_8).lines().toList();
+    return said.stream().flatMap(String::lines).toList();
   }
 }

@@ -55,6 +55,7 @@ public record ClientSettings(
     int maxRestarts,
     Duration restartWindow,
     Labels labels,
+    boolean stopWithCreator,
     List<Path> code,
     Debugging debugging) {
   /**
@@ -88,6 +89,7 @@ public record ClientSettings(
         in.integer("max-restarts", 1, 1_000_000),
         in.positiveDuration("restart-window"),
         labels(in),
+        in.flag("stop-with-creator"),
         in.texts("code").stream().map(Path::of).toList(),
         Debugging.from(root));
   }

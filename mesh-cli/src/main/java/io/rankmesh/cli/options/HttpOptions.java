@@ -1,0 +1,64 @@
+package io.rankmesh.cli.options;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.Mesh;
+import io.rankmesh.http.MeshHttp;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import picocli.CommandLine.Option;
+
+/** The options for the HTTP server. */
+public final class HttpOptions {
+  private static final String ADDRESS = "mesh.http.address";
+
+  @Option(
+      names = "--http",
+      paramLabel = "[HOST:]PORT",
+      description =
+          "Serve the web page, API, metrics and health checks, on loopback unless HOST is"
+              + " given. Port 0 selects a free port. Prints a login URL.")
+  private Optional<String> address = Optional.empty();
+
+  @Option(
+      names = "--http-token",
+      paramLabel = "FILE",
+      description =
+          "File with the token for HTTP requests; created if missing. Default: a temporary"
+              + " file with a new token at each start.")
+  private Optional<String> token = Optional.empty();
+
+  /** Returns the settings that the options stand for. */
+  public Config settings() {
+    Map<String, Object> settings = new HashMap<>();
+    address.ifPresent(value -> settings.put(ADDRESS, value));
+    token.ifPresent(file -> settings.put("mesh.http.token-file", file));
+    return ConfigFactory.parseMap(settings);
+  }
+
+  /**
+   * Starts the server if the configuration of the mesh has an address, and tells the user how to
+   * log in.
+   *
+   * @param isTerminal whether the lines go to a terminal. Only then do they reveal the token,
+   *     because other users may read logs and job output.
+   */
+  public static Optional<MeshHttp> serve(
+      Mesh mesh, Consumer<String> lines, BooleanSupplier isTerminal) {
+    if (mesh.system().settings().config().getString(ADDRESS).equals(NodeOptions.OFF)) {
+      return Optional.empty();
+    }
+    MeshHttp server = MeshHttp.start(mesh);
+    String login =
+        isTerminal.getAsBoolean()
+            ? server.loginUrl().toString()
+            : server.loginUrl().resolve("/") + "#token=$(cat " + server.tokenFile() + ")";
+    lines.accept("serving HTTP at " + server.address());
+    lines.accept("the HTTP token is in " + server.tokenFile());
+    lines.accept("to log in, paste this URL into a browser: " + login);
+    return Optional.of(server);
+  }
+}

@@ -1,0 +1,131 @@
+package io.rankmesh.cli.run;
+
+import com.typesafe.config.Config;
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.cli.application.Application;
+import io.rankmesh.cli.application.ClassPath;
+import io.rankmesh.cli.options.NodeOptions;
+import io.rankmesh.cli.options.TlsOptions;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A Java application. Its main class, the driver, runs in a JVM of its own, with the standard
+ * streams of this process.
+ */
+final class ApplicationJob implements Job {
+  private static final int SIGNAL_BASE = 128;
+  private static final int LAST_SIGNAL = 31;
+
+  private final Application application;
+  private final List<String> arguments;
+  private final Map<String, String> settings;
+  private final Messages messages;
+  private Optional<Path> optionsFile = Optional.empty();
+  private Optional<Process> driver = Optional.empty();
+  private volatile boolean isTerminated;
+
+  /**
+   * @param settings system properties of the driver
+   */
+  ApplicationJob(
+      Application application,
+      List<String> arguments,
+      Map<String, String> settings,
+      Messages messages) {
+    this.application = application;
+    this.arguments = arguments;
+    this.settings = settings;
+    this.messages = messages;
+  }
+
+  @Override
+  public void launch(Config client) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> !option.startsWith("-Xss")) // main methods expect the usual stack
+        .forEach(command::add);
+    command.add("@" + writeOptions(client));
+    command.add(application.mainClass());
+    command.addAll(arguments);
+    driver = Optional.of(new ProcessBuilder(command).inheritIO().start());
+  }
+
+  /** Writes an argument file, because a class path can be too long for a command line. */
+  private Path writeOptions(Config client) throws IOException {
+    List<String> options = new ArrayList<>();
+    properties(client).forEach((name, value) -> options.add("-D" + name + "=" + value));
+    options.add("-cp");
+    options.add(ClassPath.with(application.classPath()));
+    optionsFile = Optional.of(Files.createTempFile("rankmesh-", ".args")); // private to the user
+    return Files.write(
+        optionsFile.get(),
+        options.stream().map(ApplicationJob::quoted).toList(),
+        Charset.forName(System.getProperty("sun.jnu.encoding")));
+  }
+
+  private static String quoted(String option) {
+    return '"' + option.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
+  }
+
+  /** Returns the properties with which {@code Mesh.connect()} attaches to the mesh. */
+  private Map<String, String> properties(Config client) {
+    Map<String, String> properties = new TreeMap<>(settings);
+    List<String> seeds = client.getStringList(NodeOptions.SEEDS);
+    for (int i = 0; i < seeds.size(); i++) {
+      properties.put(NodeOptions.SEEDS + "." + i, seeds.get(i));
+    }
+    for (String setting : List.of(NodeOptions.HOSTNAME, TlsOptions.SETTING, "mesh.detection")) {
+      if (client.hasPath(setting)) {
+        properties.put(setting, client.getString(setting));
+      }
+    }
+    properties.put(NodeOptions.PORT, "0");
+    properties.put("mesh.client.attach-timeout", "1m"); // the mesh may still be starting
+    properties.put("mesh.program.parent", Long.toString(ProcessHandle.current().pid()));
+    return properties;
+  }
+
+  @Override
+  public CompletableFuture<Integer> start(Mesh mesh) {
+    return driver.orElseThrow().onExit().thenApply(this::exitCode);
+  }
+
+  /** Reports a death by signal, as a shell does. */
+  private int exitCode(Process exited) {
+    int signal = exited.exitValue() - SIGNAL_BASE;
+    if (signal > 0 && signal <= LAST_SIGNAL && !isTerminated) {
+      messages.say(application.mainClass() + " " + new ProcExit.Outcome.Signaled(signal));
+    }
+    return exited.exitValue();
+  }
+
+  /** The worlds keep running until the driver has exited, so that it can take a checkpoint. */
+  @Override
+  public void terminate(Mesh mesh) {
+    isTerminated = true;
+    driver.ifPresent(Process::destroy);
+  }
+
+  @Override
+  public Optional<ProcessHandle> driver() {
+    return driver.map(Process::toHandle);
+  }
+
+  @Override
+  public void close() {
+    driver.ifPresent(process -> process.destroyForcibly().onExit().join());
+    optionsFile.ifPresent(file -> file.toFile().delete());
+  }
+}

@@ -1,0 +1,30 @@
+package io.rankmesh.cli.run;
+
+import com.typesafe.config.Config;
+import io.rankmesh.Mesh;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What a {@link Run} runs: a program on each rank, or a Java application. */
+sealed interface Job extends AutoCloseable permits ProgramJob, ApplicationJob {
+  /**
+   * Starts the parts of the job that need no running mesh.
+   *
+   * @param client see {@link RunMesh#client}
+   */
+  void launch(Config client) throws IOException;
+
+  /** Starts the rest of the job, and returns its exit code. Fails if the job can't run. */
+  CompletableFuture<Integer> start(Mesh mesh);
+
+  /** Asks the job to exit, as SIGTERM does. */
+  void terminate(Mesh mesh);
+
+  /** Returns the process of the job that is not a rank, once it has been launched. */
+  Optional<ProcessHandle> driver();
+
+  /** Kills the driver if it is still running. */
+  @Override
+  void close();
+}

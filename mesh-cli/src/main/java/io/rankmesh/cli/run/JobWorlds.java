@@ -1,0 +1,82 @@
+package io.rankmesh.cli.run;
+
+import akka.Done;
+import io.rankmesh.Mesh;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.Signal;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.report.StacksReport;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The worlds of one job. They carry its id as a label, keep their output for it, share its grace
+ * period, and stop with their creator.
+ *
+ * @param id unique among the jobs of a mesh; a PID is not, because jobs start on many machines
+ */
+record JobWorlds(String id, Duration gracePeriod) {
+  private static final String LABEL = "job";
+
+  static JobWorlds withNewId(Duration gracePeriod) {
+    return new JobWorlds(UUID.randomUUID().toString().substring(0, 8), gracePeriod);
+  }
+
+  /** Makes a world part of the job. */
+  WorldSpec include(WorldSpec world) {
+    return world.label(LABEL, id).outputReader(id).gracePeriod(gracePeriod).stopWithCreator();
+  }
+
+  /** Returns the settings that have the effect of {@link #include} on all worlds of a driver. */
+  Map<String, String> driverSettings() {
+    return Map.of(
+        "mesh.client.labels." + LABEL,
+        id,
+        "mesh.client.output-reader",
+        id,
+        "mesh.client.grace-period",
+        gracePeriod.toMillis() + "ms",
+        "mesh.client.stop-with-creator",
+        "on");
+  }
+
+  CompletableFuture<Done> stop(Mesh mesh) {
+    return forEach(mesh, mesh::stop);
+  }
+
+  CompletableFuture<Done> signal(Mesh mesh, Signal signal) {
+    return forEach(mesh, world -> mesh.admin().signal(SliceName.all(world), signal));
+  }
+
+  /** Passes on the text of {@code mesh stacks} for each world. */
+  CompletableFuture<Done> stacks(Mesh mesh, Consumer<String> texts) {
+    return forEach(
+        mesh,
+        world ->
+            mesh.admin()
+                .stacks(SliceName.all(world))
+                .thenAccept(stacks -> texts.accept(StacksReport.of(stacks, false).text())));
+  }
+
+  private CompletableFuture<Done> forEach(
+      Mesh mesh, Function<WorldId, CompletableFuture<?>> action) {
+    return mesh.snapshot(new SnapshotFilter(List.of(), Labels.of(LABEL, id), Labels.none()))
+        .thenCompose(
+            snapshot ->
+                CompletableFuture.allOf(
+                    snapshot.worlds().stream()
+                        .map(WorldSnapshot::world)
+                        .map(action)
+                        .toArray(CompletableFuture[]::new)))
+        .thenApply(all -> Done.getInstance());
+  }
+}

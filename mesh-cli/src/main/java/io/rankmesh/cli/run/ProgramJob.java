@@ -1,0 +1,111 @@
+package io.rankmesh.cli.run;
+
+import akka.Done;
+import com.typesafe.config.Config;
+import io.rankmesh.EventSubscription;
+import io.rankmesh.Mesh;
+import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.Environment.Exec;
+import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.cli.client.PendingRanks;
+import io.rankmesh.topology.WorldId;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A program that runs once per rank of one world. */
+final class ProgramJob implements Job {
+  private final WorldSpec spec;
+  private final boolean failFast;
+  private final Messages messages;
+  private final RankFailures failures;
+  private final CompletableFuture<EventSubscription> events = new CompletableFuture<>();
+  private final CompletableFuture<Done> accepted = new CompletableFuture<>();
+  private boolean isTerminated;
+
+  /**
+   * @param spec a world of programs
+   * @param failFast whether to stop all ranks when one fails
+   */
+  ProgramJob(WorldSpec spec, boolean failFast, Messages messages) {
+    this.spec = spec;
+    this.failFast = failFast;
+    this.messages = messages;
+    this.failures = new RankFailures(spec, failFast, messages);
+  }
+
+  /** Derives a world name from the program's script if it has one, otherwise from the program. */
+  static String worldName(String program, List<String> arguments) {
+    String script =
+        arguments.stream()
+            .findFirst()
+            .filter(first -> !first.startsWith("-") && Files.isRegularFile(Path.of(first)))
+            .orElse(program);
+    String name =
+        Path.of(script)
+            .toAbsolutePath()
+            .getFileName()
+            .toString()
+            .replaceFirst("(?<=.)\\.[^.]*$", "")
+            .replaceAll("[^A-Za-z0-9_-]", "-");
+    boolean isAllowed = name.matches("[A-Za-z_].*") && !new WorldId(name).isReserved();
+    return isAllowed ? name : "run-" + name;
+  }
+
+  @Override
+  public void launch(Config client) {}
+
+  @Override
+  public CompletableFuture<Integer> start(Mesh mesh) {
+    if (isTerminated) {
+      return CompletableFuture.completedFuture(StopRequest.TERMINATION.exitCode());
+    }
+    return mesh.events(SnapshotFilter.world(spec.id()), failures::onEvent)
+        .thenCompose(
+            subscription -> {
+              events.complete(subscription);
+              subscription.whenTerminated().whenComplete((done, lost) -> failures.onMeshLost(lost));
+              return mesh.requestWorld(spec);
+            })
+        .thenCompose(
+            done -> {
+              onAccepted(mesh);
+              return failures.exitCode();
+            });
+  }
+
+  private void onAccepted(Mesh mesh) {
+    accepted.complete(Done.getInstance());
+    PendingRanks.report(mesh, SnapshotFilter.world(spec.id()), failures.exitCode(), messages::say);
+    if (failFast) {
+      failures.first().thenRun(() -> mesh.stop(spec.id()));
+    }
+    if (spec.environment() instanceof Exec program && program.hasInput()) {
+      new RankInput(mesh, spec.id().proc(0), failures.exitCode()).start();
+    }
+  }
+
+  @Override
+  public void terminate(Mesh mesh) {
+    isTerminated = true;
+    failures.onTerminating();
+    accepted
+        .thenCompose(done -> mesh.stop(spec.id()))
+        .thenApply(ShutdownReport::exited)
+        .exceptionally(failure -> List.of()) // the run tries again, and reports a failure
+        .thenAccept(failures::onTerminated);
+  }
+
+  @Override
+  public Optional<ProcessHandle> driver() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    events.thenAccept(EventSubscription::close);
+  }
+}

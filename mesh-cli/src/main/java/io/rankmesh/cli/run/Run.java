@@ -1,0 +1,260 @@
+package io.rankmesh.cli.run;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import akka.Done;
+import io.rankmesh.Mesh;
+import io.rankmesh.OutputSubscription;
+import io.rankmesh.admin.Signal;
+import io.rankmesh.cli.client.Await;
+import io.rankmesh.cli.options.HttpOptions;
+import io.rankmesh.cli.output.OutputPrinter;
+import io.rankmesh.cli.output.StandardStream;
+import io.rankmesh.http.MeshHttp;
+import io.rankmesh.internal.os.Signals;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.report.Words;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import picocli.CommandLine.ExitCode;
+
+/**
+ * One run of a job: prints its output, forwards signals to it, stops it, and determines the exit
+ * code. Uses only the client API, so a job behaves the same on its own mesh and on a shared one.
+ *
+ * <p>Signals, timers and replies become tasks, which the thread of {@link #execute} runs in order.
+ */
+final class Run {
+  /** The exit code of a process that SIGPIPE has killed. */
+  private static final int BROKEN_PIPE = 141;
+
+  /** Lets the hosts, whose grace period starts a moment later, kill the ranks first. */
+  private static final Duration KILL_MARGIN = Duration.ofSeconds(1);
+
+  /** How long a run that must exit waits for the exits and the output of killed ranks. */
+  private static final Duration AFTER_KILL = Duration.ofSeconds(3);
+
+  /** {@code timeout} signals both a process and its group, which is not a second Ctrl-C. */
+  private static final Duration DUPLICATE_SIGNAL = Duration.ofMillis(100);
+
+  /** How long Ctrl-Z waits for the hosts. */
+  private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
+
+  /** How long a run that ends early waits for stderr to accept its last messages. */
+  private static final Duration LAST_MESSAGES = Duration.ofSeconds(1);
+
+  private final Job job;
+  private final JobWorlds worlds;
+  private final OutputPrinter printer;
+  private final Messages messages;
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private Mesh mesh;
+  private Optional<StopRequest> stopRequest = Optional.empty();
+  private Optional<Long> interruptedAtNanos = Optional.empty();
+  private Optional<Integer> jobExitCode = Optional.empty();
+  private boolean isSignaled;
+  private boolean isSuspended;
+  private boolean mayHaveProcesses = true;
+  private boolean isOutputMissing;
+  private boolean isOver;
+
+  Run(Job job, JobWorlds worlds, OutputPrinter printer) {
+    this.job = job;
+    this.worlds = worlds;
+    this.printer = printer;
+    this.messages = Messages.of(printer);
+  }
+
+  /** Runs the job, closes the mesh, and returns the exit code of the command. */
+  int execute(RunMesh where, Optional<Duration> timeLimit)
+      throws IOException, InterruptedException {
+    List<Runnable> restoreSignals = handleSignals();
+    try (where;
+        job) {
+      job.launch(where.client());
+      mesh = where.open();
+      Optional<MeshHttp> http =
+          HttpOptions.serve(mesh, messages::say, StandardStream.STDERR::isTerminal);
+      try (OutputSubscription output =
+          Await.value(mesh.admin().receiveOutput(worlds.id(), printer))) {
+        while (!tasks.isEmpty()) { // signals that have arrived during the start of the mesh
+          tasks.take().run();
+        }
+        job.start(mesh)
+            .whenCompleteAsync((code, failure) -> onJobExit(code, failure, output), tasks::add);
+        printer.whenFailed().thenRunAsync(() -> stop(StopRequest.OUTPUT_FAILURE), tasks::add);
+        timeLimit.ifPresent(limit -> after(limit, this::onTimeLimit));
+        while (!isOver) {
+          tasks.take().run();
+        }
+      } finally {
+        http.ifPresent(MeshHttp::close);
+      }
+    } finally {
+      closePrinter().completeOnTimeout(null, LAST_MESSAGES.toMillis(), MILLISECONDS).join();
+      restoreSignals.forEach(Runnable::run);
+    }
+    return exitCode();
+  }
+
+  private List<Runnable> handleSignals() {
+    return List.of(
+        on("HUP", () -> stop(StopRequest.HANGUP)),
+        on("TERM", () -> stop(StopRequest.TERMINATION)),
+        Signals.handle("INT", () -> onInterruptLater(System.nanoTime())),
+        on("USR1", () -> forward(Signal.USR1)),
+        on("USR2", () -> forward(Signal.USR2)),
+        on("TSTP", this::suspend),
+        on("CONT", this::resume));
+  }
+
+  private Runnable on(String signal, Runnable task) {
+    return Signals.handle(signal, () -> tasks.add(task));
+  }
+
+  private void onInterruptLater(long nanos) {
+    tasks.add(() -> onInterrupt(nanos));
+  }
+
+  private void onInterrupt(long nanos) {
+    if (!isSignaled) {
+      interruptedAtNanos = Optional.of(nanos);
+      stop(StopRequest.INTERRUPT);
+    } else if (interruptedAtNanos.filter(at -> nanos - at < DUPLICATE_SIGNAL.toNanos()).isEmpty()) {
+      kill("received SIGINT");
+      after(AFTER_KILL, this::abandon);
+    }
+  }
+
+  private void onTimeLimit() {
+    if (stopRequest.isEmpty() && jobExitCode.isEmpty()) {
+      CompletableFuture<Done> stacks =
+          worlds.stacks(mesh, text -> messages.say("the ranks at the time limit:\n" + text));
+      orSay("can't read the stacks", stacks)
+          .thenRunAsync(() -> stop(StopRequest.TIME_LIMIT), tasks::add);
+    }
+  }
+
+  /** Terminates the job once, however many requests there are. */
+  private void stop(StopRequest request) {
+    Duration deadline = worlds.gracePeriod().plus(KILL_MARGIN);
+    if (stopRequest.isEmpty()) {
+      stopRequest = Optional.of(request);
+      String grace = Words.time(worlds.gracePeriod());
+      String stopping = "; stopping the job, which has " + grace + " to exit (Ctrl-C kills it)";
+      request.reason().ifPresent(reason -> messages.say(reason + stopping));
+      job.terminate(mesh);
+      after(deadline, () -> kill("the grace period of " + grace + " is over (see --grace)"));
+    }
+    if (request.isSignal() && !isSignaled) {
+      isSignaled = true;
+      after(deadline.plus(AFTER_KILL), this::abandon);
+    }
+  }
+
+  private void kill(String reason) {
+    if (mayHaveProcesses) {
+      mayHaveProcesses = false;
+      messages.say(reason + "; killing the job");
+      forward(Signal.KILL);
+    }
+  }
+
+  private void abandon() {
+    messages.say("exiting before all ranks have exited and all their output has been written");
+    jobExitCode = Optional.of(StopRequest.TERMINATION.exitCode());
+    isOver = true;
+  }
+
+  private CompletableFuture<Done> forward(Signal signal) {
+    job.driver().filter(ProcessHandle::isAlive).ifPresent(driver -> send(signal, driver));
+    return orSay("can't send SIG" + signal + " to the ranks", worlds.signal(mesh, signal));
+  }
+
+  private void send(Signal signal, ProcessHandle process) {
+    try {
+      Signals.send(List.of(process.pid()), signal.name());
+    } catch (IOException e) {
+      messages.say("can't send SIG" + signal + " to process " + process.pid() + ": " + reason(e));
+    }
+  }
+
+  private void suspend() {
+    isSuspended = true;
+    forward(Signal.STOP).completeOnTimeout(null, SUSPEND_TIMEOUT.toMillis(), MILLISECONDS).join();
+    send(Signal.STOP, ProcessHandle.current());
+  }
+
+  private void resume() {
+    if (isSuspended) {
+      isSuspended = false;
+      forward(Signal.CONT);
+    }
+  }
+
+  /** Stops the worlds that are left, and waits for the rest of the output. */
+  private void onJobExit(Integer code, Throwable failure, OutputSubscription output) {
+    if (failure != null) {
+      messages.say(reason(failure));
+    }
+    jobExitCode = Optional.of(failure == null ? code : ExitCode.SOFTWARE);
+    orSay("worlds of the job may still be running", worlds.stop(mesh))
+        .thenRunAsync(() -> mayHaveProcesses = false, tasks::add)
+        .thenCompose(stopped -> output.drain())
+        .whenCompleteAsync((drained, missing) -> onDrained(missing), tasks::add);
+  }
+
+  private void onDrained(Throwable failure) {
+    if (failure != null) {
+      messages.say("output may be missing: " + reason(failure));
+      isOutputMissing = true;
+    }
+    closePrinter().whenCompleteAsync((closed, error) -> isOver = true, tasks::add);
+  }
+
+  /** Uses a thread of its own, because a reader that does not read blocks it. */
+  private CompletableFuture<Void> closePrinter() {
+    return CompletableFuture.runAsync(
+        printer::close,
+        closing -> {
+          Thread thread = new Thread(closing, "close-output");
+          thread.setDaemon(true);
+          thread.start();
+        });
+  }
+
+  private int exitCode() {
+    int ofJob = jobExitCode.orElseThrow();
+    int code = stopRequest.map(request -> request.exitCode(ofJob)).orElse(ofJob);
+    if (code != ExitCode.OK) {
+      return code;
+    }
+    if (printer.isClosedByReader()) {
+      return BROKEN_PIPE;
+    }
+    return isOutputMissing || printer.isIncomplete() ? ExitCode.SOFTWARE : ExitCode.OK;
+  }
+
+  private CompletableFuture<Done> orSay(String problem, CompletableFuture<Done> action) {
+    return action.exceptionally(
+        failure -> {
+          messages.say(problem + ": " + reason(failure));
+          return Done.getInstance();
+        });
+  }
+
+  private static String reason(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+
+  private void after(Duration delay, Runnable task) {
+    AwakeClock.after(delay).thenRunAsync(task, tasks::add);
+  }
+}

@@ -1,0 +1,41 @@
+package io.rankmesh.cli.run;
+
+import java.util.Optional;
+
+/**
+ * Why a job is stopped before it has finished.
+ *
+ * @param reason for the user; empty if it needs no announcement
+ * @param exitCode the exit code of the command
+ * @param isSignal whether a signal asks the command to exit. The job may handle it, and the command
+ *     does not wait beyond the grace period for the reader of its output.
+ */
+record StopRequest(Optional<String> reason, int exitCode, boolean isSignal) {
+  static final StopRequest HANGUP = signal("SIGHUP", 1);
+  static final StopRequest INTERRUPT = signal("SIGINT", 2);
+  static final StopRequest TERMINATION = signal("SIGTERM", 15);
+
+  /** Has the exit code of {@code timeout}. */
+  static final StopRequest TIME_LIMIT =
+      new StopRequest(Optional.of("the time limit is reached"), 124, false);
+
+  /** The printer reports the failure, which also determines the exit code. */
+  static final StopRequest OUTPUT_FAILURE = new StopRequest(Optional.empty(), 0, false);
+
+  private static final int SIGNAL_BASE = 128;
+  private static final int SIGKILL = 9;
+
+  private static StopRequest signal(String name, int number) {
+    return new StopRequest(Optional.of("received " + name), SIGNAL_BASE + number, true);
+  }
+
+  /**
+   * Returns the exit code of the command. As in a shell, a job that handles a signal chooses it.
+   *
+   * @param ofJob the exit code of the stopped job
+   */
+  int exitCode(int ofJob) {
+    boolean hasDied = ofJob == TERMINATION.exitCode || ofJob == SIGNAL_BASE + SIGKILL;
+    return isSignal && !hasDied ? ofJob : exitCode;
+  }
+}
