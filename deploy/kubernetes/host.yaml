@@ -15,7 +15,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 330
+      terminationGracePeriodSeconds: 330 # for the drain, which includes the grace period of the ranks
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

@@ -306,18 +306,20 @@ public final class Mesh implements Extension, AutoCloseable {
   }
 
   /**
-   * Stops worlds: their actors, their procs, and the hosts that were started for them.
+   * Stops worlds like {@link #stop(WorldId...)}, with another grace period than their own.
    *
-   * @param procTimeout time for the actors of each proc to stop, at most 10 days; actors that take
-   *     longer are aborted
-   * @return the outcome, once the worlds have stopped; omits worlds that are unknown or already
-   *     stopping
+   * @param gracePeriod from 0 to 10 days; has no effect on worlds that are already stopping
    */
-  public CompletableFuture<ShutdownReport> stop(List<WorldId> worlds, Duration procTimeout) {
-    return client.stop(new StopScope.Worlds(worlds), procTimeout);
+  public CompletableFuture<ShutdownReport> stop(List<WorldId> worlds, Duration gracePeriod) {
+    return client.stop(new StopScope.Worlds(worlds), Optional.of(gracePeriod));
   }
 
-  /** Stops worlds. Their actors have {@code mesh.client.stop-timeout} to stop. */
+  /**
+   * Stops worlds: their actors, their procs, and the hosts that were started for them. Each rank
+   * has the {@linkplain WorldSpec#gracePeriod(Duration) grace period} of its world.
+   *
+   * @return the outcome, once the worlds have stopped; omits unknown worlds
+   */
   public CompletableFuture<ShutdownReport> stop(WorldId... worlds) {
     return client.stop(new StopScope.Worlds(List.of(worlds)));
   }

@@ -147,13 +147,13 @@ public final class MeshAdmin {
   }
 
   /**
-   * Restarts ranks, including those that have exited. Their actors are stopped gracefully first.
-   * Manual restarts do not count toward the restart limit and never evict the world. A world that
-   * restarts jointly ({@link WorldSpec#restartAll}) restarts all of its ranks.
+   * Restarts ranks, including those that have exited. Each has its grace period to stop. Manual
+   * restarts do not count toward the restart limit and never evict the world. A world that restarts
+   * jointly ({@link WorldSpec#restartAll}) restarts all of its ranks.
    *
    * @return the new procs, once all have joined; fails with {@link MeshException} if the world or a
    *     rank does not exist, a rank has not started yet, the world stops, or there is no progress
-   *     for {@code mesh.client.create-world-timeout}
+   *     for {@code mesh.client.create-world-timeout} plus the grace period
    */
   public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
     return RankRestart.start(client, ranks, Optional.empty());
@@ -204,7 +204,7 @@ public final class MeshAdmin {
    * @return completes when the host has shut down; fails with a {@link MeshException} that lists
    *     the ranks that cannot move, because no other host has capacity or their world does not
    *     restart ranks. Also fails if there is no progress for {@code
-   *     mesh.client.create-world-timeout}.
+   *     mesh.client.create-world-timeout} plus the longest grace period.
    */
   public CompletableFuture<Done> drain(String node) {
     return HostDrain.start(client, node, false);

@@ -22,9 +22,8 @@ class LostNodesTest {
   private static final String QUICK_EVICTION =
       """
       mesh.system.world-eviction-timeout = 100ms
-      mesh.system.advanced.proc-stop-timeout = 300ms
-      mesh.system.advanced.stop-grace = 300ms
-      mesh.system.advanced.stop-margin = 0s
+      mesh.client.grace-period = 300ms
+      mesh.system.advanced.stop-margin = 1ms
       """;
 
   @AutoClose private Nodes nodes;

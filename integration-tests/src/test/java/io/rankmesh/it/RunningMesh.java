@@ -19,7 +19,7 @@ public final class RunningMesh implements AutoCloseable {
   private final String seed;
 
   /**
-   * @param settings settings of both nodes, such as {@code mesh.host.kill-after=1s}
+   * @param settings settings of both nodes, such as {@code mesh.host.proc-start-timeout=1s}
    */
   public RunningMesh(String... settings) {
     this(Installation.current().with(settings)::start);

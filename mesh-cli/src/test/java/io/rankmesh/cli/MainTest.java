@@ -149,7 +149,7 @@ class MainTest {
         "world resize a | Missing required parameter: 'DIMENSION=SIZE'",
         "world resize a host=2,slot=4 | host=2,slot=4: give one dimension with its new size, such as host=4",
         "world stop | Missing required parameter: 'NAME'",
-        "world stop a --timeout 0s | Invalid value for option '--timeout': must be more",
+        "world stop a --grace 0s | Invalid value for option '--grace': must be more",
         "snapshot --world 1 | Invalid value for option '--world' (NAME)",
         "snapshot --label =1 | Invalid value for option '--label' (KEY=VALUE): must look like",
         "snapshot --proc-label a=1 --proc-label a=2 | Invalid value for option '--proc-label': a has"

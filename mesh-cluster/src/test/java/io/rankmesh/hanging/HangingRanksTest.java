@@ -50,7 +50,7 @@ class HangingRanksTest {
   static void start() {
     Config patient =
         ConfigFactory.parseString(
-                "mesh.host { proc-start-timeout = 0s, advanced.terminate-after = 10ms, kill-after = 100ms }")
+                "mesh.host { proc-start-timeout = 0s, advanced.exit-timeout = 100ms }")
             .withFallback(ConfigFactory.defaultApplication());
     local = LocalMesh.start(2, patient, Hanging.TYPE, Chained.TYPE);
     // An actor is reported after a second, which these worlds spend together.

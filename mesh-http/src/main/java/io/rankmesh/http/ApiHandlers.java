@@ -37,7 +37,6 @@ final class ApiHandlers {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_RANKS = 1_000;
   private static final int MAX_LINES = 5_000;
-  private static final int DEFAULT_STOP_SECONDS = 5;
   private static final int MAX_STOP_SECONDS = 3_600;
 
   private final Mesh mesh;
@@ -151,9 +150,14 @@ final class ApiHandlers {
   }
 
   CompletableFuture<Report> stop(String world, Parameters body) {
-    int seconds = body.integer("timeoutSeconds", 1, MAX_STOP_SECONDS).orElse(DEFAULT_STOP_SECONDS);
+    Optional<Duration> gracePeriod =
+        body.integer("timeoutSeconds", 1, MAX_STOP_SECONDS).map(Duration::ofSeconds);
     return find(world)
-        .thenCompose(found -> mesh.stop(List.of(found.world()), Duration.ofSeconds(seconds)))
+        .thenCompose(
+            found ->
+                gracePeriod
+                    .map(period -> mesh.stop(List.of(found.world()), period))
+                    .orElseGet(() -> mesh.stop(found.world())))
         .thenApply(WorldStopReport::ofWorlds);
   }
 

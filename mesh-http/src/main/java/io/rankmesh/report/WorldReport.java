@@ -2,12 +2,14 @@ package io.rankmesh.report;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.topology.SliceName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +68,13 @@ public final class WorldReport {
     return new Report(
         "host on " + Words.printable(node) + " is drained and has shut down",
         new Json().with("drained", node));
+  }
+
+  /** Returns the report of a signal that was sent. */
+  public static Report signalled(SliceName ranks, Signal signal) {
+    return new Report(
+        "sent SIG" + signal + " to " + ranks,
+        new Json().with("ranks", ranks.toString()).with("signal", signal));
   }
 
   static Json json(SystemSnapshot snapshot, Json json) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The result of stopping worlds, once they have terminated or their grace period has expired.
+ * The result of stopping worlds, once they have terminated or their stop has timed out.
  *
  * @param worlds the worlds that were stopped
  * @param stopped procs whose actors stopped or were aborted

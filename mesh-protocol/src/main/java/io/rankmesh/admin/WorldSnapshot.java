@@ -8,6 +8,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param problems the failures since the world was last LIVE, with the probable cause first
  * @param restartsLostRanks whether the world was created with {@code respawn} or {@code
  *     restartAll}; false in a state that was derived from events
+ * @param gracePeriod how long each rank may take to stop; 0 in a state that was derived from events
  */
 public record WorldSnapshot(
     WorldId world,
@@ -30,7 +32,8 @@ public record WorldSnapshot(
     List<ProcInfo> procs,
     List<PendingRanks> pending,
     WorldProblems problems,
-    boolean restartsLostRanks) {
+    boolean restartsLostRanks,
+    Duration gracePeriod) {
   public WorldSnapshot {
     hosts = List.copyOf(hosts);
     procs = List.copyOf(procs);
@@ -47,7 +50,7 @@ public record WorldSnapshot(
       List<ProcInfo> procs,
       List<PendingRanks> pending,
       WorldProblems problems) {
-    this(world, shape, status, labels, hosts, procs, pending, problems, false);
+    this(world, shape, status, labels, hosts, procs, pending, problems, false, Duration.ZERO);
   }
 
   /** Creates the state of a world without failures. */
@@ -74,13 +77,23 @@ public record WorldSnapshot(
         otherProcs,
         otherPending,
         WorldProblems.none(),
-        restartsLostRanks);
+        restartsLostRanks,
+        gracePeriod);
   }
 
   /** Returns the same world with other problems. */
   public WorldSnapshot with(WorldProblems otherProblems) {
     return new WorldSnapshot(
-        world, shape, status, labels, hosts, procs, pending, otherProblems, restartsLostRanks);
+        world,
+        shape,
+        status,
+        labels,
+        hosts,
+        procs,
+        pending,
+        otherProblems,
+        restartsLostRanks,
+        gracePeriod);
   }
 
   /**

@@ -50,7 +50,7 @@ class SystemMessageCoverageTest {
         PLANE.join(PROC, "n", anyone(), anyone()),
         TestPlane.upsert(TRAIN, 1, Labels.none()).apply(anyone()),
         new SystemMessage.Snapshot(SnapshotFilter.all(), anyone()),
-        new SystemMessage.Stop(TestPlane.worlds(TRAIN), Duration.ZERO, true, anyone()),
+        new SystemMessage.Stop(TestPlane.worlds(TRAIN), Optional.of(Duration.ZERO), true, anyone()),
         new SystemMessage.RestartRanks(TRAIN, RankSet.range(0, 1), 1, Optional.empty(), anyone()),
         new SystemMessage.DrainHost("h", SystemMessage.DrainHost.Step.BEGIN, anyone()),
         new SystemMessage.ResizeWorld(TRAIN, Shape.of(1), 2, anyone()),

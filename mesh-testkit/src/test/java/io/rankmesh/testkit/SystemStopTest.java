@@ -65,7 +65,8 @@ class SystemStopTest {
     all.expectMessageClass(JoinReply.Joined.class);
 
     other.system.tell(
-        new SystemMessage.Stop(worlds(TRAIN), PROC_TIMEOUT, false, all.ref().narrow()));
+        new SystemMessage.Stop(
+            worlds(TRAIN), Optional.of(PROC_TIMEOUT), false, all.ref().narrow()));
 
     all.expectMessageClass(ProcMessage.Stop.class);
     all.expectMessage(new StopReply.Stopping(List.of(TRAIN)));
@@ -83,7 +84,7 @@ class SystemStopTest {
     HostMessage.StopWorld toHost = host.expectMessageClass(HostMessage.StopWorld.class);
     assertThat(toHost.epoch()).isEqualTo(EPOCH);
     assertThat(toHost.world()).isEqualTo(TRAIN);
-    assertThat(toHost.timeout()).isEqualTo(PROC_TIMEOUT);
+    assertThat(toHost.gracePeriod()).isEqualTo(PROC_TIMEOUT);
   }
 
   @Test
@@ -97,6 +98,23 @@ class SystemStopTest {
     assertThat(outcome(caller).stopped()).containsExactly(PROC);
     assertThat(plane.snapshot().worlds()).isEmpty();
     assertThat(plane.ends).hasValue(0);
+  }
+
+  @Test
+  @DisplayName("SA-16: a caller that waits learns from each repetition that the stop continues")
+  void aRepetitionIsConfirmed() {
+    TestProbe<StopReply> caller = KIT.createTestProbe();
+    SystemMessage stop =
+        new SystemMessage.Stop(worlds(TRAIN), Optional.empty(), true, caller.ref());
+
+    plane.system.tell(stop);
+    plane.system.tell(stop);
+
+    caller.expectMessage(new StopReply.Stopping(List.of(TRAIN)));
+    procResponsiveness();
+    worldStopped(stopWorld());
+    assertThat(outcome(caller).stopped()).containsExactly(PROC);
+    plane.expectNoMessage(caller);
   }
 
   @Test
@@ -139,7 +157,7 @@ class SystemStopTest {
     procResponsiveness();
     HostMessage.Stop stop = host.expectMessageClass(HostMessage.Stop.class);
     assertThat(stop.epoch()).isEqualTo(EPOCH);
-    assertThat(stop.timeout()).isEqualTo(PROC_TIMEOUT);
+    assertThat(stop.gracePeriod()).contains(PROC_TIMEOUT);
     assertThat(plane.ends).hasValue(0);
     stop.replyTo().tell(stopped());
 

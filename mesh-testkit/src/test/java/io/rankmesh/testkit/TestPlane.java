@@ -55,7 +55,7 @@ final class TestPlane {
   static final Duration SPAWN_ANSWER = Duration.ofSeconds(2);
   static final Duration LEASE = Duration.ofSeconds(20);
   static final Duration RESTORE_TIME = Duration.ofSeconds(5);
-  static final Duration PROC_TIMEOUT = Duration.ofSeconds(1);
+  static final Duration PROC_TIMEOUT = Duration.ofSeconds(2);
 
   /** The nodes that were downed, in order. Downing fails for names that start with bad-. */
   final List<String> downed = new CopyOnWriteArrayList<>();
@@ -241,7 +241,8 @@ final class TestPlane {
   /** Requests a stop. The returned probe receives the reply. */
   TestProbe<StopReply> stop(StopScope scope, boolean awaitOutcome) {
     TestProbe<StopReply> caller = kit.createTestProbe(StopReply.class);
-    system.tell(new SystemMessage.Stop(scope, PROC_TIMEOUT, awaitOutcome, caller.ref()));
+    system.tell(
+        new SystemMessage.Stop(scope, Optional.of(PROC_TIMEOUT), awaitOutcome, caller.ref()));
     return caller;
   }
 

@@ -31,7 +31,6 @@ final class LiveWorld {
   private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
   private static final Limits LIMITS =
       new Limits(
-          Duration.ofSeconds(8),
           Duration.ofSeconds(6),
           Duration.ofMinutes(2),
           Duration.ofSeconds(5),
@@ -126,7 +125,7 @@ final class LiveWorld {
   void evict() {
     loseSightOf(0);
     passes(new Deadline.Eviction(fleet.world()));
-    passes(new Deadline.StopGrace(fleet.world()));
+    passes(new Deadline.StopTimeout(fleet.world()));
   }
 
   void requireNothingLeft() {

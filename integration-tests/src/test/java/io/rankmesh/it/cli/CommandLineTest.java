@@ -76,12 +76,15 @@ class CommandLineTest {
 
   @Test
   void namesAnInvalidSettingInAFile() throws IOException {
-    Path file = Files.writeString(directory.resolve("bad.conf"), "mesh.host.kill-after = soon");
+    Path file =
+        Files.writeString(directory.resolve("bad.conf"), "mesh.host.proc-start-timeout = soon");
 
     Ran host = MainInThisJvm.run("host", "--config", file.toString(), "--seed=127.0.0.1:1");
 
     assertThat(host.exitCode()).isEqualTo(1);
-    assertThat(host.stderr().get(0)).startsWith("mesh host: ").contains("mesh.host.kill-after");
+    assertThat(host.stderr().get(0))
+        .startsWith("mesh host: ")
+        .contains("mesh.host.proc-start-timeout");
     assertThat(host.stderr()).noneMatch(line -> line.contains("\tat "));
   }
 }

@@ -172,7 +172,7 @@ class CommandsIT {
     }
     assertThat(mesh.run("world", "show", "half").stdout())
         .anyMatch(line -> line.startsWith("half[1]  waiting for a host"));
-    mesh.run("world", "stop", "half", "--timeout", "1s").succeeds();
+    mesh.run("world", "stop", "half", "--grace", "1s").succeeds();
   }
 
   @Test
@@ -323,7 +323,7 @@ class CommandsIT {
     try (Program unread = mesh.startPiped("exit", "logs", "silent[0]", "--follow")) {
       assertThat(unread.awaitExit()).isZero();
     }
-    mesh.run("world", "stop", "silent", "--timeout", "1s").succeeds();
+    mesh.run("world", "stop", "silent", "--grace", "1s").succeeds();
   }
 
   @Test
@@ -338,7 +338,7 @@ class CommandsIT {
       assertThat(logs.awaitExit()).isEqualTo(Signal.INT.exitCode());
       assertThat(logs.stderr().lines()).isEmpty();
     }
-    mesh.run("world", "stop", "stays", "--timeout", "1s").succeeds();
+    mesh.run("world", "stop", "stays", "--grace", "1s").succeeds();
   }
 
   @Test
@@ -351,7 +351,7 @@ class CommandsIT {
     try (Program logs = mesh.start("logs", "many", "--follow")) {
       logs.stdout().awaitLine("| own 1");
       logs.stdout().awaitLine("| own 2");
-      mesh.run("world", "stop", "many", "--timeout", "1s").succeeds();
+      mesh.run("world", "stop", "many", "--grace", "1s").succeeds();
 
       assertThat(logs.awaitExit()).isZero();
       assertThat(logs.stdout().lines())

@@ -61,7 +61,7 @@ class RunRanksIT {
   void leavesNothingOfARankThatIgnoresSignalsAndHasADaemon() {
     String script =
         "trap '' INT TERM; setsid sleep 600 & echo up $RANK; while :; do sleep 600; done";
-    Installation impatient = Installation.current().with("mesh.client.stop-timeout=100ms");
+    Installation impatient = Installation.current().with("mesh.client.grace-period=100ms");
     try (Program run =
         impatient.start("run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
       run.stdout().awaitLine("| up 0");

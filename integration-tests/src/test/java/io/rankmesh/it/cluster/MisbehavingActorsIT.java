@@ -51,7 +51,7 @@ class MisbehavingActorsIT {
   static void start() {
     mesh =
         RunningMesh.withTestTypes(
-            "mesh.host.advanced.terminate-after=30s", // procs report their aborted actors before
+            "mesh.host.advanced.exit-timeout=30s", // procs report their aborted actors before
             "akka.coordinated-shutdown.phases.actor-system-terminate.timeout=1s");
     client = Client.of(mesh.seed());
   }

@@ -144,7 +144,7 @@ class ResizedWorldIT {
           Signal.STOP.sendTo(four.get(3)); // so that it ends late, by SIGKILL
           try (Program shrinks =
               Installation.current()
-                  .with("mesh.client.stop-timeout=5s")
+                  .with("mesh.client.grace-period=5s")
                   .start("world", "resize", "train", "slot=2", "--seed", seed)) {
             Waiting.until("new shape", () -> shape(seed).equals("slot=2"));
             next.send(Signal.KILL);

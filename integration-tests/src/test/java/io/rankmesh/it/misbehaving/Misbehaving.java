@@ -9,8 +9,10 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.ActorTypeProvider;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.internal.os.Signals;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
 /** Actors that fail, block or overload their proc on {@link Go} or during their creation. */
@@ -45,6 +47,11 @@ public final class Misbehaving implements ActorTypeProvider {
   public static final ActorType<Order, None> SAVES =
       ActorType.of("saves", Order.class, None.class, (where, params) -> saving(where));
 
+  /** Handles SIGUSR2, and has a shutdown hook that ends with the next SIGUSR1. */
+  public static final ActorType<Order, None> HANDLES_SIGNALS =
+      ActorType.of(
+          "handles-signals", Order.class, None.class, (where, params) -> handlingSignals());
+
   /** No parameters. */
   public record None() implements MeshSerializable {}
 
@@ -66,6 +73,7 @@ public final class Misbehaving implements ActorTypeProvider {
 
   private static final List<ActorType<Order, None>> ALL =
       List.of(
+          HANDLES_SIGNALS,
           THROWS_IN_CONSTRUCTOR,
           THROWS_ON_THIRD,
           BLOCKS,
@@ -202,5 +210,19 @@ public final class Misbehaving implements ActorTypeProvider {
                 return Behaviors.empty();
               }));
     }
+  }
+
+  private static Behavior<Order> handlingSignals() {
+    Signals.handle("USR2", () -> System.out.println("warned"));
+    Runnable hook =
+        () -> {
+          CompletableFuture<Void> released = new CompletableFuture<>();
+          Signals.handle("USR1", () -> released.complete(null));
+          System.out.println("saving");
+          released.join();
+          System.out.println("saved");
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(hook));
+    return Behaviors.ignore();
   }
 }

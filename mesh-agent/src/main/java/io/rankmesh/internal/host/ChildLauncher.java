@@ -415,15 +415,15 @@ final class ChildLauncher {
   }
 
   /**
-   * Terminates all processes because the host stops. This includes processes that are still being
-   * launched. The guard of the launcher kills processes that ignore SIGTERM.
+   * Leaves all processes to the guard, which terminates them as if this JVM had exited. This
+   * includes processes that are still being launched.
    */
   void close(Collection<RunningChild> running) {
     spares.close();
     List<CompletableFuture<?>> launches = new ArrayList<>();
     for (RunningChild child : running) {
       if (child instanceof ProcessChild process) {
-        process.terminate();
+        process.cancelLaunch();
         launches.add(process.launched());
       }
     }

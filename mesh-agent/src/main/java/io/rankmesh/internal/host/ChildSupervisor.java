@@ -15,13 +15,10 @@ import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.host.HostAgent.ChildExited;
 import io.rankmesh.internal.host.HostAgent.ChildLaunched;
 import io.rankmesh.internal.host.HostAgent.Command;
-import io.rankmesh.internal.host.HostAgent.Escalate;
 import io.rankmesh.internal.host.HostAgent.JoinTimeout;
-import io.rankmesh.internal.host.HostAgent.KillTimeout;
 import io.rankmesh.internal.host.HostAgent.OutputRead;
 import io.rankmesh.internal.host.HostAgent.ProgramReady;
 import io.rankmesh.internal.host.HostAgent.StopReplySent;
-import io.rankmesh.internal.host.HostAgent.StopTimeout;
 import io.rankmesh.internal.host.HostStacks.HostProcess;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.RunningChild.ProcessChild;
@@ -29,16 +26,12 @@ import io.rankmesh.internal.host.RunningChild.WaitingChild;
 import io.rankmesh.internal.host.core.Child;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.ChildTable.ExitEffect;
-import io.rankmesh.internal.host.core.ChildTable.StopDone;
 import io.rankmesh.internal.host.core.SpawnPlanner;
 import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.output.OutputStore;
-import io.rankmesh.internal.link.LinkTransport;
-import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.LeaseTerm;
 import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.ControlTransport;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.Extent;
@@ -53,7 +46,6 @@ import io.rankmesh.protocol.host.HostMessage.WriteInput;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.time.Timers;
@@ -77,9 +69,7 @@ import java.util.concurrent.CompletionStage;
  * Starts, monitors and stops the procs of a host. Reports each start and each exit to the control
  * plane once, and again if the control plane resends its SpawnProc.
  *
- * <p>A stop first waits for its procs to exit by themselves. It then terminates (SIGTERM) and
- * finally kills (SIGKILL) those that are still running. Every stop completes, because no process
- * survives SIGKILL, and a LOCAL proc that cannot be stopped is abandoned.
+ * <p>{@link ProcStopper} decides when a proc that is stopped gets which signal.
  */
 final class ChildSupervisor {
   /** Clean exits of this and higher ranks are logged at DEBUG, to keep the log short. */
@@ -98,10 +88,11 @@ final class ChildSupervisor {
   private final LeasedProcs leased;
   private final HostStacks stacks;
   private final ProcSignals signals;
+  private final ProcStopper stopper;
+  private final StopReplies stopReplies;
   private final Map<ProcId, RunningChild> running = new HashMap<>();
   private final Map<ProcStart, Exec> programs = new HashMap<>();
   private final Map<ProcStart, ProgramInput> inputs = new HashMap<>();
-  private final Map<Long, ActorRef<HostStopResult>> stopCallers = new HashMap<>();
 
   /** The LOCAL procs whose agents have not terminated. Their exit may have been reported. */
   private final Set<ProcStart> localAgents = new HashSet<>();
@@ -132,14 +123,21 @@ final class ChildSupervisor {
     this.output = output;
     this.controlPlane = controlPlane;
     this.rejoins = rejoins;
-    this.leased = new LeasedProcs(timers, setup, controlPlane.narrow(), this::onLeaseExpired);
+    this.leased = new LeasedProcs(timers, setup, controlPlane.narrow(), this::kill);
     this.launcher = new ChildLauncher(context, setup, controlPlane.narrow(), leased, output);
     this.stacks = new HostStacks(context.getSystem(), context.getExecutionContext());
     this.signals =
         new ProcSignals(context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()));
-    this.monitor =
-        new ProcMonitor(
-            timers, setup.detection(), controlPlane.narrow(), proc -> end(proc, Step.KILLED));
+    this.monitor = new ProcMonitor(timers, setup.detection(), controlPlane.narrow(), this::kill);
+    this.stopper =
+        new ProcStopper(
+            timers,
+            setup.settings().exitTimeout(),
+            table,
+            rejoins,
+            monitor,
+            proc -> running.get(proc.proc()));
+    this.stopReplies = new StopReplies(context, setup.node(), controlPlane);
   }
 
   /**
@@ -181,6 +179,7 @@ final class ChildSupervisor {
 
   private void start(Launch launch) {
     ProcStart proc = launch.proc();
+    stopper.started(launch);
     if (launch.isLeased()) {
       leased.add(proc);
     }
@@ -230,26 +229,20 @@ final class ChildSupervisor {
     return Behaviors.same();
   }
 
-  /** Kills a proc. A LOCAL proc is abandoned if one of its actors ignores the interrupt. */
-  private void onLeaseExpired(ProcStart proc) {
-    if (running.get(proc.proc()) instanceof LocalChild local) {
-      ProcAgent.kill(local.agent());
-      killLater(proc);
-    } else {
-      end(proc, Step.KILLED);
-    }
+  private void kill(ProcStart proc) {
+    stopper.kill(proc);
   }
 
   /**
-   * Terminates a proc, which a newer start replaces as soon as it has exited. Only a JVM proc,
-   * whose actors count as lost, is killed immediately.
+   * Stops a proc, which a newer start replaces as soon as it has exited. One that has never joined
+   * and was given up has nothing to save.
    */
   private void replace(ProcStart older) {
     context.getLog().info("proc {}: start {} is replaced", older.proc(), older.start());
-    if (programs.containsKey(older) || running.get(older.proc()).agentInHost().isPresent()) {
-      terminateThenKill(older);
+    if (table.find(older).flatMap(Child::exit).isPresent()) {
+      stopper.kill(older);
     } else {
-      end(older, Step.KILLED);
+      stopper.stop(older, "a newer start replaces it");
     }
   }
 
@@ -260,13 +253,14 @@ final class ChildSupervisor {
     }
     Optional<ChildState> state = table.launched(proc, launched.pid());
     reportStart(proc, launched.pid());
+    if (state.equals(Optional.of(ChildState.STOPPING))) {
+      return Behaviors.same();
+    }
     Duration timeout = monitor.isExempt(proc) ? Duration.ZERO : setup.settings().procStartTimeout();
     if (launched.process().isPresent() && !programs.containsKey(proc)) {
       monitor.started(proc, launched.process().get());
     }
-    if (state.equals(Optional.of(ChildState.STOPPING))) {
-      end(proc, Step.TERMINATED);
-    } else if (programs.containsKey(proc)) {
+    if (programs.containsKey(proc)) {
       context.pipeToSelf(
           launcher.programs().whenReady(launched.process().orElseThrow(), programs.get(proc)),
           (ready, failure) -> new ProgramReady(proc));
@@ -292,6 +286,10 @@ final class ChildSupervisor {
 
   void onSpareReady() {
     launcher.spareReady();
+  }
+
+  ProcStopper stopper() {
+    return stopper;
   }
 
   ProcMonitor monitor() {
@@ -337,7 +335,7 @@ final class ChildSupervisor {
   private void signal(ProcStart proc, Signal signal) {
     boolean isUserSignal = signal == Signal.USR1 || signal == Signal.USR2;
     if (signal == Signal.KILL) {
-      onLeaseExpired(proc);
+      stopper.kill(proc);
     } else if (running.get(proc.proc()) instanceof ProcessChild child
         && (programs.containsKey(proc) || isUserSignal && rejoins.agent(proc).isPresent())) {
       child.process().ifPresent(process -> signals.send(process, signal));
@@ -356,14 +354,15 @@ final class ChildSupervisor {
   Behavior<Command> onAgentTerminated(ProcStart proc) {
     if (localAgents.remove(proc)) {
       abandoned.remove(proc);
+      boolean isKilled = table.find(proc).filter(child -> child.step() == Step.KILLED).isPresent();
       ProcExit exit =
-          leased.hasExpired(proc)
-              ? new ProcExit(new Outcome.LeaseExpired(), List.of())
+          isKilled || leased.hasExpired(proc)
+              ? new ProcExit(new Outcome.Signaled(9), List.of())
               : new ProcExit(new Outcome.Exited(1), List.of("its agent was stopped or has failed"));
       onExited(new ChildExited(proc, exit)); // has no effect if the agent has reported its exit
       completeShutdown();
-    } else if (table.find(proc).filter(child -> !child.state().isOver()).isPresent()) {
-      terminateThenKill(proc);
+    } else {
+      stopper.stop(proc, "its agent has stopped");
     }
     return Behaviors.same();
   }
@@ -393,38 +392,32 @@ final class ChildSupervisor {
     if (table.giveUp(proc, exit)) {
       logExit(proc, exit);
       reportExit(proc, exit);
-      terminateThenKill(proc);
+      stopper.stop(proc, "it has not joined in time");
     }
     return Behaviors.same();
   }
 
-  private void terminateThenKill(ProcStart proc) {
-    end(proc, Step.TERMINATED);
-    killLater(proc);
-  }
-
-  private void killLater(ProcStart proc) {
-    KillTimeout timeout = new KillTimeout(proc);
-    timers.startSingleTimer(timeout, timeout, setup.settings().killAfter());
-  }
-
-  /**
-   * Stops all procs because the host's own process exits. The actors of procs have the usual time
-   * to stop. Other programs receive SIGTERM immediately.
-   */
+  /** Stops all procs because the host's own process exits. */
   Behavior<Command> shutDown() {
     isProcessExiting = true;
-    table.procs().forEach(proc -> stopGracefully(proc, "its host is shutting down"));
+    if (!running.isEmpty()) {
+      context
+          .getLog()
+          .info(
+              "host on {}: shutting down; waiting for its procs to stop within their grace periods",
+              setup.node());
+    }
+    table.procs().forEach(proc -> stopper.stop(proc, "its host is shutting down"));
     completeShutdown();
     return Behaviors.same();
   }
 
   /** Stops procs on request. Reports those that have already exited, or have not been started. */
-  void stopGracefully(TerminateProcs end) {
+  void terminate(TerminateProcs end) {
     for (ProcStart proc : end.procs().stream().toList()) {
       Optional<Child> child = table.find(proc);
       if (child.filter(running -> running.exit().isEmpty()).isPresent()) {
-        stopGracefully(proc, "a user has restarted or removed its rank");
+        stopper.stop(proc, "a user has restarted or removed its rank");
       } else {
         ProcExit forgotten = new ProcExit(new Outcome.Forgotten(), List.of());
         Optional<ProcExit> cancelled = planner.cancel(proc).map(SpawnPlanner.Exited::exit);
@@ -432,22 +425,6 @@ final class ChildSupervisor {
       }
     }
     end.replyTo().tell(new Ack());
-  }
-
-  /**
-   * Stops a proc gracefully, its actors first. A program gets SIGTERM when its agent has stopped.
-   */
-  private void stopGracefully(ProcStart proc, String reason) {
-    Optional<ActorRef<ProcMessage>> agent = rejoins.agent(proc);
-    if (agent.isPresent()) {
-      agent.get().tell(new ResourceMessage.StopAll(reason));
-      timers.startSingleTimer(
-          new StopTimeout(proc),
-          new StopTimeout(proc),
-          setup.procSettings().stopActorTimeout().plus(setup.settings().terminateAfter()));
-    } else {
-      terminateThenKill(proc);
-    }
   }
 
   /** Completes when no proc is left after {@link #shutDown}, or when the agent has stopped. */
@@ -468,31 +445,6 @@ final class ChildSupervisor {
     }
   }
 
-  Behavior<Command> onStopTimeout(StopTimeout timeout) {
-    terminateThenKill(timeout.proc());
-    return Behaviors.same();
-  }
-
-  Behavior<Command> onKillTimeout(KillTimeout timeout) {
-    end(timeout.proc(), Step.KILLED);
-    return Behaviors.same();
-  }
-
-  private void end(ProcStart proc, Step step) {
-    if (table.stoppingBy(proc, step)) {
-      signal(proc, step);
-    }
-  }
-
-  private void signal(ProcStart proc, Step step) {
-    RunningChild child = running.get(proc.proc());
-    if (step == Step.KILLED) {
-      child.kill();
-    } else {
-      child.terminate();
-    }
-  }
-
   /**
    * Handles the exit of a proc. Completes stops, and begins the start that was waiting for this
    * exit.
@@ -507,8 +459,7 @@ final class ChildSupervisor {
 
   private void onExited(ProcStart proc, ProcExit exit, ExitEffect effect) {
     timers.cancel(new JoinTimeout(proc));
-    timers.cancel(new StopTimeout(proc));
-    timers.cancel(new KillTimeout(proc));
+    stopper.exited(proc);
     launcher.releasePermit(proc);
     programs.remove(proc);
     inputs.remove(proc);
@@ -531,7 +482,7 @@ final class ChildSupervisor {
               proc.proc(),
               exit.outcome());
     }
-    sendReply(effect.stops());
+    effect.stops().forEach(stopReplies::send);
     if (!isProcessExiting) {
       planner.exited(proc.proc(), setup.now()).ifPresent(this::start);
     }
@@ -555,76 +506,32 @@ final class ChildSupervisor {
                           stop.timeout(),
                           stop.reason(),
                           controlPlane.narrow())));
+      stopper.stopWithWorld(proc, Optional.of(stop.timeout()));
     }
   }
 
   /** Stops all procs, and then the host. */
   Behavior<Command> stopHost(HostMessage.Stop stop) {
     hostStop = Optional.of(stop.extent());
-    return stop(Optional.empty(), stop.timeout(), stop.replyTo());
+    return stop(Optional.empty(), stop.gracePeriod(), stop.replyTo());
   }
 
   /** Stops the procs of the world, or all procs if {@code world} is empty. */
   Behavior<Command> stop(
-      Optional<WorldId> world, Duration timeout, ActorRef<HostStopResult> caller) {
+      Optional<WorldId> world, Optional<Duration> gracePeriod, ActorRef<HostStopResult> caller) {
     world.ifPresent(output::stopped);
     planner.stop(world).forEach(cancelled -> reportExit(cancelled.proc(), cancelled.exit()));
     long stop = table.stop(world);
-    stopCallers.put(stop, caller);
-    timers.startSingleTimer(
-        stop,
-        new Escalate(stop, Step.TERMINATED, 0),
-        timeout.plus(setup.settings().terminateAfter()));
-    sendReply(table.complete());
+    stopReplies.add(stop, caller);
+    table.awaited(stop).forEach(proc -> stopper.stopWithWorld(proc, gracePeriod));
+    table.complete().forEach(stopReplies::send);
     return Behaviors.same();
-  }
-
-  /**
-   * Escalates against the procs that a stop is still waiting for. Keeps waiting instead if others
-   * have exited since the last check, because many JVMs on few CPUs take longer to exit.
-   */
-  Behavior<Command> onEscalate(Escalate escalate) {
-    long stop = escalate.stop();
-    Step step = escalate.step();
-    int exited = table.exited(stop);
-    if (exited > escalate.exited()) {
-      timers.startSingleTimer(
-          stop, new Escalate(stop, step, exited), setup.settings().terminateAfter());
-      return Behaviors.same();
-    }
-    table.escalate(stop, step).forEach(late -> signal(late, step));
-    if (step == Step.TERMINATED) {
-      timers.startSingleTimer(
-          stop, new Escalate(stop, Step.KILLED, exited), setup.settings().killAfter());
-    }
-    return Behaviors.same();
-  }
-
-  /**
-   * Replies to the callers of completed stops after the control plane has been notified of the
-   * stopped procs.
-   */
-  private void sendReply(List<StopDone> done) {
-    for (StopDone stop : done) {
-      timers.cancel(stop.stop());
-      HostStopResult result = HostStopResult.of(setup.node(), stop.exited());
-      ActorRef<HostStopResult> caller = stopCallers.get(stop.stop());
-      ActorRef<Command> self = context.getSelf();
-      ControlTransport transport = LinkTransport.get(context.getSystem());
-      Runnable notifySelf = () -> self.tell(new StopReplySent(stop.stop()));
-      controlPlane.tell(
-          new ControlPlaneBatcher.AfterReports(
-              () ->
-                  transport
-                      .send(caller, result)
-                      .whenComplete((sent, failure) -> notifySelf.run())));
-    }
   }
 
   /** Shuts down the host if its stop was requested and no other stop is in progress. */
   Behavior<Command> onStopReplySent(StopReplySent sent) {
-    stopCallers.remove(sent.stop());
-    if (hostStop.isPresent() && stopCallers.isEmpty()) {
+    stopReplies.onSent(sent);
+    if (hostStop.isPresent() && stopReplies.isEmpty()) {
       context.pipeToSelf(output.whenRead(), (read, failure) -> new OutputRead());
     }
     return Behaviors.same();

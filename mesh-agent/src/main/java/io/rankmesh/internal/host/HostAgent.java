@@ -8,10 +8,10 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.japi.function.Function;
 import akka.remote.PriorityMessage;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.host.core.RecordCopies;
 import io.rankmesh.internal.host.output.OutputStore;
@@ -38,6 +38,7 @@ import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * The agent of one host. It announces the host to the control plane, and starts and stops procs at
@@ -84,23 +85,14 @@ public final class HostAgent {
   /** The time for a proc to join has expired. */
   record JoinTimeout(ProcStart proc) implements Command {}
 
-  /**
-   * The actors of a proc have not stopped in time after the host's own process began to shut down.
-   */
-  record StopTimeout(ProcStart proc) implements Command {}
-
-  /** A proc has not exited in time after it was declared lost or replaced. */
-  record KillTimeout(ProcStart proc) implements Command {}
-
   /** The readers of a stopped host have had the time to fetch the rest of their output. */
   record OutputRead() implements Command {}
 
-  /**
-   * The current step of a stop has timed out, so the stop continues with {@code step}.
-   *
-   * @param exited number of the stop's procs that had exited when the timer started
-   */
-  record Escalate(long stop, Step step, int exited) implements Command {}
+  /** The control plane's request to stop has had enough time to reach a proc. */
+  record StopDue(ProcStart proc) implements Command {}
+
+  /** The time of a stopping proc is up. The earliest of these messages kills it. */
+  record KillDue(ProcStart proc, Duration after) implements Command {}
 
   /** The result of a stop has been sent to its caller. */
   record StopReplySent(long stop) implements Command {}
@@ -152,8 +144,8 @@ public final class HostAgent {
 
   /**
    * Stops the actors in the host's procs before the host's ActorSystem terminates. The procs of a
-   * host that was removed from the cluster may already be running elsewhere, so they are terminated
-   * immediately.
+   * host that was removed from the cluster may already be running elsewhere, so they get no grace
+   * period.
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<Command> self) {
     shutdown.addTask(
@@ -188,19 +180,13 @@ public final class HostAgent {
         .onMessage(ProgramReady.class, ready -> children.onProgramReady(ready.proc()))
         .onMessage(AgentTerminated.class, exited -> children.onAgentTerminated(exited.proc()))
         .onMessage(JoinTimeout.class, children::onJoinTimeout)
-        .onMessage(StopTimeout.class, children::onStopTimeout)
-        .onMessage(KillTimeout.class, children::onKillTimeout)
+        .onMessage(StopDue.class, then(children.stopper()::onStopDue))
+        .onMessage(KillDue.class, then(children.stopper()::onKillDue))
         .onMessage(OutputRead.class, read -> children.onOutputRead())
-        .onMessage(Escalate.class, children::onEscalate)
         .onMessage(StopReplySent.class, children::onStopReplySent)
         .onMessage(ShutDown.class, ends -> children.shutDown())
         .onMessage(CheckLease.class, check -> children.onCheckLease())
-        .onMessage(
-            NextHeartbeat.class,
-            beat -> {
-              children.monitor().beat();
-              return Behaviors.same();
-            })
+        .onMessage(NextHeartbeat.class, then(beat -> children.monitor().beat()))
         .onMessage(Heartbeat.class, this::onHeartbeat)
         .onMessage(NotifyAgain.class, rejoins::onNotifyAgain)
         .onSignal(PostStop.class, signal -> onPostStop())
@@ -210,6 +196,13 @@ public final class HostAgent {
   private Behavior<Command> onChildExited(ChildExited exited) {
     ports.onExited(exited.proc());
     return children.onExited(exited);
+  }
+
+  private static <M> Function<M, Behavior<Command>> then(Consumer<M> handler) {
+    return message -> {
+      handler.accept(message);
+      return Behaviors.same();
+    };
   }
 
   private Behavior<Command> onHeartbeat(Heartbeat heartbeat) {
@@ -269,7 +262,8 @@ public final class HostAgent {
   private Behavior<Command> handle(HostMessage message) {
     if (message instanceof HostMessage.StopWorld stop) {
       ports.onStopped(stop.world());
-      return children.stop(Optional.of(stop.world()), stop.timeout(), stop.replyTo());
+      return children.stop(
+          Optional.of(stop.world()), Optional.of(stop.gracePeriod()), stop.replyTo());
     }
     if (message instanceof HostMessage.Stop stop) {
       return children.stopHost(stop);
@@ -278,7 +272,7 @@ public final class HostAgent {
       ports.onSpawn(spawn);
       children.spawn(spawn);
     } else if (message instanceof HostMessage.TerminateProcs end) {
-      children.stopGracefully(end);
+      children.terminate(end);
     } else if (message instanceof HostMessage.StopProcs stop) {
       children.stopLocal(stop);
     } else if (message instanceof HostMessage.StopProc stop) {

@@ -15,9 +15,7 @@ import java.util.Optional;
 /**
  * Settings of a host, from the section {@code mesh.host}.
  *
- * @param terminateAfter time that a proc gets in addition to the stop timeout of its actors before
- *     it is terminated
- * @param killAfter time between the termination and the kill of a proc
+ * @param exitTimeout time that a proc with actors gets in addition to its grace period
  * @param procStartTimeout time within which a running proc must join; 0: unlimited
  * @param stderrTailLines number of stderr lines in the report of an exit
  * @param output where and how long the output of processes is kept
@@ -33,8 +31,7 @@ import java.util.Optional;
  * @param ports the rendezvous ports of programs
  */
 public record HostSettings(
-    Duration terminateAfter,
-    Duration killAfter,
+    Duration exitTimeout,
     Duration procStartTimeout,
     int stderrTailLines,
     OutputSettings output,
@@ -56,8 +53,7 @@ public record HostSettings(
   public static HostSettings from(Config root) {
     Settings in = Settings.at(root, "mesh.host");
     return new HostSettings(
-        in.duration("advanced.terminate-after"),
-        in.duration("kill-after"),
+        in.duration("advanced.exit-timeout"),
         in.duration("proc-start-timeout"),
         in.integer("advanced.stderr-tail-lines", 0, 10_000),
         OutputSettings.from(root),

@@ -78,6 +78,17 @@ final class ProcMonitor {
     }
   }
 
+  /**
+   * Stops monitoring a proc that begins to stop, unless it is unreachable. A JVM sends no
+   * heartbeats while its shutdown hooks run.
+   */
+  void stopping(ProcStart proc) {
+    if (!heartbeats.isUnreachable(proc)) {
+      procs.remove(proc);
+      heartbeats.remove(proc);
+    }
+  }
+
   void onHeartbeat(ProcStart proc) {
     if (heartbeats.received(proc)) {
       report(proc, true);

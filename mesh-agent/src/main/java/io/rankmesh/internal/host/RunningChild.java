@@ -4,7 +4,6 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.proc.ResourceMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,9 +14,13 @@ import java.util.concurrent.Executor;
 
 /** A proc that its host has started, either in the host's own JVM or as a process. */
 sealed interface RunningChild {
+  /** Sends SIGTERM to a process, or cancels a start that is still waiting. */
   void terminate();
 
   void kill();
+
+  /** Returns whether the proc has begun to run. */
+  boolean isLaunched();
 
   /** Returns the proc's agent, if it runs in the host's JVM. */
   Optional<ActorRef<ProcMessage>> agentInHost();
@@ -38,6 +41,11 @@ sealed interface RunningChild {
     }
 
     @Override
+    public boolean isLaunched() {
+      return false;
+    }
+
+    @Override
     public Optional<ActorRef<ProcMessage>> agentInHost() {
       return Optional.empty();
     }
@@ -54,13 +62,13 @@ sealed interface RunningChild {
    * @param abandon stops the agent and reports the exit of the proc
    */
   record LocalChild(ActorRef<ProcMessage> agent, Runnable abandon) implements RunningChild {
-    /**
-     * Asks the agent to stop all actors, in case no stop was requested before. The agent still
-     * reports how its actors terminated.
-     */
+    /** Does nothing, because the proc has no process of its own. */
     @Override
-    public void terminate() {
-      agent.tell(new ResourceMessage.StopAll("its host is terminating it"));
+    public void terminate() {}
+
+    @Override
+    public boolean isLaunched() {
+      return true;
     }
 
     /**
@@ -111,7 +119,12 @@ sealed interface RunningChild {
       launched.thenAcceptAsync(ChildProcess::kill, blocking);
     }
 
-    private void cancelLaunch() {
+    @Override
+    public boolean isLaunched() {
+      return launched.isDone();
+    }
+
+    void cancelLaunch() {
       code.completeExceptionally(new IOException("it was stopped before its code had arrived"));
     }
 

@@ -24,14 +24,13 @@ public final class Signals {
   /**
    * Sends signals in order, with the shell's {@code kill}. Blocks for a few milliseconds.
    *
-   * @param targets process IDs, or negated IDs of process groups; those that are gone are ignored
+   * @param targets process IDs, which are ignored if they are gone. A negated ID stands for the
+   *     group that the process leads, or for the process alone if it has no group of its own yet.
    * @throws IOException if the system cannot create another process
    */
   public static void send(List<Long> targets, String... names) throws IOException {
-    if (targets.isEmpty()) {
-      return;
-    }
-    String script = "for name in $0; do kill -s $name -- \"$@\"; done";
+    String script =
+        "for name in $0; do for id; do kill -s $name -- $id || kill -s $name ${id#-}; done; done";
     List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", script));
     command.add(String.join(" ", names));
     targets.forEach(target -> command.add(target.toString()));

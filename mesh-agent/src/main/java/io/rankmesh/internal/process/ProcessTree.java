@@ -61,12 +61,9 @@ final class ProcessTree {
    */
   private List<Long> targets(List<ProcessHandle> descendants) {
     List<Long> targets = new ArrayList<>();
-    boolean hasGroup = isInGroup(root);
-    if (hasGroup) {
-      targets.add(-root.pid());
-    }
-    Stream.concat(Stream.of(root), descendants.stream())
-        .filter(process -> !(hasGroup && isInGroup(process)) && process.isAlive())
+    targets.add(-root.pid());
+    descendants.stream()
+        .filter(process -> !isInGroup(process))
         .forEach(process -> targets.add(process.pid()));
     return targets;
   }

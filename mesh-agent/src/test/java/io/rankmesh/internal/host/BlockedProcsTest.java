@@ -14,16 +14,17 @@ import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -47,9 +48,14 @@ class BlockedProcsTest {
     kit.shutdownTestKit();
   }
 
-  @BeforeEach
-  void startHostWithAWedgedProc() {
-    host = new TestHost(kit, SHORT, Duration.ZERO);
+  /** The agent does not give up on the actor, so the host has to. */
+  private void startWedgedProc() {
+    startBlockedProc(new TestHost(kit, SHORT, Duration.ZERO));
+    proc.agent().tell(new ResourceMessage.StopAll("a test", Optional.of(TestHost.LONG)));
+  }
+
+  private void startBlockedProc(TestHost newHost) {
+    host = newHost;
     host.spawn(new Environment.Local(), TRAIN, 0);
     proc = host.joins.receiveMessage();
     host.blockedActors.spawn(kit, proc.agent());
@@ -63,6 +69,7 @@ class BlockedProcsTest {
   @Test
   @DisplayName("SA-16: a blocked LOCAL proc does not delay the stop of its host")
   void aBlockedProcDoesNotDelayTheStopOfItsHost() {
+    startWedgedProc();
     TestProbe<HostStopResult> stop = host.stop(SHORT);
 
     stop.expectMessage(
@@ -78,6 +85,7 @@ class BlockedProcsTest {
   @Test
   @DisplayName("HA-16: a stopped host releases its lease only after its last actor has stopped")
   void aBlockedProcDelaysTheRelease() {
+    startWedgedProc();
     host.stop(SHORT).receiveMessage();
     assertThat(host.lease.releases).hasValue(0);
 
@@ -91,6 +99,7 @@ class BlockedProcsTest {
   @DisplayName(
       "SA-14: the rank of an abandoned LOCAL proc can start again, and its late end has no effect")
   void itsRankCanStartAgain() {
+    startWedgedProc();
     host.stopWorld(TRAIN, SHORT).receiveMessage();
     host.exits.receiveMessage();
     assertThat(host.list()).extracting(HostProc::state).containsExactly(ChildState.KILLED);
@@ -108,6 +117,7 @@ class BlockedProcsTest {
   @Test
   @DisplayName("SA-16: a LOCAL proc with a blocked actor reports its end when it is stopped")
   void aStoppedProcEndsAlthoughAnActorIsBlocked() {
+    startBlockedProc(new TestHost(kit));
     TestProbe<HostStopResult> stop = host.stopWorld(TRAIN, TestHost.LONG);
     TestProbe<ProcStopResult> caller = host.probe(ProcStopResult.class);
     Incarnation incarnation = new Incarnation(TestHost.START, TestHost.INCARNATION.nodeUid());

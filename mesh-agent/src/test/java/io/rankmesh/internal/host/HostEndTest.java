@@ -14,6 +14,7 @@ import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -35,17 +36,17 @@ class HostEndTest {
   @Test
   @DisplayName("HA-5: the actors of a proc stop before its host's process ends")
   void letsTheActorsOfAProcStopFirst() {
-    ProcessHandle process = host.running(TestHost.neverReady(), TRAIN);
     var agent = host.probe(ProcMessage.class);
-    host.ready(TestHost.proc(TRAIN, 0), TestHost.EPOCH, agent.getRef());
+    ProcessHandle process = host.joinedJvm(TRAIN, agent.getRef());
 
     kit.system().terminate();
 
-    agent.expectMessage(new ResourceMessage.StopAll("its host is shutting down"));
+    agent.expectMessage(
+        new ResourceMessage.StopAll("its host is shutting down", Optional.of(TestHost.LONG)));
     assertThat(process.isAlive()).isTrue();
     assertThat(kit.system().getWhenTerminated().toCompletableFuture()).isNotDone();
     assertThat(host.lease.releases).hasValue(0);
-    process.destroy(); // the proc ends when its actors have stopped
+    process.destroyForcibly(); // the proc ends when its actors have stopped
     Waiting.get(kit.system().getWhenTerminated().toCompletableFuture());
     assertThat(host.lease.releases).hasValue(1);
   }

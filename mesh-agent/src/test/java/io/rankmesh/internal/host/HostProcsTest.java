@@ -37,7 +37,7 @@ class HostProcsTest extends HostTest {
   @DisplayName("HA-4: a host lists the state, age and exit of each proc")
   void aHostListsTheStateOfEachProc() {
     CountDownLatch release = host.holdUpStarts();
-    host.spawn(TestHost.sleep(), TRAIN, 0);
+    host.spawn(TestHost.sh("trap '' TERM; echo; exec sleep 600"), TRAIN, 0);
     assertThat(host.list()).containsExactly(shown(ChildState.STARTING, 0, ZERO, ""));
     release.countDown();
     long pid = host.starts.receiveMessage().pid();
@@ -46,13 +46,14 @@ class HostProcsTest extends HostTest {
     assertThat(host.list()).containsExactly(shown(ChildState.RUNNING, pid, age, ""));
     host.ready(TRAIN0);
     assertThat(host.list()).containsExactly(shown(ChildState.READY, pid, age, ""));
+    host.lines.receiveMessage();
     TestProbe<HostStopResult> stop = host.stopWorld(TRAIN, TestHost.LONG);
     assertThat(host.list()).containsExactly(shown(ChildState.STOPPING, pid, age, ""));
-    ProcessHandle.of(pid).orElseThrow().destroy();
+    ProcessHandle.of(pid).orElseThrow().destroyForcibly();
     stop.receiveMessage();
 
     assertThat(host.list())
-        .containsExactly(shown(ChildState.FAILED, pid, age, "was killed by signal 15"));
+        .containsExactly(shown(ChildState.KILLED, pid, age, "was killed by signal 9"));
   }
 
   @Test

@@ -25,7 +25,6 @@ class HostSettingsTest {
     assertThat(HostSettings.from(ConfigFactory.defaultReference()))
         .isEqualTo(
             new HostSettings(
-                Duration.ofSeconds(1),
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(45),
                 50,
@@ -56,14 +55,13 @@ class HostSettingsTest {
   void readsConfiguredValues() {
     Config set =
         with(
-            "advanced.terminate-after = 4s, kill-after = 0s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, output { directory = /spool, spool-size = 1MiB, retention = 1h, shutdown-timeout = 0s }, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, advanced.orphan-grace = 8s, spare-procs = 2, labels { zone = a, \"gpu.type\" = h100 },"
+            "advanced.exit-timeout = 4s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, output { directory = /spool, spool-size = 1MiB, retention = 1h, shutdown-timeout = 0s }, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, advanced.orphan-grace = 8s, spare-procs = 2, labels { zone = a, \"gpu.type\" = h100 },"
                 + " jvm { options = [\"-Xmx1g\"], shared-archive = \"/tmp/mesh.jsa\" }, advanced.concurrent-jvm-starts = 3");
 
     assertThat(HostSettings.from(set))
         .isEqualTo(
             new HostSettings(
                 Duration.ofSeconds(4),
-                Duration.ZERO,
                 Duration.ofSeconds(5),
                 0,
                 new OutputSettings(Path.of("/spool"), 1 << 20, Duration.ofHours(1), Duration.ZERO),
@@ -81,8 +79,8 @@ class HostSettingsTest {
   @ParameterizedTest
   @DisplayName("SY-4: the error for an invalid value contains its path")
   @CsvSource({
-    "kill-after, -1s, must be 0 or longer",
-    "kill-after, soon, soon",
+    "advanced.exit-timeout, -1s, must be 0 or longer",
+    "advanced.exit-timeout, soon, soon",
     "proc-start-timeout, -1s, must be 0 or longer",
     "advanced.stderr-tail-lines, -1, must be in 0..10000",
     "advanced.stderr-tail-lines, 10001, must be in 0..10000",
@@ -104,7 +102,6 @@ class HostSettingsTest {
   void runsJvmProcsOnTheHostsClassPath() {
     HostSettings settings =
         new HostSettings(
-            Duration.ZERO,
             Duration.ZERO,
             Duration.ZERO,
             0,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome.Forgotten;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.admin.ProcTermination;
@@ -44,8 +45,10 @@ class HostStopTest extends HostTest {
   @Test
   @DisplayName("HA-5: a host that is stopped ends its procs of all worlds, then itself, once")
   void aHostThatIsStoppedEndsItsProcsThenItself() {
-    ProcessHandle train = host.running(TestHost.sleep(), TRAIN);
-    ProcessHandle serve = host.running(TestHost.sleep(), SERVE);
+    Environment stubborn = TestHost.sh("trap '' TERM; echo; exec sleep 600");
+    ProcessHandle train = host.running(stubborn, TRAIN);
+    ProcessHandle serve = host.running(stubborn, SERVE);
+    host.lines.receiveSeveralMessages(2);
     TestProbe<HostStopResult> world = host.stopWorld(TRAIN, TestHost.LONG);
     TestProbe<HostStopResult> first = host.stop(TestHost.LONG);
     TestProbe<HostStopResult> second = host.stop(TestHost.LONG);
@@ -54,15 +57,15 @@ class HostStopTest extends HostTest {
         .isInstanceOfSatisfying(
             SpawnProcReply.Refused.class,
             refused -> assertThat(refused.refusal().reason()).isEqualTo("it is stopping"));
-    train.destroy();
-    world.expectMessage(ended(TRAIN, 15, Step.STOPPED));
+    train.destroyForcibly();
+    world.expectMessage(ended(TRAIN, 9, Step.TERMINATED));
     assertThat(host.ends).hasValue(0);
-    serve.destroy();
+    serve.destroyForcibly();
 
     HostStopResult both =
         TestHost.ended(
-            new ProcTermination(TRAIN.proc(0), new Signaled(15), Step.STOPPED),
-            new ProcTermination(SERVE.proc(0), new Signaled(15), Step.STOPPED));
+            new ProcTermination(TRAIN.proc(0), new Signaled(9), Step.TERMINATED),
+            new ProcTermination(SERVE.proc(0), new Signaled(9), Step.TERMINATED));
     first.expectMessage(both);
     second.expectMessage(both);
     host.awaitEnd();
@@ -116,7 +119,7 @@ class HostStopTest extends HostTest {
         new HostMessage.StopWorld(old, TRAIN, Duration.ZERO, "a test", caller.getRef()));
     host.agent.tell(
         new HostMessage.Stop(
-            old, HostMessage.Extent.HOST, Duration.ZERO, "a test", caller.getRef()));
+            old, HostMessage.Extent.HOST, Optional.of(Duration.ZERO), "a test", caller.getRef()));
 
     HostStopResult ignored =
         new HostStopResult(
@@ -201,6 +204,7 @@ class HostStopTest extends HostTest {
             HostMessage.ReadOutput.class,
             HostMessage.ReadStacks.class,
             HostMessage.WriteInput.class,
+            HostMessage.SignalProcs.class,
             HostMessage.StopWorld.class,
             HostMessage.Stop.class);
   }

@@ -174,14 +174,16 @@ class LocalProcsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("SA-16: a LOCAL proc that received no stop request is terminated after the timeout")
-  void aLocalProcWithoutStopRequestIsTerminated() {
+  @DisplayName("SA-16: a LOCAL proc that received no stop request is stopped by its host")
+  void aLocalProcWithoutStopRequestIsStopped() {
+    host.close();
+    host = new TestHost(kit, TestHost.LONG, Duration.ZERO);
     host.spawn(LOCAL, TRAIN, 0);
     Join join = host.joins.receiveMessage();
 
-    host.stopWorld(TRAIN, Duration.ofMillis(20))
+    host.stopWorld(TRAIN, TestHost.LONG)
         .expectMessage(
-            TestHost.ended(new ProcTermination(join.proc(), new Exited(0), Step.TERMINATED)));
+            TestHost.ended(new ProcTermination(join.proc(), new Exited(0), Step.STOPPED)));
     host.exits.expectMessage(TestHost.exited(join.proc(), new Exited(0)));
     host.exits.expectTerminated(join.agent());
   }

@@ -77,7 +77,6 @@ class ManyLocalProcsTest {
             (proc, stream, text) -> {},
             new HostSettings(
                 Duration.ZERO,
-                TestHost.LONG,
                 Duration.ZERO,
                 50,
                 TestHost.OUTPUT,

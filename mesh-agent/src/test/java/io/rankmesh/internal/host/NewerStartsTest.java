@@ -15,6 +15,7 @@ import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
+import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
 import io.rankmesh.protocol.system.SystemMessage.Join;
@@ -24,6 +25,7 @@ import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -59,10 +61,9 @@ class NewerStartsTest extends HostTest {
   }
 
   @Test
-  @DisplayName("SA-14: a paused older process is killed too")
+  @DisplayName("SA-14: a paused older process is resumed, so that SIGTERM reaches it")
   @EnabledOnOs(OS.LINUX)
-  void aPausedProcessIsKilledToo() throws IOException, InterruptedException {
-    host = new TestHost(kit, SHORT, Duration.ZERO);
+  void aPausedProcessIsTerminatedToo() throws IOException, InterruptedException {
     ProcessHandle older = host.running(TestHost.sleep(), TRAIN);
     new ProcessBuilder("sh", "-c", "kill -STOP " + older.pid()).start().waitFor();
     Waiting.until("the pause", () -> ProcessState.of(older.pid()).orElseThrow().isSuspended());
@@ -71,7 +72,7 @@ class NewerStartsTest extends HostTest {
 
     assertThat(host.starts.receiveMessage().start()).isEqualTo(NEXT);
     assertThat(older.isAlive()).isFalse();
-    host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Signaled(9)));
+    host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Signaled(15)));
   }
 
   @Test
@@ -155,6 +156,7 @@ class NewerStartsTest extends HostTest {
     spawn(TestHost.START, LOCAL);
     Join older = host.joins.receiveMessage();
     host.blockedActors.spawn(kit, older.agent());
+    older.agent().tell(new ResourceMessage.StopAll("a test", Optional.of(TestHost.LONG)));
 
     spawn(NEXT, LOCAL);
 

@@ -99,7 +99,7 @@ class ProgramInputTest extends HostTest {
     write("a", 0, PIPE);
     send("a", PIPE, 2 * PIPE);
 
-    host.stopWorld(TestHost.TRAIN, Duration.ZERO)
+    host.stopWorld(TestHost.TRAIN, TestHost.LONG)
         .expectMessage(
             TestHost.ended(new ProcTermination(PROC, new Signaled(15), Step.TERMINATED)));
 

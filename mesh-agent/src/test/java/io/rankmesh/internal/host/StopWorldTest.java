@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class StopWorldTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
   private static final WorldId SERVE = TestHost.SERVE;
-  private static final Duration SHORT = Duration.ofMillis(20);
+
   private static ActorTestKit kit;
   private TestHost host;
 
@@ -47,23 +47,23 @@ class StopWorldTest {
   @DisplayName("SA-16: StopWorld waits for procs that end by themselves")
   void stopWorldWaitsForProcsThatEndByThemselves() {
     host = new TestHost(kit);
-    ProcessHandle process = host.running(TestHost.sleep(), TRAIN);
+    ProcessHandle process = host.joinedJvm(TRAIN, kit.system().ignoreRef());
     TestProbe<HostStopResult> caller = host.stopWorld(TRAIN, TestHost.LONG);
     assertThat(host.procs()).hasSize(1);
     caller.expectNoMessage(Duration.ZERO);
 
-    process.destroy();
+    process.destroyForcibly();
 
-    caller.expectMessage(ended(TRAIN, 15, Step.STOPPED));
+    caller.expectMessage(ended(TRAIN, 9, Step.STOPPED));
   }
 
   @Test
-  @DisplayName("SA-16: StopWorld terminates procs that are still running after the timeout")
+  @DisplayName("SA-16: StopWorld terminates programs immediately")
   void stopWorldTerminatesRunningProcs() {
     host = new TestHost(kit);
     host.running(TestHost.sleep(), TRAIN);
 
-    host.stopWorld(TRAIN, SHORT).expectMessage(ended(TRAIN, 15, Step.TERMINATED));
+    host.stopWorld(TRAIN, TestHost.LONG).expectMessage(ended(TRAIN, 15, Step.TERMINATED));
 
     host.exits.expectMessage(TestHost.exited(TRAIN.proc(0), new Signaled(15)));
     assertThat(host.procs()).isEmpty();
@@ -77,7 +77,7 @@ class StopWorldTest {
         TestHost.sh("sleep 600 & trap 'echo bye >&2; exit 4' TERM; echo ready; wait"), TRAIN);
     assertThat(host.lines.receiveMessage().text()).isEqualTo("ready");
 
-    host.stopWorld(TRAIN, SHORT)
+    host.stopWorld(TRAIN, TestHost.LONG)
         .expectMessage(
             TestHost.ended(new ProcTermination(TRAIN.proc(0), new Exited(4), Step.TERMINATED)));
 
@@ -92,7 +92,7 @@ class StopWorldTest {
     host.running(TestHost.sleep(), TRAIN);
     ProcessHandle other = host.running(TestHost.sleep(), SERVE);
 
-    host.stopWorld(TRAIN, SHORT).expectMessage(ended(TRAIN, 15, Step.TERMINATED));
+    host.stopWorld(TRAIN, TestHost.LONG).expectMessage(ended(TRAIN, 15, Step.TERMINATED));
 
     assertThat(host.procs()).containsExactly(TestHost.proc(SERVE, 0));
     assertThat(other.isAlive()).isTrue();

@@ -13,6 +13,7 @@ import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.admin.Signal;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.host.output.OutputSettings;
 import io.rankmesh.internal.os.PortRange;
@@ -39,6 +40,7 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
@@ -90,42 +92,46 @@ final class TestHost implements AutoCloseable {
   boolean isLeased;
 
   private final ActorTestKit kit;
+  private final Duration gracePeriod;
 
   /** A line of a child's output. */
   record Line(ProcId proc, Stream stream, String text) {}
 
   TestHost(ActorTestKit kit) {
-    this(kit, LONG, Duration.ZERO);
+    this(kit, LONG, LONG, Duration.ZERO, DETECTION, kit.system().ignoreRef(), OUTPUT);
   }
 
-  TestHost(ActorTestKit kit, Duration killAfter, Duration procStartTimeout) {
-    this(kit, killAfter, procStartTimeout, kit.system().ignoreRef());
+  /** Creates a host that adds no time to the grace period of a proc with actors. */
+  TestHost(ActorTestKit kit, Duration gracePeriod, Duration procStartTimeout) {
+    this(kit, gracePeriod, procStartTimeout, kit.system().ignoreRef());
   }
 
   TestHost(ActorTestKit kit, FailureDetection detection) {
-    this(kit, LONG, LONG, detection, kit.system().ignoreRef(), OUTPUT);
+    this(kit, LONG, LONG, LONG, detection, kit.system().ignoreRef(), OUTPUT);
   }
 
   TestHost(ActorTestKit kit, OutputSettings output) {
-    this(kit, LONG, Duration.ZERO, DETECTION, kit.system().ignoreRef(), output);
+    this(kit, LONG, LONG, Duration.ZERO, DETECTION, kit.system().ignoreRef(), output);
   }
 
   TestHost(
       ActorTestKit kit,
-      Duration killAfter,
+      Duration gracePeriod,
       Duration procStartTimeout,
       ActorRef<CodeAgent.Command> code) {
-    this(kit, killAfter, procStartTimeout, DETECTION, code, OUTPUT);
+    this(kit, gracePeriod, Duration.ZERO, procStartTimeout, DETECTION, code, OUTPUT);
   }
 
   private TestHost(
       ActorTestKit kit,
-      Duration killAfter,
+      Duration gracePeriod,
+      Duration exitTimeout,
       Duration procStartTimeout,
       FailureDetection detection,
       ActorRef<CodeAgent.Command> code,
       OutputSettings output) {
     this.kit = kit;
+    this.gracePeriod = gracePeriod;
     this.joins = kit.createTestProbe(Join.class);
     this.loading = kit.createTestProbe(ProcLoading.class);
     this.starts = kit.createTestProbe(ProcStarted.class);
@@ -144,8 +150,7 @@ final class TestHost implements AutoCloseable {
             code,
             (proc, stream, text) -> lines.getRef().tell(new Line(proc, stream, text)),
             new HostSettings(
-                Duration.ZERO,
-                killAfter,
+                exitTimeout,
                 procStartTimeout,
                 50,
                 output,
@@ -231,7 +236,7 @@ final class TestHost implements AutoCloseable {
             SHAPE,
             group,
             isLeased,
-            LONG,
+            gracePeriod,
             outputReader,
             caller.getRef()));
     return caller.receiveMessage();
@@ -246,8 +251,16 @@ final class TestHost implements AutoCloseable {
   TestProbe<HostStopResult> stop(Duration timeout) {
     TestProbe<HostStopResult> caller = probe(HostStopResult.class);
     agent.tell(
-        new HostMessage.Stop(EPOCH, HostMessage.Extent.HOST, timeout, "a test", caller.getRef()));
+        new HostMessage.Stop(
+            EPOCH, HostMessage.Extent.HOST, Optional.of(timeout), "a test", caller.getRef()));
     return caller;
+  }
+
+  /** Returns when the host has sent the signal to these ranks of the world train. */
+  void signal(String id, RankSet ranks, Signal signal) {
+    TestProbe<Ack> caller = probe(Ack.class);
+    agent.tell(new HostMessage.SignalProcs(id, TRAIN, ranks, signal, caller.getRef()));
+    caller.receiveMessage();
   }
 
   static HostStopResult ended(ProcTermination... ends) {
@@ -299,6 +312,14 @@ final class TestHost implements AutoCloseable {
   ProcessHandle running(Environment environment, WorldId world) {
     spawn(environment, world, 0);
     return ProcessHandle.of(starts.receiveMessage().pid()).orElseThrow();
+  }
+
+  /** Starts rank 0 as a JVM that has joined with this agent, and exits only when it is killed. */
+  ProcessHandle joinedJvm(WorldId world, ActorRef<ProcMessage> itsAgent) {
+    ProcessHandle process =
+        running(new Environment.Jvm(List.of("-D" + HelloProc.STAYS + "=true")), world);
+    ready(proc(world, 0), EPOCH, itsAgent);
+    return process;
   }
 
   /** Prevents processes from starting until the latch is released. */

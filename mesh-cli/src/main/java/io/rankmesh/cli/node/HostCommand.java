@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
       "%nGive hosts a fixed --port: a host that returns at the same address proves that"
           + " its predecessor has exited, so recovery need not wait.",
       "%nOn SIGTERM or Ctrl-C, the host stops its procs and then leaves the cluster."
-          + " By default, actors get 10 s to stop."
+          + " Each proc has the grace period of its world."
     },
     subcommands = HostCommand.Drain.class)
 public final class HostCommand extends NodeCommand {

@@ -1,10 +1,13 @@
 package io.rankmesh.cli.node;
 
 import io.rankmesh.Mesh;
+import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
+import io.rankmesh.cli.client.StopProgress;
 import io.rankmesh.report.WorldStopReport;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
 /** {@code mesh shutdown}. */
@@ -14,6 +17,8 @@ public final class ShutdownCommand extends MeshCommand {
   protected int run(Connection connection) {
     Mesh mesh = connection.attach();
     log("stopping every world, every host and the control plane");
-    return print(WorldStopReport.ofMesh(Await.value(mesh.admin().shutdown())));
+    CompletableFuture<ShutdownReport> stopped = mesh.admin().shutdown();
+    StopProgress.report(mesh, world -> true, stopped, this::log);
+    return print(WorldStopReport.ofMesh(Await.value(stopped)));
   }
 }

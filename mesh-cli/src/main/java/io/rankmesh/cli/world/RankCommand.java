@@ -1,8 +1,10 @@
 package io.rankmesh.cli.world;
 
 import io.rankmesh.Mesh;
+import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.PendingRanks;
@@ -20,8 +22,8 @@ import picocli.CommandLine.Parameters;
 /** {@code mesh rank}: the commands for ranks of a world. */
 @Command(
     name = "rank",
-    description = "Restarts ranks of a world, or moves them to other hosts.",
-    subcommands = {RankCommand.Restart.class, RankCommand.Move.class})
+    description = "Restarts ranks of a world, moves them to other hosts, or sends them a signal.",
+    subcommands = {RankCommand.Restart.class, RankCommand.Move.class, RankCommand.SendSignal.class})
 public final class RankCommand {
   /** Base class: selects the ranks, and prints their progress and their new procs. */
   abstract static class RankSubcommand extends MeshCommand {
@@ -84,6 +86,28 @@ public final class RankCommand {
     CompletableFuture<List<ProcInfo>> restart(Mesh mesh, SliceName ranks) {
       log("moving " + ranks + " to " + node.orElse("another host"));
       return mesh.admin().move(ranks, node);
+    }
+  }
+
+  /** {@code mesh rank signal}. */
+  @Command(
+      name = "signal",
+      description = {
+        "Sends a signal to the ranks that are running.",
+        "USR1 and USR2 reach only the rank's own process, the others also its descendants."
+            + " STOP and CONT apply only to programs."
+      })
+  static final class SendSignal extends MeshCommand {
+    @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
+    private SliceName where;
+
+    @Parameters(paramLabel = "SIGNAL", description = "One of ${COMPLETION-CANDIDATES}.")
+    private Signal signal;
+
+    @Override
+    protected int run(Connection connection) {
+      Await.value(connection.attach().admin().signal(where, signal));
+      return print(WorldReport.signalled(where, signal));
     }
   }
 }

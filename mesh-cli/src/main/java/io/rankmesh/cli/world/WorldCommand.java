@@ -2,12 +2,14 @@ package io.rankmesh.cli.world;
 
 import io.rankmesh.Mesh;
 import io.rankmesh.World;
+import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RestartProgress;
+import io.rankmesh.cli.client.StopProgress;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.report.WorldStopReport;
 import io.rankmesh.topology.Dimension;
@@ -15,6 +17,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -114,20 +117,24 @@ public final class WorldCommand {
     private List<WorldId> worlds;
 
     @Option(
-        names = "--timeout",
+        names = "--grace",
         paramLabel = "TIME",
-        defaultValue = "5s",
         description =
-            "How long actors may take to stop before they are aborted. Default:"
-                + " ${DEFAULT-VALUE}.")
-    private Duration timeout;
+            "How long each rank may take to stop before it is killed. Default: the grace period"
+                + " of its world.")
+    private Optional<Duration> grace = Optional.empty();
 
     @Override
     protected int run(Connection connection) {
       Mesh mesh = connection.attach();
       find(mesh, worlds);
       log("stopping " + worlds.stream().map(WorldId::name).collect(Collectors.joining(", ")));
-      return print(WorldStopReport.ofWorlds(Await.value(mesh.stop(worlds, timeout))));
+      CompletableFuture<ShutdownReport> stopped =
+          grace
+              .map(period -> mesh.stop(worlds, period))
+              .orElseGet(() -> mesh.stop(worlds.toArray(WorldId[]::new)));
+      StopProgress.report(mesh, worlds::contains, stopped, this::log);
+      return print(WorldStopReport.ofWorlds(Await.value(stopped)));
     }
   }
 }

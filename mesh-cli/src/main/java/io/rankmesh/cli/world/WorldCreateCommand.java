@@ -119,6 +119,12 @@ public final class WorldCreateCommand extends MeshCommand {
               + " as ranks keep joining.")
   private Optional<Duration> timeout = Optional.empty();
 
+  @Option(
+      names = "--grace",
+      paramLabel = "TIME",
+      description = "How long each rank may take to stop before it is killed. Default: 30s.")
+  private Optional<Duration> grace = Optional.empty();
+
   @Option(names = "--no-wait", description = "Do not wait until the world is LIVE.")
   private boolean noWait;
 
@@ -162,6 +168,7 @@ public final class WorldCreateCommand extends MeshCommand {
   private WorldSpec spec(Config client) {
     WorldSpec spec = environment(WorldSpec.named(world.name()).shape(shape));
     spec = timeout.map(spec::within).orElse(spec);
+    spec = grace.map(spec::gracePeriod).orElse(spec);
     for (Map.Entry<String, String> label : labels("--label", labels).entries().entrySet()) {
       spec = spec.label(label.getKey(), label.getValue());
     }

@@ -60,14 +60,14 @@ class NodeOptionsTest {
             """
             akka.remote.artery.canonical { hostname = 10.0.0.1, port = 5 }
             akka.cluster.seed-nodes = ["akka://mesh@10.0.0.2:2"]
-            mesh.host.kill-after = 7s
+            mesh.host.proc-start-timeout = 7s
             """);
     Config config = load(Optional.empty(), "--config", file);
 
     assertThat(config.getString(HOSTNAME)).isEqualTo("10.0.0.1");
     assertThat(config.getInt(PORT)).isEqualTo(5);
     assertThat(config.getStringList(SEEDS)).containsExactly("akka://mesh@10.0.0.2:2");
-    assertThat(config.getDuration("mesh.host.kill-after")).hasSeconds(7);
+    assertThat(config.getDuration("mesh.host.proc-start-timeout")).hasSeconds(7);
     assertThat(config.getString("akka.actor.provider")).isEqualTo("cluster");
   }
 

@@ -273,18 +273,23 @@ public final class ControlPlaneClient {
   }
 
   public CompletableFuture<ShutdownReport> stop(StopScope scope) {
-    return stop(scope, settings.stopTimeout());
+    return stop(scope, Optional.empty());
   }
 
-  public CompletableFuture<ShutdownReport> stop(StopScope scope, Duration procTimeout) {
-    Timeouts.check(procTimeout);
+  /**
+   * Waits for as long as the control plane confirms that the stop is in progress.
+   *
+   * @param gracePeriod replaces the grace periods of the worlds
+   */
+  public CompletableFuture<ShutdownReport> stop(StopScope scope, Optional<Duration> gracePeriod) {
+    gracePeriod.ifPresent(Timeouts::check);
     rememberStop(scope);
     return request(
             new Request<>(
                 "the stop request",
                 StopReply.class,
-                procTimeout.plus(settings.controlPlaneTimeout()),
-                replyTo -> new SystemMessage.Stop(scope, procTimeout, true, replyTo)))
+                settings.controlPlaneTimeout(),
+                replyTo -> new SystemMessage.Stop(scope, gracePeriod, true, replyTo)))
         .thenApply(reply -> ((StopReply.Stopped) reply).report());
   }
 

@@ -2,10 +2,14 @@ package io.rankmesh.internal.client;
 
 import akka.Done;
 import io.rankmesh.MeshException;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.system.DrainReply;
 import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
 import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -19,10 +23,15 @@ public final class HostDrain {
   private List<String> remaining = List.of();
   private long changedAtNanos = AwakeClock.nanos();
 
-  private HostDrain(ControlPlaneClient client, String node) {
+  private HostDrain(ControlPlaneClient client, String node, SystemSnapshot system) {
     this.client = client;
     this.node = node;
-    this.idleTimeout = client.settings().createWorldTimeout();
+    Duration longestGracePeriod =
+        system.worlds().stream()
+            .map(WorldSnapshot::gracePeriod)
+            .max(Comparator.naturalOrder())
+            .orElse(Duration.ZERO);
+    this.idleTimeout = client.settings().createWorldTimeout().plus(longestGracePeriod);
   }
 
   /**
@@ -32,8 +41,11 @@ public final class HostDrain {
    */
   public static CompletableFuture<Done> start(
       ControlPlaneClient client, String node, boolean isForced) {
-    HostDrain drain = new HostDrain(client, node);
-    return client.drain(node, isForced ? Step.FORCE : Step.BEGIN).thenCompose(drain::onReply);
+    Step step = isForced ? Step.FORCE : Step.BEGIN;
+    return client
+        .snapshot(SnapshotFilter.all())
+        .thenApply(system -> new HostDrain(client, node, system))
+        .thenCompose(drain -> client.drain(node, step).thenCompose(drain::onReply));
   }
 
   /** Cancels the drain of the host. */

@@ -69,7 +69,7 @@ public final class RankRestart {
     this.world = before.world();
     this.newestStart =
         before.procs().stream().mapToLong(proc -> proc.incarnation().start()).max().orElse(0);
-    this.idleTimeout = client.settings().createWorldTimeout();
+    this.idleTimeout = client.settings().createWorldTimeout().plus(before.gracePeriod());
     this.requested = requested;
     this.result = result;
     this.subscription =

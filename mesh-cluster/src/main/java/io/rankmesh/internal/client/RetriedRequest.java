@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.ReplyReturned;
+import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.protocol.time.WallClock;
@@ -40,7 +41,8 @@ final class RetriedRequest<T> {
    * An idempotent request.
    *
    * @param what name of the request for error messages, such as {@code the snapshot request}
-   * @param timeout how long to wait for the reply. It restarts while a large reply is in transit.
+   * @param timeout how long to wait for the reply. It restarts while a large reply is in transit,
+   *     or a stop is in progress.
    */
   record Request<T>(
       String what,
@@ -89,6 +91,7 @@ final class RetriedRequest<T> {
     timers.startTimerWithFixedDelay(new Retry(), retry);
     send();
     return Behaviors.receive(Object.class)
+        .onMessage(StopReply.Stopping.class, progress -> startTimeout())
         .onMessage(request.replyType(), this::onReply)
         .onMessage(ReplyInTransit.class, progress -> startTimeout())
         .onMessage(ReplyReturned.class, this::onReturned)

@@ -70,7 +70,12 @@ public final class WorldResize {
     this.before = known.shape();
     this.known = before;
     this.size = size;
-    this.idleTimeout = client.settings().createWorldTimeout();
+    boolean stopsRanks = known.restartsLostRanks() || size < before.dimensions().get(0).size();
+    this.idleTimeout =
+        client
+            .settings()
+            .createWorldTimeout()
+            .plus(stopsRanks ? known.gracePeriod() : Duration.ZERO);
     this.result = result;
     this.subscription =
         new WorldSubscription<>(

@@ -79,14 +79,19 @@ public final class NodeTermination {
     end.shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "mesh-node-termination",
+        () ->
+            end.shutdown
+                    .getShutdownReason()
+                    .equals(
+                        Optional.of(CoordinatedShutdown.incompatibleConfigurationDetectedReason()))
+                ? end.findConflict()
+                : CompletableFuture.completedFuture(Done.getInstance()));
+    end.shutdown.addTask(
+        CoordinatedShutdown.PhaseClusterLeave(), // after the grace periods of a host's procs
+        "mesh-node-termination-timeout",
         () -> {
           end.over.completeOnTimeout(Done.getInstance(), patienceMs, TimeUnit.MILLISECONDS);
-          return end.shutdown
-                  .getShutdownReason()
-                  .equals(
-                      Optional.of(CoordinatedShutdown.incompatibleConfigurationDetectedReason()))
-              ? end.findConflict()
-              : CompletableFuture.completedFuture(Done.getInstance());
+          return CompletableFuture.completedFuture(Done.getInstance());
         });
     return end;
   }

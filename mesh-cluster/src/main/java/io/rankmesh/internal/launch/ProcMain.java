@@ -1,5 +1,6 @@
 package io.rankmesh.internal.launch;
 
+import akka.Done;
 import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -142,7 +143,7 @@ public final class ProcMain {
     CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     NodeTermination termination =
         NodeTermination.of(system, Duration.ofSeconds(TERMINATION_TIMEOUT_S));
-    termination.whenOver().thenRun(() -> exit(environment, exitCode, termination));
+    CompletableFuture<Done> over = termination.whenOver().toCompletableFuture();
     ActorRef<ProcMessage> agent =
         ProcNode.startAgent(
             system,
@@ -150,23 +151,21 @@ public final class ProcMain {
             code -> {
               exitCode.complete(code);
               system.terminate();
-              haltLater(code);
+              // Actors that do not stop keep an ActorSystem from terminating.
+              over.completeOnTimeout(Done.getInstance(), TERMINATION_TIMEOUT_S, TimeUnit.SECONDS);
             });
     ExitWatch.start(
         system,
         environment.proc(),
         () -> {
           agent.tell(new ResourceMessage.StopAll("its process received a signal"));
-          termination.whenOver().toCompletableFuture().join();
+          over.join();
         });
+    over.join();
+    exit(environment, exitCode, termination);
   }
 
-  /** Actors that do not stop keep an ActorSystem from terminating. Halting the JVM kills them. */
-  private static void haltLater(int code) {
-    CompletableFuture.delayedExecutor(TERMINATION_TIMEOUT_S, TimeUnit.SECONDS)
-        .execute(() -> Runtime.getRuntime().halt(code));
-  }
-
+  /** Runs the shutdown hooks, which may use the rest of the grace period. */
   private static void exit(
       ProcEnvironment environment,
       CompletableFuture<Integer> exitCode,

@@ -26,6 +26,7 @@ import io.rankmesh.testing.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -54,7 +55,7 @@ class ControlPlaneNodeTest {
             third.controlPlane(),
             replyTo ->
                 new SystemMessage.Stop(
-                    new StopScope.Everything(), Duration.ofSeconds(1), false, replyTo),
+                    new StopScope.Everything(), Optional.of(Duration.ofSeconds(1)), false, replyTo),
             Waiting.LIMIT,
             systems.get(2).scheduler()));
 

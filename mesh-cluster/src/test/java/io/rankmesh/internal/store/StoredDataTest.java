@@ -37,7 +37,7 @@ class StoredDataTest {
       new WorldRecord.SystemEnding(
           Records.VERSION,
           WorldId.SYSTEM,
-          new WorldRecord.Ending(Optional.empty(), true, Duration.ofSeconds(5), Instant.EPOCH));
+          new WorldRecord.Ending(Optional.empty(), true, Optional.of(Duration.ofSeconds(5))));
 
   @AutoClose("shutdownTestKit")
   private static ActorTestKit kit;

@@ -80,9 +80,9 @@ public sealed interface HostMessage extends MeshSerializable {
    * <p>A repetition never starts a proc twice, even if the proc has exited. The host then reports
    * again that the proc is running, or how it exited.
    *
-   * <p>A newer start of a proc replaces an older one: the host kills the old process, and starts
-   * the new one when the old one has exited. If a stop arrives before that, the host reports the
-   * new start as not started.
+   * <p>A newer start of a proc replaces an older one: the host stops the old proc, and starts the
+   * new one when the old one has exited. If a stop arrives before that, the host reports the new
+   * start as not started.
    *
    * @param procs the procs to start; refused if their world is the host's own
    * @param shape shape of the world; its size is passed to the procs as the size of the world
@@ -230,16 +230,20 @@ public sealed interface HostMessage extends MeshSerializable {
   record InputWritten(boolean isOpen) implements MeshSerializable {}
 
   /**
-   * Ensures that the procs of a world exit after they have been asked to stop. The host terminates
-   * processes that are still running after {@code timeout}, and then kills them. It replies with
-   * {@link HostStopResult} when no proc is left. The control plane repeats this message until the
-   * host replies; a repetition gets the same kind of reply.
+   * Stops the procs of a world. The host sends SIGTERM to programs, and kills the procs that are
+   * still running when the grace period is over. It replies with {@link HostStopResult} when no
+   * proc is left. The control plane repeats this message until the host replies; a repetition gets
+   * the same kind of reply, but neither repeats a signal nor extends the grace period.
    */
   record StopWorld(
-      Epoch epoch, WorldId world, Duration timeout, String reason, ActorRef<HostStopResult> replyTo)
+      Epoch epoch,
+      WorldId world,
+      Duration gracePeriod,
+      String reason,
+      ActorRef<HostStopResult> replyTo)
       implements HostMessage, OfEpoch {
     public StopWorld {
-      Timeouts.check(timeout);
+      Timeouts.check(gracePeriod);
     }
   }
 
@@ -277,9 +281,9 @@ public sealed interface HostMessage extends MeshSerializable {
 
   /**
    * Terminates procs that will be restarted, here or on another host, or whose ranks were removed:
-   * their actors stop first, as in a host shutdown, and then their processes exit. The host replies
-   * with {@link Ack} and reports the exit of each proc. The control plane repeats this message
-   * until the host replies. On a repetition, the host reports again the procs that have exited.
+   * each has the grace period of its world. The host replies with {@link Ack} and reports the exit
+   * of each proc. The control plane repeats this message until the host replies. On a repetition,
+   * the host reports again the procs that have exited.
    */
   record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}
@@ -308,12 +312,18 @@ public sealed interface HostMessage extends MeshSerializable {
   /**
    * Stops every proc on this host as StopWorld does, and then the host itself. The reply is {@link
    * HostStopResult}.
+   *
+   * @param gracePeriod replaces the grace periods of the worlds
    */
   record Stop(
-      Epoch epoch, Extent extent, Duration timeout, String reason, ActorRef<HostStopResult> replyTo)
+      Epoch epoch,
+      Extent extent,
+      Optional<Duration> gracePeriod,
+      String reason,
+      ActorRef<HostStopResult> replyTo)
       implements HostMessage, OfEpoch {
     public Stop {
-      Timeouts.check(timeout);
+      gracePeriod.ifPresent(Timeouts::check);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.actor.Status;
+import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.Shape;
@@ -43,8 +44,20 @@ public sealed interface ResourceMessage extends ProcMessage {
    */
   record Stop(ResourceName name, String reason) implements ResourceMessage {}
 
-  /** Stops every actor and then the proc. There is no reply; watch the exit of the proc instead. */
-  record StopAll(String reason) implements ResourceMessage {}
+  /**
+   * Stops every actor and then the proc. There is no reply; watch the exit of the proc instead.
+   *
+   * @param timeout how long the actors may take; by default {@code mesh.proc.stop-actor-timeout}
+   */
+  record StopAll(String reason, Optional<Duration> timeout) implements ResourceMessage {
+    public StopAll {
+      timeout.ifPresent(Timeouts::check);
+    }
+
+    public StopAll(String reason) {
+      this(reason, Optional.empty());
+    }
+  }
 
   /**
    * Requests the status of a resource. The immediate reply is {@link RankStatus}, which is empty

@@ -10,6 +10,6 @@ public sealed interface StopReply extends MeshSerializable {
   /** Every proc and host of these worlds has been notified. Unknown worlds are omitted. */
   record Stopping(List<WorldId> worlds) implements StopReply {}
 
-  /** The worlds have terminated, or the grace period has expired. */
+  /** The worlds have terminated, or the stop has timed out. */
   record Stopped(ShutdownReport report) implements StopReply {}
 }

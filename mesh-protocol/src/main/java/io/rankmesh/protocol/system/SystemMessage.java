@@ -130,15 +130,19 @@ public sealed interface SystemMessage extends MeshSerializable
   /**
    * Stops some worlds, or the whole system. Clients send this message and repeat it until they
    * receive a {@link StopReply}. The reply is sent when every proc has been notified or, with
-   * {@code awaitOutcome}, when the outcome is known.
+   * {@code awaitOutcome}, when the outcome is known. Until then, each repetition gets {@link
+   * StopReply.Stopping}.
    *
-   * @param procTimeout how long the actors of a proc may take to stop
+   * @param gracePeriod replaces the grace periods of the worlds
    */
   record Stop(
-      StopScope scope, Duration procTimeout, boolean awaitOutcome, ActorRef<StopReply> replyTo)
+      StopScope scope,
+      Optional<Duration> gracePeriod,
+      boolean awaitOutcome,
+      ActorRef<StopReply> replyTo)
       implements SystemMessage {
     public Stop {
-      Timeouts.check(procTimeout);
+      gracePeriod.ifPresent(Timeouts::check);
     }
   }
 

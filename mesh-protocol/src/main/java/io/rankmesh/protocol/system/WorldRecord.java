@@ -125,9 +125,8 @@ public sealed interface WorldRecord extends MeshSerializable {
    *
    * @param evictedFor the causes of the eviction; empty when the stop was requested
    * @param everything true when the world's hosts are stopped too
-   * @param procTimeout how long procs may take to stop
-   * @param until time at which the control plane no longer waits for procs and hosts
+   * @param gracePeriod replaces the grace period of the world for this stop
    */
   record Ending(
-      Optional<List<String>> evictedFor, boolean everything, Duration procTimeout, Instant until) {}
+      Optional<List<String>> evictedFor, boolean everything, Optional<Duration> gracePeriod) {}
 }

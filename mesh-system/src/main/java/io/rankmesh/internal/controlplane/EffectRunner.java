@@ -112,15 +112,16 @@ final class EffectRunner {
           stop,
           stop.host(),
           Optional.of(stop.world()),
-          stop.timeout(),
-          reply -> new HostMessage.StopWorld(epoch, stop.world(), stop.timeout(), REASON, reply));
+          stop.gracePeriod(),
+          reply ->
+              new HostMessage.StopWorld(epoch, stop.world(), stop.gracePeriod(), REASON, reply));
     } else if (effect instanceof Effect.StopHost stop) {
       stopOnHost(
           stop,
           stop.host(),
           Optional.empty(),
-          stop.timeout(),
-          reply -> new HostMessage.Stop(epoch, stop.extent(), stop.timeout(), REASON, reply));
+          stop.longest(),
+          reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply));
     } else if (effect instanceof Effect.StartDeadline start) {
       timers.startSingleTimer(
           start.deadline(), new DeadlineExpired(start.deadline()), start.after());
@@ -205,12 +206,12 @@ final class EffectRunner {
       Effect stop,
       HostNode host,
       Optional<WorldId> world,
-      Duration timeout,
+      Duration gracePeriod,
       Function<ActorRef<HostStopResult>, HostMessage> request) {
     ask(
         HostStopResult.class,
         host(host.agent()),
-        setup.settings().limits().grace(timeout),
+        setup.settings().limits().stopTimeout(gracePeriod),
         request,
         result ->
             result.isPresent() ? new HostStopped(world, result.get()) : new StopTimedOut(stop));

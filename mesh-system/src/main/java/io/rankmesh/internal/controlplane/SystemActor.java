@@ -63,7 +63,9 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -87,6 +89,7 @@ public final class SystemActor {
   private final Subscriptions subscriptions;
   private final EffectRunner effects;
   private final DurableCommits commits;
+  private final Map<SystemMessage.Stop, List<WorldId>> awaitedStops = new HashMap<>();
   private boolean isRestoring;
 
   private SystemActor(
@@ -598,14 +601,24 @@ public final class SystemActor {
   // Stops
 
   private Behavior<Command> onStop(SystemMessage.Stop stop) {
+    if (awaitedStops.containsKey(stop)) {
+      stop.replyTo().tell(new StopReply.Stopping(awaitedStops.get(stop)));
+      return Behaviors.same();
+    }
     Consumer<ShutdownReport> caller =
-        report -> reply(stop.replyTo(), new StopReply.Stopped(report));
+        report -> {
+          awaitedStops.remove(stop);
+          reply(stop.replyTo(), new StopReply.Stopped(report));
+        };
     List<WorldId> worldIds =
         worlds.stop(
             stop.scope(),
-            stop.procTimeout(),
+            stop.gracePeriod(),
             stop.awaitOutcome() ? Optional.of(caller) : Optional.empty(),
             now());
+    if (stop.awaitOutcome()) {
+      awaitedStops.put(stop, worldIds);
+    }
     return commit(
         () -> {
           if (!stop.awaitOutcome()) {

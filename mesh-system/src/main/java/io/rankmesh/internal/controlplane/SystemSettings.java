@@ -35,10 +35,9 @@ public record SystemSettings(
     Settings in = Settings.at(root, "mesh.system");
     return new SystemSettings(
         new Limits(
-            in.positiveDuration("advanced.stop-grace"),
-            in.duration("advanced.stop-margin"),
+            in.positiveDuration("advanced.stop-margin"),
             in.positiveDuration("world-eviction-timeout"),
-            in.duration("advanced.proc-stop-timeout"),
+            Settings.at(root, "mesh.client").duration("grace-period"),
             in.positiveDuration("advanced.retry-interval"),
             in.integer("max-processes-per-host", 1, 100_000),
             in.positiveDuration("completed-world-retention")),

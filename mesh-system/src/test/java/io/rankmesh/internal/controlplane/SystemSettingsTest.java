@@ -16,16 +16,15 @@ class SystemSettingsTest {
   private static final Config REFERENCE = ConfigFactory.load();
 
   @Test
-  @DisplayName("SY-4: the defaults are those of reference.conf, with a grace period of 8 s (SA-16)")
+  @DisplayName("SY-4: the defaults are those of reference.conf")
   void theDefaultsAreInReferenceConf() {
     assertThat(SystemSettings.from(REFERENCE))
         .isEqualTo(
             new SystemSettings(
                 new Limits(
-                    Duration.ofSeconds(8),
                     Duration.ofSeconds(6),
                     Duration.ofSeconds(30),
-                    Duration.ofSeconds(5),
+                    Duration.ofSeconds(30),
                     Duration.ofSeconds(1),
                     2_000,
                     Duration.ofHours(1)),
@@ -39,13 +38,9 @@ class SystemSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "advanced.stop-grace, -1s",
-    "advanced.stop-grace, 0s",
-    "advanced.stop-grace, soon",
-    "advanced.stop-margin, -1ms",
+    "advanced.stop-margin, 0s",
     "advanced.stop-margin, 5 apples",
     "world-eviction-timeout, 0s",
-    "advanced.proc-stop-timeout, -1s",
     "advanced.spawn-retry-interval, 0s",
     "subscription-lease, 0s",
     "advanced.restore-time, 0s",
@@ -73,14 +68,5 @@ class SystemSettingsTest {
     assertThatThrownBy(() -> SystemSettings.from(ConfigFactory.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("mesh.system");
-  }
-
-  @Test
-  @DisplayName("SY-4: a stop-margin of 0 is allowed")
-  void aMarginOfNothingIsAllowed() {
-    Config config =
-        ConfigFactory.parseString("mesh.system.advanced.stop-margin = 0s").withFallback(REFERENCE);
-
-    assertThat(SystemSettings.from(config).limits().stopMargin()).isZero();
   }
 }

@@ -125,7 +125,8 @@ public final class Child {
     return state;
   }
 
-  Step step() {
+  /** Returns how far the host has gone to stop the child. */
+  public Step step() {
     return step;
   }
 

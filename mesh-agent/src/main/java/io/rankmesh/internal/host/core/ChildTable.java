@@ -106,8 +106,7 @@ public final class ChildTable {
 
   /**
    * Records that a proc's process has started, and returns the new state. STOPPING: a stop was
-   * requested before the launch. The process will not be notified of that stop, so the caller must
-   * terminate it.
+   * requested before the launch.
    */
   public Optional<ChildState> launched(ProcStart proc, long pid) {
     Optional<Child> child = running(proc);
@@ -204,22 +203,9 @@ public final class ChildTable {
     return histories.computeIfAbsent(world, w -> new StartHistory());
   }
 
-  /** Returns how many of the procs that the stop waits for have exited. */
-  public int exited(long stop) {
-    return stops.containsKey(stop) ? stops.get(stop).exited().size() : 0;
-  }
-
-  /**
-   * Returns the procs that the stop still waits for, and records how the host is about to stop
-   * them.
-   */
-  public List<ProcStart> escalate(long stop, Step step) {
-    if (!stops.containsKey(stop)) {
-      return List.of();
-    }
-    List<Child> late = stops.get(stop).awaited().stream().map(children::get).toList();
-    late.forEach(child -> child.stoppingBy(step));
-    return late.stream().map(Child::proc).toList();
+  /** Returns the procs that the stop still waits for. */
+  public List<ProcStart> awaited(long stop) {
+    return stops.get(stop).awaited().stream().map(proc -> children.get(proc).proc()).toList();
   }
 
   /** Returns the procs that have not exited, in order. */

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stops a proc. Actors that do not stop in time are interrupted. After a grace period the proc
+ * Stops a proc. Actors that do not stop in time are interrupted. Shortly afterwards the proc
  * terminates, even if actors are still running.
  */
 record ProcStop(
@@ -64,7 +64,7 @@ record ProcStop(
   }
 
   Behavior<Command> onStopAll(ResourceMessage.StopAll stop) {
-    return begin(setup.settings().stopActorTimeout(), stop.reason());
+    return begin(stop.timeout().orElse(setup.settings().stopActorTimeout()), stop.reason());
   }
 
   private Behavior<Command> begin(Duration stopTimeout, String reason) {
@@ -76,7 +76,7 @@ record ProcStop(
     return terminateIfStopped();
   }
 
-  /** Interrupts the actors that are still running, and starts their grace period. */
+  /** Interrupts the actors that are still running. */
   private void onTimeout(Duration stopTimeout) {
     actors.abortAll(stopTimeout);
     timers.startSingleTimer(new Command.ProcAbortTimeout(), setup.settings().abortGrace());

@@ -58,12 +58,12 @@ class ChildTableTest {
         table.launched(TRAIN0, 4711);
       }
       if (compareTo(STOPPING) >= 0) {
-        long stop = table.stop(Optional.of(TRAIN));
+        table.stop(Optional.of(TRAIN));
         if (compareTo(TERMINATED) >= 0) {
-          table.escalate(stop, Step.TERMINATED);
+          table.stoppingBy(TRAIN0, Step.TERMINATED);
         }
         if (compareTo(KILLED) >= 0) {
-          table.escalate(stop, Step.KILLED);
+          table.stoppingBy(TRAIN0, Step.KILLED);
         }
       }
       if (this == ENDED) {
@@ -106,8 +106,7 @@ class ChildTableTest {
     for (Optional<WorldId> scope : List.of(Optional.of(TRAIN), Optional.<WorldId>empty())) {
       ChildTable stopped = stage.table();
       long stop = stopped.stop(scope);
-      assertThat(stopped.escalate(stop, Step.STOPPED))
-          .isEqualTo(waits ? List.of(TRAIN0) : List.of());
+      assertThat(stopped.awaited(stop)).isEqualTo(waits ? List.of(TRAIN0) : List.of());
       assertThat(stopped.complete().stream().map(StopDone::stop).toList().contains(stop))
           .isEqualTo(!waits);
     }
@@ -179,24 +178,21 @@ class ChildTableTest {
   }
 
   @Test
-  void escalatesOnlyRunningProcs() {
+  void awaitsOnlyRunningProcs() {
     begin(table, TRAIN0, TRAIN1, SERVE0);
     long stop = table.stop(Optional.of(TRAIN));
     end(TRAIN0, CLEAN);
 
-    assertThat(table.escalate(stop, Step.TERMINATED)).containsExactly(TRAIN1);
-    end(TRAIN1, TERM);
-    assertThat(table.escalate(stop, Step.KILLED)).isEmpty();
-    assertThat(table.escalate(99, Step.KILLED)).isEmpty();
+    assertThat(table.awaited(stop)).containsExactly(TRAIN1);
   }
 
   @Test
   void reportsTheStrongestStepOfTwoStops() {
     begin(table, TRAIN0);
-    long first = table.stop(Optional.of(TRAIN));
-    long second = table.stop(Optional.empty());
-    table.escalate(first, Step.KILLED);
-    table.escalate(second, Step.TERMINATED);
+    table.stop(Optional.of(TRAIN));
+    table.stop(Optional.empty());
+    table.stoppingBy(TRAIN0, Step.KILLED);
+    table.stoppingBy(TRAIN0, Step.TERMINATED);
 
     assertThat(end(TRAIN0, TERM))
         .flatExtracting(StopDone::exited)

@@ -199,10 +199,14 @@ final class Takeover {
         restore(created, now);
       } else if (record instanceof WorldRecord.Ended ended) {
         state.worldStopped(ended.world(), ended.newestStart());
-      } else if (record instanceof WorldRecord.SystemEnding system) {
-        shutdowns.restore(WorldId.SYSTEM, system.ending(), now);
+
       } else if (record instanceof WorldRecord.Draining draining) {
         draining.hosts().forEach(host -> state.drain(known(host.host()), host.isForced()));
+      }
+    }
+    for (WorldRecord record : records) { // last, because its deadline depends on the worlds
+      if (record instanceof WorldRecord.SystemEnding system) {
+        shutdowns.restore(WorldId.SYSTEM, system.ending());
       }
     }
   }
@@ -237,7 +241,7 @@ final class Takeover {
         .map(at -> Duration.between(now, at))
         .ifPresent(
             left -> state.emit(new Effect.StartDeadline(new Deadline.Eviction(world.id()), left)));
-    record.ending().ifPresent(ending -> shutdowns.restore(world.id(), ending, now));
+    record.ending().ifPresent(ending -> shutdowns.restore(world.id(), ending));
   }
 
   /**

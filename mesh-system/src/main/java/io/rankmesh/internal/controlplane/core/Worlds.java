@@ -296,7 +296,7 @@ public final class Worlds {
   public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
     supervision.lateJoin(proc, start).ifPresent(request -> joining.join(request, now));
     supervision.procExited(proc, start, exit, now);
-    shutdowns.procExited(proc, start, now);
+    shutdowns.procExited(proc, start, exit, now);
   }
 
   /**
@@ -357,15 +357,16 @@ public final class Worlds {
   /**
    * Stops some worlds or everything.
    *
+   * @param gracePeriod replaces the grace periods of the worlds
    * @param caller receives the outcome with {@link Effect.Reply}, if present
    * @return the worlds that are being stopped
    */
   public List<WorldId> stop(
       StopScope scope,
-      Duration procTimeout,
+      Optional<Duration> gracePeriod,
       Optional<Consumer<ShutdownReport>> caller,
       Instant now) {
-    return shutdowns.stop(scope, procTimeout, caller, now);
+    return shutdowns.stop(scope, gracePeriod, caller, now);
   }
 
   /** Handles a proc's reply to a stop request. */
@@ -407,8 +408,8 @@ public final class Worlds {
   public void deadlineExpired(Deadline deadline, Instant now) {
     if (!takeOver.isOver()) {
       state.emit(new Effect.StartDeadline(deadline, state.limits().retry()));
-    } else if (deadline instanceof Deadline.StopGrace) {
-      shutdowns.graceExpired(deadline.world(), now);
+    } else if (deadline instanceof Deadline.StopTimeout) {
+      shutdowns.deadlineExpired(deadline.world(), now);
     } else if (deadline instanceof Deadline.ProgramsKilled) {
       restarts.programsKilled(deadline.world());
     } else {

@@ -59,7 +59,7 @@ class EvictionTest {
         .extracting(Effect.StopProc::proc)
         .containsExactly(SECOND);
     assertThat(scene.all(Effect.StopWorldOnHost.class))
-        .containsExactly(new Effect.StopWorldOnHost(poolHost("p"), TRAIN, LIMITS.procStop()));
+        .containsExactly(new Effect.StopWorldOnHost(poolHost("p"), TRAIN, Given.GRACE_PERIOD));
   }
 
   @Test
@@ -86,7 +86,7 @@ class EvictionTest {
     scene.join(TRAIN, 2);
     scene.exits(FIRST, 137);
     scene.evictionIsDue(TRAIN);
-    assertThat(scene.deadlines()).containsExactly(new Deadline.StopGrace(TRAIN));
+    assertThat(scene.deadlines()).containsExactly(new Deadline.StopTimeout(TRAIN));
 
     scene.graceIsOver(TRAIN);
     assertThat(scene.snapshots()).isEmpty();
@@ -152,7 +152,7 @@ class EvictionTest {
     scene.join(TRAIN, 2);
     scene.exits(FIRST, 1);
     scene.stop(TRAIN);
-    assertThat(scene.deadlines()).containsExactly(new Deadline.StopGrace(TRAIN));
+    assertThat(scene.deadlines()).containsExactly(new Deadline.StopTimeout(TRAIN));
 
     scene.evictionIsDue(TRAIN);
     scene.answers(SECOND);

@@ -109,6 +109,21 @@ final class Given {
   }
 
   /** Returns the request of a client whose subscription keeps the world running. */
+  static WorldRequest withGracePeriod(WorldRequest spec, Duration gracePeriod) {
+    return new WorldRequest(
+        spec.id(),
+        spec.world(),
+        spec.shape(),
+        spec.procsPerHost(),
+        spec.environment(),
+        spec.labels(),
+        spec.procLabels(),
+        spec.recovery(),
+        spec.lifecycle(),
+        gracePeriod,
+        spec.owner());
+  }
+
   static WorldRequest ownedBy(ProcAddress owner, WorldRequest spec) {
     return new WorldRequest(
         spec.id(),

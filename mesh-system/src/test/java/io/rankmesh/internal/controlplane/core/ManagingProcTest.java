@@ -3,7 +3,6 @@ package io.rankmesh.internal.controlplane.core;
 import static io.rankmesh.internal.controlplane.core.Given.ownNode;
 import static io.rankmesh.internal.controlplane.core.Given.request;
 import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
-import static io.rankmesh.internal.controlplane.core.Scene.LIMITS;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,7 +49,7 @@ class ManagingProcTest {
     scene.removed(ownNode(MANAGER));
     assertThat(scene.all(Effect.StopProc.class))
         .hasSize(2)
-        .allMatch(stop -> stop.timeout().equals(LIMITS.procStop()));
+        .allMatch(stop -> stop.timeout().equals(Given.GRACE_PERIOD));
     assertThat(scene.all(Effect.StopHost.class)).hasSize(1);
 
     scene.answers(TRAIN.proc(0));

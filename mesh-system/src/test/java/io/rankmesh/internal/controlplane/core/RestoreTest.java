@@ -252,7 +252,9 @@ class RestoreTest {
         .containsExactly(FIRST);
     assertThat(scene.all(Effect.StartDeadline.class))
         .extracting(Effect.StartDeadline::after)
-        .containsExactly(Scene.LIMITS.grace(Scene.PROC_TIMEOUT).minusSeconds(2));
+        .as("the whole timeout, at the takeover and again with the request to each host")
+        .hasSize(3)
+        .containsOnly(Scene.LIMITS.stopTimeout(Scene.PROC_TIMEOUT));
 
     scene.answers(FIRST);
     scene.hostAnswers("p", Optional.of(TRAIN));

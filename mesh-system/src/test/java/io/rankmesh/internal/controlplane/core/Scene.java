@@ -64,7 +64,6 @@ final class Scene {
 
   static final Limits LIMITS =
       new Limits(
-          Duration.ofSeconds(8),
           Duration.ofSeconds(6),
           Duration.ofSeconds(30),
           Duration.ofSeconds(4),
@@ -180,7 +179,8 @@ final class Scene {
 
   List<WorldId> stop(WorldId... ids) {
     return keep(
-        worlds.stop(new StopScope.Worlds(List.of(ids)), PROC_TIMEOUT, Optional.empty(), now));
+        worlds.stop(
+            new StopScope.Worlds(List.of(ids)), Optional.of(PROC_TIMEOUT), Optional.empty(), now));
   }
 
   void stopAndWait(long caller, WorldId... ids) {
@@ -188,11 +188,17 @@ final class Scene {
   }
 
   void stopAndWait(long caller, StopScope scope) {
-    keep(worlds.stop(scope, PROC_TIMEOUT, Optional.of(new Caller(caller)), now));
+    keep(worlds.stop(scope, Optional.of(PROC_TIMEOUT), Optional.of(new Caller(caller)), now));
+  }
+
+  /** Stops worlds without replacing their grace periods. */
+  void stopWithOwnGracePeriods(StopScope scope) {
+    keep(worlds.stop(scope, Optional.empty(), Optional.empty(), now));
   }
 
   List<WorldId> stopEverything() {
-    return keep(worlds.stop(new StopScope.Everything(), PROC_TIMEOUT, Optional.empty(), now));
+    return keep(
+        worlds.stop(new StopScope.Everything(), Optional.of(PROC_TIMEOUT), Optional.empty(), now));
   }
 
   /** Requests a restart of ranks, with the newest start number that a snapshot shows. */
@@ -235,7 +241,7 @@ final class Scene {
   }
 
   void graceTimerExpires(WorldId world) {
-    worlds.deadlineExpired(new Deadline.StopGrace(world), now);
+    worlds.deadlineExpired(new Deadline.StopTimeout(world), now);
     keep();
   }
 

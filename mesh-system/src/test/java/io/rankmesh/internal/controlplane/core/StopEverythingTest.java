@@ -36,7 +36,7 @@ class StopEverythingTest {
     assertThat(scene.effects()).endsWith(new Effect.TerminateSystem());
     assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
     assertThat(scene.all(Effect.CancelDeadline.class))
-        .containsExactly(new Effect.CancelDeadline(new Deadline.StopGrace(WorldId.SYSTEM)));
+        .containsExactly(new Effect.CancelDeadline(new Deadline.StopTimeout(WorldId.SYSTEM)));
   }
 
   @Test

@@ -76,7 +76,8 @@ class StopHostsTest {
     scene.stop(EVAL);
     assertThat(scene.all(Effect.StopHost.class))
         .containsExactly(
-            new Effect.StopHost(dedicatedHost("d", EVAL, 0), Extent.HOST, PROC_TIMEOUT));
+            new Effect.StopHost(
+                dedicatedHost("d", EVAL, 0), Extent.HOST, Optional.of(PROC_TIMEOUT), PROC_TIMEOUT));
 
     scene.hostAnswers("d", Optional.empty());
     scene.create(EVAL, 1, 1);

@@ -106,7 +106,7 @@ class StopOutcomeTest {
   void aStopIsNotOverdueWhileProcessesEnd() {
     scene.join(TRAIN, 2);
     scene.stopAndWait(1, TRAIN);
-    scene.passes(Scene.LIMITS.grace(Scene.PROC_TIMEOUT).minusSeconds(1));
+    scene.passes(Scene.LIMITS.stopTimeout(Scene.PROC_TIMEOUT).minusSeconds(1));
     scene.exits(FIRST, 0);
     scene.passes(Duration.ofSeconds(1));
     scene.forgetEffects();
@@ -115,7 +115,7 @@ class StopOutcomeTest {
     assertThat(scene.effects())
         .containsExactly(
             new Effect.StartDeadline(
-                new Deadline.StopGrace(TRAIN), Scene.LIMITS.stopMargin().minusSeconds(1)));
+                new Deadline.StopTimeout(TRAIN), Scene.LIMITS.stopMargin().minusSeconds(1)));
 
     scene.graceIsOver(TRAIN);
     assertThat(outcome(1).unresponsive())

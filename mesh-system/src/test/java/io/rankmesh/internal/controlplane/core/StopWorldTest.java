@@ -50,7 +50,7 @@ class StopWorldTest {
             stopProc(SECOND, start),
             new Effect.StopWorldOnHost(poolHost("p"), TRAIN, PROC_TIMEOUT),
             new Effect.StartDeadline(
-                new Deadline.StopGrace(TRAIN), Scene.LIMITS.grace(PROC_TIMEOUT)));
+                new Deadline.StopTimeout(TRAIN), Scene.LIMITS.stopTimeout(PROC_TIMEOUT)));
   }
 
   @Test
@@ -89,7 +89,7 @@ class StopWorldTest {
     scene.answers(SECOND);
     assertThat(scene.effects())
         .containsExactly(
-            new Effect.CancelDeadline(new Deadline.StopGrace(TRAIN)),
+            new Effect.CancelDeadline(new Deadline.StopTimeout(TRAIN)),
             new Effect.Publish(new WorldEvent.Stopped(TRAIN), Labels.none()));
     assertThat(scene.snapshots()).isEmpty();
     assertThat(scene.worlds.lookup(FIRST)).isEmpty();

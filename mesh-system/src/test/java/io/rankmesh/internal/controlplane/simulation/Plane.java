@@ -227,7 +227,7 @@ final class Plane {
   void onStop(StopScope scope, Duration timeout, boolean awaitOutcome, Runnable replyTo) {
     worlds.stop(
         scope,
-        timeout,
+        Optional.of(timeout),
         awaitOutcome ? Optional.of(report -> replyTo.run()) : Optional.empty(),
         now());
     commit(awaitOutcome ? () -> {} : replyTo);

@@ -53,11 +53,11 @@ final class PlaneEffects {
       SimulatedHost host = hostOf(stop.host());
       mesh.network.send(plane.node, host.node, () -> host.stopProcs(plane, stop));
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
-      askToStop(stop.host(), Optional.of(stop), stop.timeout());
+      askToStop(stop.host(), Optional.of(stop), stop.gracePeriod());
     } else if (effect instanceof Effect.StopHost stop) {
-      askToStop(stop.host(), Optional.empty(), stop.timeout());
+      askToStop(stop.host(), Optional.empty(), stop.longest());
       plane.node.later(
-          Times.LIMITS.grace(stop.timeout()).toMillis(),
+          Times.LIMITS.stopTimeout(stop.longest()).toMillis(),
           () -> plane.on((worlds, now) -> worlds.stopTimedOut(stop)));
     } else if (effect instanceof Effect.StartDeadline start) {
       Object timer = new Object();
@@ -149,7 +149,7 @@ final class PlaneEffects {
                   }
                 }));
     plane.node.later(
-        Times.LIMITS.grace(timeout).toMillis(),
+        Times.LIMITS.stopTimeout(timeout).toMillis(),
         () -> {
           if (!isOver[0]) {
             isOver[0] = true;

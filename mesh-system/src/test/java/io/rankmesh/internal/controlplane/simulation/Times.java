@@ -50,7 +50,6 @@ final class Times {
 
   static final Limits LIMITS =
       new Limits(
-          Duration.ofSeconds(8),
           Duration.ofSeconds(6),
           Duration.ofMillis(EVICTION),
           Duration.ofSeconds(5),

@@ -58,8 +58,14 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     } else if (world.isSupervised()
         && !world.hasIndependentRanks()
         && world.evictionAt().isEmpty()) {
-      startDeadline(world, state.limits().worldEviction(), now);
+      startDeadline(world, recoveryTime(world), now);
     }
+  }
+
+  /** Ranks that are restarted jointly may use their grace period first. */
+  private Duration recoveryTime(WorldState world) {
+    Duration stopping = world.restartsJointly() ? state.gracePeriod(world) : Duration.ZERO;
+    return state.limits().worldEviction().plus(stopping);
   }
 
   private void startDeadline(WorldState world, Duration after, Instant now) {
@@ -89,11 +95,11 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     Optional<WorldState> expired = state.world(id).filter(world -> world.evictionAt().isPresent());
     if (expired.filter(world -> world.status().isOver()).isPresent()) {
       StopScope world = new StopScope.Worlds(List.of(id));
-      shutdowns.stop(world, state.limits().procStop(), Optional.empty(), now);
+      shutdowns.stop(world, Optional.empty(), Optional.empty(), now);
     } else if (expired
         .filter(world -> waitsForLease(world) || mayWaitForDebugger(world))
         .isPresent()) {
-      startDeadline(expired.get(), state.limits().worldEviction(), now);
+      startDeadline(expired.get(), recoveryTime(expired.get()), now);
     } else {
       expired.ifPresent(world -> shutdowns.evict(world, causes(world), now));
     }
@@ -118,7 +124,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   /** Gives a world the full timeout to replace the ranks of a host that it has waited for. */
   public void hostGone(WorldState world, Instant now) {
     if (world.evictionAt().isPresent() && waitsForLease(world)) {
-      startDeadline(world, state.limits().worldEviction(), now);
+      startDeadline(world, recoveryTime(world), now);
     }
   }
 

@@ -53,7 +53,8 @@ public record Snapshots(MeshState state) {
         procs,
         pending(world, slots),
         Causes.problems(world),
-        world.respawns());
+        world.respawns(),
+        state.gracePeriod(world));
   }
 
   private ProcInfo info(JoinRequest proc, Labels labels) {

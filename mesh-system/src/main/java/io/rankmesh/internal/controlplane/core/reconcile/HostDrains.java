@@ -131,7 +131,7 @@ public final class HostDrains {
     }
     if (!moves && (running.isEmpty() || isForced && !waits)) {
       running.forEach((world, slots) -> forceStop(world, slots, now));
-      shutdowns.shutDownHost(host, Extent.HOST, state.limits().procStop());
+      shutdowns.shutDownHost(host, Extent.HOST, Optional.empty());
       return true;
     }
     return moves;

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.shutdown;
 
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Stops worlds or the whole system.
@@ -60,11 +62,12 @@ public final class Shutdowns {
   /**
    * Stops the worlds in the scope, or everything if one of them manages the system.
    *
+   * @param gracePeriod replaces the grace periods of the worlds
    * @return the worlds that are being stopped
    */
   public List<WorldId> stop(
       StopScope scope,
-      Duration procTimeout,
+      Optional<Duration> gracePeriod,
       Optional<Consumer<ShutdownReport>> caller,
       Instant now) {
     List<WorldId> worlds = worlds(scope);
@@ -73,20 +76,19 @@ public final class Shutdowns {
         && worlds.stream()
             .flatMap(id -> state.world(id).stream())
             .anyMatch(WorldState::managesSystem)) {
-      return stop(new StopScope.Everything(), procTimeout, caller, now);
+      return stop(new StopScope.Everything(), gracePeriod, caller, now);
     }
     for (WorldId world : worlds) {
       if (state.shutdown(world).isEmpty()) {
         stop(
             state.world(world).orElseThrow(),
-            ending(Optional.empty(), everything, procTimeout, now),
-            now);
+            new Ending(Optional.empty(), everything, gracePeriod));
       }
     }
     List<WorldId> stopping = new ArrayList<>(worlds);
     if (everything) {
       stopping.add(WorldId.SYSTEM);
-      stopHosts(procTimeout, now);
+      stopHosts(gracePeriod);
     }
     caller.ifPresent(
         its -> waiters.add(new Waiter(its, new TreeSet<>(stopping), new ArrayList<>())));
@@ -107,26 +109,20 @@ public final class Shutdowns {
 
   /** Stops everything because the proc that manages the system is lost. */
   public void stopEverything(Instant now) {
-    stop(new StopScope.Everything(), state.limits().procStop(), Optional.empty(), now);
+    stop(new StopScope.Everything(), Optional.empty(), Optional.empty(), now);
   }
 
   /** Stops the remaining procs of a world that has not recovered in time. */
   public void evict(WorldState world, List<String> causes, Instant now) {
-    stop(world, ending(Optional.of(causes), false, state.limits().procStop(), now), now);
+    stop(world, new Ending(Optional.of(causes), false, Optional.empty()));
     if (world.managesSystem()) {
       stopEverything(now);
     }
     finishIfComplete(world.id());
   }
 
-  private Ending ending(
-      Optional<List<String>> evictedFor, boolean everything, Duration procTimeout, Instant now) {
-    Instant until = now.plus(state.limits().grace(procTimeout));
-    return new Ending(evictedFor, everything, procTimeout, until);
-  }
-
-  private void stop(WorldState world, Ending ending, Instant now) {
-    WorldShutdown shutdown = begin(world.id(), ending, false, now);
+  private void stop(WorldState world, Ending ending) {
+    WorldShutdown shutdown = begin(world.id(), ending, false);
     state.cancelEviction(world);
     stopProcs(world, shutdown);
     for (HostNode host : world.hosts().byRank().values()) {
@@ -150,32 +146,51 @@ public final class Shutdowns {
         }
       }
     }
-    Duration timeout = shutdown.ending().procTimeout();
+    Duration timeout = state.gracePeriod(world);
     insideHosts.forEach(
         (host, procs) ->
             ProcStarts.of(procs)
                 .forEach(some -> state.emit(new Effect.StopLocalProcs(host, some, timeout))));
   }
 
-  private void stopHosts(Duration procTimeout, Instant now) {
+  private void stopHosts(Optional<Duration> gracePeriod) {
     if (!state.isShuttingDown()) {
-      Ending ending = ending(Optional.empty(), true, procTimeout, now);
-      WorldShutdown system = begin(WorldId.SYSTEM, ending, false, now);
+      Ending ending = new Ending(Optional.empty(), true, gracePeriod);
+      WorldShutdown system = begin(WorldId.SYSTEM, ending, false);
       for (HostNode host : state.hosts().all()) {
         system.awaitHost(host.clusterNode());
-        shutDownHost(host, Extent.SYSTEM, procTimeout);
+        shutDownHost(host, Extent.SYSTEM, gracePeriod);
       }
     }
   }
 
-  /** Begins or restores a shutdown and the timer for the rest of its grace period. */
-  private WorldShutdown begin(WorldId id, Ending ending, boolean isRestored, Instant now) {
+  /** Begins or restores a shutdown. */
+  private WorldShutdown begin(WorldId id, Ending ending, boolean isRestored) {
     WorldShutdown shutdown = new WorldShutdown(id, ending, isRestored);
     state.add(shutdown);
-    state.emit(
-        new Effect.StartDeadline(
-            new Deadline.StopGrace(id), Duration.between(now, ending.until())));
+    startDeadline(id);
     return shutdown;
+  }
+
+  private void startDeadline(WorldId id) {
+    Duration timeout = state.limits().stopTimeout(gracePeriod(id));
+    state.emit(new Effect.StartDeadline(new Deadline.StopTimeout(id), timeout));
+  }
+
+  /** Returns the grace period of a world that is stopping, or the longest one for the system. */
+  private Duration gracePeriod(WorldId id) {
+    return state
+        .world(id)
+        .map(state::gracePeriod)
+        .or(() -> state.shutdown(id).flatMap(system -> system.ending().gracePeriod()))
+        .orElseGet(this::longestGracePeriod);
+  }
+
+  private Duration longestGracePeriod() {
+    return state.worlds().stream()
+        .map(state::gracePeriod)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   private void stopProc(WorldShutdown shutdown, JoinRequest proc) {
@@ -186,7 +201,7 @@ public final class Shutdowns {
             proc.incarnation(),
             proc.address(),
             state.hosts().on(proc.member()),
-            shutdown.ending().procTimeout()));
+            gracePeriod(shutdown.world())));
   }
 
   /**
@@ -196,16 +211,17 @@ public final class Shutdowns {
   private void stopOnHost(HostNode host, WorldId world, Ending ending) {
     boolean stopsWithTheWorld = host.dedicated().isPresent() && ending.evictedFor().isEmpty();
     if (ending.everything() || stopsWithTheWorld) {
-      shutDownHost(host, ending.everything() ? Extent.SYSTEM : Extent.HOST, ending.procTimeout());
+      shutDownHost(host, ending.everything() ? Extent.SYSTEM : Extent.HOST, ending.gracePeriod());
     } else {
-      state.emit(new Effect.StopWorldOnHost(host, world, ending.procTimeout()));
+      state.emit(new Effect.StopWorldOnHost(host, world, gracePeriod(world)));
     }
   }
 
   /** Asks the host to shut down, at most once per host. */
-  public void shutDownHost(HostNode host, Extent extent, Duration timeout) {
+  public void shutDownHost(HostNode host, Extent extent, Optional<Duration> gracePeriod) {
     if (hostsShuttingDown.add(host.clusterNode())) {
-      state.emit(new Effect.StopHost(host, extent, timeout));
+      Duration longest = gracePeriod.orElseGet(this::longestGracePeriod);
+      state.emit(new Effect.StopHost(host, extent, gracePeriod, longest));
     }
   }
 
@@ -218,7 +234,7 @@ public final class Shutdowns {
   public void hostArrivedDuringShutdown(HostNode host) {
     state.hosts().add(host);
     state.shutdown(WorldId.SYSTEM).orElseThrow().awaitHost(host.clusterNode());
-    shutDownHost(host, Extent.SYSTEM, state.limits().procStop());
+    shutDownHost(host, Extent.SYSTEM, Optional.empty());
   }
 
   // Resending
@@ -227,8 +243,8 @@ public final class Shutdowns {
    * Continues a stop that was in progress at the time of the failover. Which hosts and procs were
    * already notified is unknown, so all are notified again when they report.
    */
-  public void restore(WorldId id, Ending ending, Instant now) {
-    WorldShutdown shutdown = begin(id, ending, true, now);
+  public void restore(WorldId id, Ending ending) {
+    WorldShutdown shutdown = begin(id, ending, true);
     state
         .world(id)
         .ifPresent(
@@ -238,11 +254,17 @@ public final class Shutdowns {
             });
   }
 
-  /** Resends the stop request to a host that has reported. */
+  /**
+   * Resends the stop request to a host that has reported. The deadlines start again, because the
+   * grace period of its procs may begin only now.
+   */
   public void repeatToHost(WorldId world, HostNode host) {
     WorldShutdown shutdown =
         state.shutdown(world).or(() -> state.shutdown(WorldId.SYSTEM)).orElseThrow();
     stopOnHost(host, world, shutdown.ending());
+    Stream.of(world, WorldId.SYSTEM)
+        .filter(id -> state.shutdown(id).isPresent())
+        .forEach(this::startDeadline);
   }
 
   /** Resends the stop request to a proc that has rejoined. */
@@ -275,8 +297,8 @@ public final class Shutdowns {
     progress(result.proc().world(), shutdown -> shutdown.procReplied(result));
   }
 
-  public void procExited(ProcId proc, long start, Instant now) {
-    progress(proc.world(), shutdown -> shutdown.procExited(proc, start, now));
+  public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
+    progress(proc.world(), shutdown -> shutdown.procExited(proc, start, exit, now));
   }
 
   /**
@@ -311,11 +333,11 @@ public final class Shutdowns {
   // Completion
 
   /**
-   * Completes the stop of a world when its grace period has expired, even if replies are missing.
-   * The period is extended as long as processes keep exiting, because many JVMs on few CPUs take
+   * Completes the stop of a world when its deadline has expired, even if replies are missing. The
+   * deadline is extended as long as processes keep exiting, because many JVMs on few CPUs take
    * longer.
    */
-  public void graceExpired(WorldId world, Instant now) {
+  public void deadlineExpired(WorldId world, Instant now) {
     Instant extended =
         state.shutdowns().stream()
             .filter(s -> world.equals(WorldId.SYSTEM) || world.equals(s.world()))
@@ -324,7 +346,7 @@ public final class Shutdowns {
             .orElse(now);
     if (extended.isAfter(now)) {
       Duration rest = Duration.between(now, extended);
-      state.emit(new Effect.StartDeadline(new Deadline.StopGrace(world), rest));
+      state.emit(new Effect.StartDeadline(new Deadline.StopTimeout(world), rest));
       return;
     }
     if (world.equals(WorldId.SYSTEM)) {
@@ -345,7 +367,7 @@ public final class Shutdowns {
   private void finish(WorldShutdown shutdown) {
     WorldId id = shutdown.world();
     state.remove(shutdown);
-    state.emit(new Effect.CancelDeadline(new Deadline.StopGrace(id)));
+    state.emit(new Effect.CancelDeadline(new Deadline.StopTimeout(id)));
     state.world(id).ifPresent(world -> remove(world, shutdown));
     for (Waiter waiter : waiters) {
       if (waiter.remaining().remove(id)) {

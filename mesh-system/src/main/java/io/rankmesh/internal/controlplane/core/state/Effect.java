@@ -61,10 +61,16 @@ public sealed interface Effect {
   record StopLocalProcs(HostNode host, ProcStarts procs, Duration timeout) implements Effect {}
 
   /** Asks the host to stop its procs of this world. */
-  record StopWorldOnHost(HostNode host, WorldId world, Duration timeout) implements Effect {}
+  record StopWorldOnHost(HostNode host, WorldId world, Duration gracePeriod) implements Effect {}
 
-  /** Asks the host to stop all its procs and then shut down. */
-  record StopHost(HostNode host, Extent extent, Duration timeout) implements Effect {}
+  /**
+   * Asks the host to stop all its procs and then shut down.
+   *
+   * @param gracePeriod replaces the grace periods of the worlds
+   * @param longest the longest grace period that one of the procs may have
+   */
+  record StopHost(HostNode host, Extent extent, Optional<Duration> gracePeriod, Duration longest)
+      implements Effect {}
 
   /** Calls {@code Worlds.deadlineExpired} after the given time. */
   record StartDeadline(Deadline deadline, Duration after) implements Effect {}
@@ -97,10 +103,8 @@ public sealed interface Effect {
   sealed interface Deadline {
     WorldId world();
 
-    /**
-     * The end of the grace period of a stopping world or, for {@code system}, of the whole system.
-     */
-    record StopGrace(WorldId world) implements Deadline {}
+    /** The end of the wait for a stopping world or, for {@code system}, for the whole system. */
+    record StopTimeout(WorldId world) implements Deadline {}
 
     /** The time at which a world is evicted because it has not recovered. */
     record Eviction(WorldId world) implements Deadline {}

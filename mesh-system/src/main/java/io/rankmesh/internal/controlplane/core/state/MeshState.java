@@ -6,7 +6,9 @@ import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,6 +65,14 @@ public final class MeshState {
 
   public Limits limits() {
     return limits;
+  }
+
+  /** Returns how long the procs of a world may take to stop, or have in its current stop. */
+  public Duration gracePeriod(WorldState world) {
+    return shutdown(world.id())
+        .flatMap(shutdown -> shutdown.ending().gracePeriod())
+        .or(() -> world.request().map(WorldRequest::gracePeriod))
+        .orElse(limits.gracePeriod());
   }
 
   public SupervisionLedger ledger() {

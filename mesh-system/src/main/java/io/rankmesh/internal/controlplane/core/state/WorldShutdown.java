@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldEvent;
@@ -99,11 +100,16 @@ public final class WorldShutdown {
     return lastExit;
   }
 
-  /** Stops waiting for a proc whose process has exited and can no longer reply. */
-  public void procExited(ProcId proc, long start, Instant now) {
+  /**
+   * Stops waiting for a proc whose process has exited and can no longer reply. Its host's reply
+   * omits it if it has exited before the host's own request arrived.
+   */
+  public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
     lastExit = now;
     if (requested.containsKey(proc) && requested.get(proc).start() == start) {
       awaitedProcs.remove(proc);
+      ended.putIfAbsent(
+          proc, new ProcTermination(proc, exit.outcome(), ProcTermination.Step.STOPPED));
     }
   }
 

@@ -1,0 +1,166 @@
+package io.rankmesh.internal.host;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.internal.host.HostAgent.Command;
+import io.rankmesh.internal.host.HostAgent.KillDue;
+import io.rankmesh.internal.host.HostAgent.StopDue;
+import io.rankmesh.internal.host.RunningChild.LocalChild;
+import io.rankmesh.internal.host.core.ChildTable;
+import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ResourceMessage;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.topology.ProcStart;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Stops the procs of a host, whatever the reason. A proc is notified once, and is killed when its
+ * grace period is over. A proc with actors is notified through its agent, and any other process
+ * with SIGTERM. Stops that overlap or are repeated can only shorten the grace period.
+ *
+ * <p>Every stop completes, because no process survives SIGKILL, and a LOCAL proc that cannot be
+ * stopped is abandoned. Calls for a proc that has exited have no effect.
+ */
+final class ProcStopper {
+  private final Timers<Command> timers;
+  private final Duration exitTimeout;
+  private final ChildTable table;
+  private final RejoinCoordinator rejoins;
+  private final ProcMonitor monitor;
+  private final Function<ProcStart, RunningChild> children;
+  private final Map<ProcStart, Launch> launches = new HashMap<>();
+  private final Map<ProcStart, Stop> stops = new HashMap<>();
+
+  private record Stop(Duration gracePeriod, Set<KillDue> deadlines) {
+    Stop(Duration gracePeriod) {
+      this(gracePeriod, new HashSet<>());
+    }
+  }
+
+  /**
+   * @param exitTimeout time that a proc with actors gets in addition to its grace period
+   * @param children finds a proc that has not exited
+   */
+  ProcStopper(
+      Timers<Command> timers,
+      Duration exitTimeout,
+      ChildTable table,
+      RejoinCoordinator rejoins,
+      ProcMonitor monitor,
+      Function<ProcStart, RunningChild> children) {
+    this.timers = timers;
+    this.exitTimeout = exitTimeout;
+    this.table = table;
+    this.rejoins = rejoins;
+    this.monitor = monitor;
+    this.children = children;
+  }
+
+  void started(Launch launch) {
+    launches.put(launch.proc(), launch);
+  }
+
+  /** Stops a proc within the grace period of its world. */
+  void stop(ProcStart proc, String reason) {
+    if (launches.containsKey(proc) && !stops.containsKey(proc)) {
+      begin(proc, launches.get(proc).gracePeriod());
+      notifyProc(proc, reason);
+    }
+  }
+
+  /**
+   * Stops a proc whose world or host the control plane stops. The control plane asks the agents of
+   * such procs itself, to learn how their actors have stopped, so their host does not overtake it.
+   *
+   * @param gracePeriod replaces the grace period of the world
+   */
+  void stopWithWorld(ProcStart proc, Optional<Duration> gracePeriod) {
+    if (!launches.containsKey(proc)) {
+      return;
+    }
+    if (stops.containsKey(proc)) {
+      gracePeriod.ifPresent(shorter -> killAfterGracePeriod(proc, shorter));
+      return;
+    }
+    begin(proc, gracePeriod.orElse(launches.get(proc).gracePeriod()));
+    if (isProgram(proc) || !children.apply(proc).isLaunched()) {
+      onStopDue(new StopDue(proc));
+    } else {
+      timers.startSingleTimer(new StopDue(proc), exitTimeout);
+    }
+  }
+
+  private void begin(ProcStart proc, Duration gracePeriod) {
+    stops.put(proc, new Stop(gracePeriod));
+    table.stoppingBy(proc, Step.STOPPED);
+    monitor.stopping(proc);
+    killAfterGracePeriod(proc, gracePeriod);
+  }
+
+  private void killAfterGracePeriod(ProcStart proc, Duration gracePeriod) {
+    killAfter(proc, isProgram(proc) ? gracePeriod : gracePeriod.plus(exitTimeout));
+  }
+
+  private void killAfter(ProcStart proc, Duration time) {
+    KillDue deadline = new KillDue(proc, time);
+    if (stops.get(proc).deadlines.add(deadline)) {
+      timers.startSingleTimer(deadline, time);
+    }
+  }
+
+  void onStopDue(StopDue due) {
+    notifyProc(due.proc(), "its world is being stopped");
+  }
+
+  private void notifyProc(ProcStart proc, String reason) {
+    RunningChild child = children.apply(proc);
+    Optional<ActorRef<ProcMessage>> agent = child.agentInHost().or(() -> rejoins.agent(proc));
+    Optional<Duration> timeout = Optional.of(stops.get(proc).gracePeriod);
+    agent.ifPresent(its -> its.tell(new ResourceMessage.StopAll(reason, timeout)));
+    if (agent.isEmpty() || isProgram(proc)) {
+      table.stoppingBy(proc, Step.TERMINATED);
+      child.terminate();
+    }
+  }
+
+  /** Kills a proc now. A LOCAL proc is abandoned if one of its actors ignores the interrupt. */
+  void kill(ProcStart proc) {
+    if (!table.stoppingBy(proc, Step.KILLED)) {
+      return;
+    }
+    stops.putIfAbsent(proc, new Stop(Duration.ZERO));
+    if (children.apply(proc) instanceof LocalChild local) {
+      ProcAgent.kill(local.agent());
+      killAfter(proc, exitTimeout);
+    } else {
+      children.apply(proc).kill();
+    }
+  }
+
+  void onKillDue(KillDue deadline) {
+    table.stoppingBy(deadline.proc(), Step.KILLED);
+    children.apply(deadline.proc()).kill();
+  }
+
+  void exited(ProcStart proc) {
+    launches.remove(proc);
+    Stop stop = stops.remove(proc);
+    if (stop != null) {
+      timers.cancel(new StopDue(proc));
+      stop.deadlines.forEach(timers::cancel);
+    }
+  }
+
+  private boolean isProgram(ProcStart proc) {
+    return launches.get(proc).environment() instanceof Environment.Exec;
+  }
+}
