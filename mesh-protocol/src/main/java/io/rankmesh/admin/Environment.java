@@ -190,11 +190,14 @@ public sealed interface Environment {
     return Optional.empty();
   }
 
-  /** Maximum size of all arguments in bytes. They must fit in a message between nodes. */
+  /**
+   * Maximum size of all arguments in bytes, each with a terminating NUL. They must fit in a message
+   * between nodes.
+   */
   int MAX_ARGUMENT_BYTES = 128 * 1024;
 
   private static void checkSize(String what, List<String> texts) {
-    int bytes = texts.stream().mapToInt(text -> Math.max(1, text.getBytes(UTF_8).length)).sum();
+    int bytes = texts.stream().mapToInt(text -> text.getBytes(UTF_8).length + 1).sum();
     if (bytes > MAX_ARGUMENT_BYTES) {
       throw new IllegalArgumentException(
           "the %s of a proc have %s bytes, but the limit is %s; use a file instead"

@@ -11,11 +11,11 @@ class EnvironmentTest {
   @Test
   @DisplayName("SA-20: arguments that do not fit in a message are refused")
   void refusesArgumentsThatDoNotFitInAMessage() {
-    String half = "x".repeat(Environment.MAX_ARGUMENT_BYTES / 2);
+    String half = "x".repeat(Environment.MAX_ARGUMENT_BYTES / 2 - 1);
     assertThat(new Environment.Exec("echo", List.of(half, half)).arguments()).hasSize(2);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new Environment.Exec("echo", List.of(half, half, "x")))
+        .isThrownBy(() -> new Environment.Exec("echo", List.of(half, half, "")))
         .withMessage(
             "the arguments of a proc have 131073 bytes, but the limit is 131072;"
                 + " use a file instead");

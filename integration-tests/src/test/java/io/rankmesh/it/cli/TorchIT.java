@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.program.Program;
+import io.rankmesh.it.program.Python;
 import io.rankmesh.it.program.Signal;
-import io.rankmesh.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class TorchIT {
   @Test
   @DisplayName("SA-24: training restarts from its checkpoint after a kill, with the same result")
   void trainingSurvivesAKilledRank() throws IOException {
-    String python = pythonWithTorch();
+    String python = Python.with("torch.distributed", "python3-torch");
     Path whole = Files.createDirectory(directory.resolve("whole"));
     Path killed = Files.createDirectory(directory.resolve("killed"));
     try (RunningMesh mesh = new RunningMesh();
@@ -60,16 +60,41 @@ class TorchIT {
     }
   }
 
-  private static String pythonWithTorch() {
-    for (String python : List.of("python3", "/usr/bin/python3")) {
-      List<String> imports = List.of(python, "-c", "import torch.distributed");
-      try (Program program = Program.start(Path.of(""), Map.of(), imports)) {
-        if (program.awaitExit() == 0) {
-          return python;
-        }
-      }
+  @Test
+  @DisplayName("HA-22: PyTorch detects torchrun, and all ranks see the count of a joint restart")
+  void pyTorchSeesTheRestartCount() {
+    String script =
+        """
+        import os, torch, torch.distributed as dist
+        dist.init_process_group("gloo")
+        count = int(os.environ["TORCHELASTIC_RESTART_COUNT"])
+        total = torch.tensor(count)
+        dist.all_reduce(total)
+        if count == 0:
+            os._exit(1) if dist.get_rank() == 1 else dist.barrier()
+        print("elastic", dist.is_torchelastic_launched(), "restarts", total.item())
+        """;
+    String python = Python.with("torch.distributed", "python3-torch");
+    Map<String, String> ofOuterJob =
+        Map.of("TORCHELASTIC_USE_AGENT_STORE", "True", "RANK", "7", "GLOO_SOCKET_IFNAME", "lo");
+    try (Program run =
+        Program.meshWith(
+            ofOuterJob,
+            "run",
+            "--port=0",
+            "-n",
+            "host=2,slot=1",
+            "--recovery=restart-all",
+            "--",
+            python,
+            "-c",
+            script)) {
+      assertThat(run.awaitExit()).isZero();
+
+      assertThat(run.stdout().lines())
+          .hasSize(2)
+          .allMatch(line -> line.endsWith("elastic True restarts 2"));
     }
-    throw Prerequisites.missing("no python3 has PyTorch (Debian: python3-torch)");
   }
 
   private static Program train(RunningMesh mesh, String python, Path directory, int epochs) {

@@ -23,12 +23,13 @@ public final class ShellCommand {
   /** The tool that runs a command in a new session. */
   public static final String NEW_SESSION = "/usr/bin/setsid";
 
-  private static final List<String> PREFIX = prefix();
-
   /** What {@code execvp} searches if PATH is not set. */
   private static final String DEFAULT_PATH = "/bin:/usr/bin";
 
-  /** Executes arguments that were encoded by {@link #escaped}. */
+  /**
+   * Executes arguments that were encoded by {@link #escaped}. Only for bytes that the JDK can't
+   * pass, because {@code sh} may drop variables with unusual names.
+   */
   private static final List<String> UNESCAPE =
       List.of("/bin/sh", "-c", "eval \"exec $(printf '%b ' \"$@\")\"", "sh");
 
@@ -45,6 +46,23 @@ public final class ShellCommand {
    */
   public static ProcessBuilder builder(
       List<String> command, Map<String, String> variables, Optional<String> directory)
+      throws IOException {
+    return builder(Tools.PREFIX, command, variables, directory);
+  }
+
+  /**
+   * Like {@link #builder}, for a process that shares the terminal and the directory of this JVM.
+   */
+  public static ProcessBuilder inThisSession(List<String> command, Map<String, String> variables)
+      throws IOException {
+    return builder(List.of(), command, variables, Optional.empty());
+  }
+
+  private static ProcessBuilder builder(
+      List<String> prefix,
+      List<String> command,
+      Map<String, String> variables,
+      Optional<String> directory)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder();
     UserEnvironment.restore(builder);
@@ -67,11 +85,11 @@ public final class ShellCommand {
     List<String> words = new ArrayList<>(command);
     if (NativeText.isPassedUnchanged(command.get(0))) { // otherwise the JDK can't look for it
       File program = find(command.get(0), builder);
-      if (PREFIX.isEmpty()) {
+      if (prefix.isEmpty()) {
         words.set(0, program.getAbsolutePath());
       }
     }
-    words.addAll(0, PREFIX);
+    words.addAll(0, prefix);
     return builder.command(
         words.stream().allMatch(NativeText::isPassedUnchanged)
             ? words
@@ -141,30 +159,35 @@ public final class ShellCommand {
     return text.append("'").toString();
   }
 
-  /** Returns the tools that this system has. The last one searches the PATH. */
-  private static List<String> prefix() {
-    if (!new File(NEW_SESSION).canExecute()) {
-      return List.of();
-    }
-    List<List<String>> optional = new ArrayList<>();
-    optional.add(List.of("/usr/bin/env", "--default-signal"));
-    UserEnvironment.openFiles()
-        .ifPresent(soft -> optional.add(List.of("/usr/bin/prlimit", "--nofile=" + soft + ":")));
-    List<String> prefix = new ArrayList<>();
-    optional.stream().filter(ShellCommand::works).forEach(prefix::addAll);
-    prefix.addAll(List.of(NEW_SESSION, "--"));
-    return List.copyOf(prefix);
-  }
+  /** The system tools, which are tried out when the first process needs them. */
+  private static final class Tools {
+    static final List<String> PREFIX = prefix();
 
-  private static boolean works(List<String> tool) {
-    ProcessBuilder trial =
-        new ProcessBuilder(Stream.concat(tool.stream(), Stream.of("/bin/true")).toList())
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.DISCARD);
-    try {
-      return trial.start().onExit().join().exitValue() == 0;
-    } catch (IOException missing) {
-      return false;
+    /** Returns the tools that this system has. The last one searches the PATH. */
+    private static List<String> prefix() {
+      if (!new File(NEW_SESSION).canExecute()) {
+        return List.of();
+      }
+      List<List<String>> optional = new ArrayList<>();
+      optional.add(List.of("/usr/bin/env", "--default-signal"));
+      UserEnvironment.openFiles()
+          .ifPresent(soft -> optional.add(List.of("/usr/bin/prlimit", "--nofile=" + soft + ":")));
+      List<String> prefix = new ArrayList<>();
+      optional.stream().filter(Tools::works).forEach(prefix::addAll);
+      prefix.addAll(List.of(NEW_SESSION, "--"));
+      return List.copyOf(prefix);
+    }
+
+    private static boolean works(List<String> tool) {
+      ProcessBuilder trial =
+          new ProcessBuilder(Stream.concat(tool.stream(), Stream.of("/bin/true")).toList())
+              .redirectOutput(Redirect.DISCARD)
+              .redirectError(Redirect.DISCARD);
+      try {
+        return trial.start().onExit().join().exitValue() == 0;
+      } catch (IOException missing) {
+        return false;
+      }
     }
   }
 }

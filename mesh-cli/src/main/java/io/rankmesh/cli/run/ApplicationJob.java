@@ -7,6 +7,8 @@ import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.options.TlsOptions;
+import io.rankmesh.internal.shell.ShellCommand;
+import io.rankmesh.internal.shell.UserEnvironment;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.Charset;
@@ -59,7 +61,9 @@ final class ApplicationJob implements Job {
     command.add("@" + writeOptions(client));
     command.add(application.mainClass());
     command.addAll(arguments);
-    driver = Optional.of(new ProcessBuilder(command).inheritIO().start());
+    driver =
+        Optional.of(
+            ShellCommand.inThisSession(command, UserEnvironment.forJvms()).inheritIO().start());
   }
 
   /** Writes an argument file, because a class path can be too long for a command line. */

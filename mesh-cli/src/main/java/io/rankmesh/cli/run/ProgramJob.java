@@ -8,22 +8,28 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.topology.WorldId;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.File;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A program that runs once per rank of one world. */
 final class ProgramJob implements Job {
+  /** The name of a world becomes part of file names and prefixes. */
+  private static final int MAX_NAME_LENGTH = 64;
+
   private final WorldSpec spec;
   private final boolean failFast;
   private final Messages messages;
   private final RankFailures failures;
   private final CompletableFuture<EventSubscription> events = new CompletableFuture<>();
   private final CompletableFuture<Done> accepted = new CompletableFuture<>();
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private boolean isTerminated;
 
   /**
@@ -42,15 +48,14 @@ final class ProgramJob implements Job {
     String script =
         arguments.stream()
             .findFirst()
-            .filter(first -> !first.startsWith("-") && Files.isRegularFile(Path.of(first)))
+            .filter(first -> !first.startsWith("-") && new File(first).isFile())
             .orElse(program);
-    String name =
-        Path.of(script)
-            .toAbsolutePath()
-            .getFileName()
-            .toString()
+    String whole =
+        new File(script)
+            .getName()
             .replaceFirst("(?<=.)\\.[^.]*$", "")
             .replaceAll("[^A-Za-z0-9_-]", "-");
+    String name = whole.substring(0, Math.min(whole.length(), MAX_NAME_LENGTH));
     boolean isAllowed = name.matches("[A-Za-z_].*") && !new WorldId(name).isReserved();
     return isAllowed ? name : "run-" + name;
   }
@@ -63,7 +68,7 @@ final class ProgramJob implements Job {
     if (isTerminated) {
       return CompletableFuture.completedFuture(StopRequest.TERMINATION.exitCode());
     }
-    return mesh.events(SnapshotFilter.world(spec.id()), failures::onEvent)
+    return mesh.events(SnapshotFilter.world(spec.id()), this::onEvent)
         .thenCompose(
             subscription -> {
               events.complete(subscription);
@@ -73,7 +78,7 @@ final class ProgramJob implements Job {
         .thenCompose(
             done -> {
               onAccepted(mesh);
-              return failures.exitCode();
+              return failures.exitCode().whenComplete((code, failure) -> warnAboutUnreadInput());
             });
   }
 
@@ -83,8 +88,27 @@ final class ProgramJob implements Job {
     if (failFast) {
       failures.first().thenRun(() -> mesh.stop(spec.id()));
     }
-    if (spec.environment() instanceof Exec program && program.hasInput()) {
-      new RankInput(mesh, spec.id().proc(0), failures.exitCode()).start();
+    if (hasInput()) {
+      new RankInput(mesh, spec.id().proc(0), failures.exitCode(), messages).start();
+    }
+    warnAboutUnreadInput();
+  }
+
+  private void onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.ProcWarning warning && warned.add(warning.warning())) {
+      messages.say(warning.proc() + " " + warning.warning());
+    }
+    failures.onEvent(event);
+  }
+
+  private boolean hasInput() {
+    return spec.environment() instanceof Exec program && program.hasInput();
+  }
+
+  private void warnAboutUnreadInput() {
+    String warning = "standard input is not forwarded; use --stdin, or </dev/null to ignore it";
+    if (!hasInput() && StandardInput.hasUnreadData() && warned.add(warning)) {
+      messages.say(warning);
     }
   }
 

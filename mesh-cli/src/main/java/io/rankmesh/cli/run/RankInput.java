@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param run completes when the run is over
  */
-record RankInput(Mesh mesh, ProcId proc, Future<?> run) {
+record RankInput(Mesh mesh, ProcId proc, Future<?> run, Messages messages) {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final Executor RETRY_DELAY =
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
@@ -35,22 +35,34 @@ record RankInput(Mesh mesh, ProcId proc, Future<?> run) {
         copyTo(Await.value(mesh.admin().input(proc)));
         return;
       } catch (MeshException e) { // the program has not been started yet
-        CompletableFuture.runAsync(() -> {}, RETRY_DELAY).join();
+        pause();
       }
     }
   }
 
-  private static void copyTo(ProcInput input) {
+  private void copyTo(ProcInput input) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
-      for (int count = System.in.read(buffer); count >= 0; count = System.in.read(buffer)) {
+      for (int count = read(buffer); count >= 0; count = read(buffer)) {
         Await.value(input.write(Arrays.copyOf(buffer, count)));
       }
     } catch (MeshException e) {
       return; // the program has closed its input
     } catch (IOException e) {
-      System.err.println("mesh run: can't read standard input: " + e.getMessage());
+      messages.say("can't read standard input: " + e.getMessage());
     }
     input.close();
+  }
+
+  /** A background job leaves the terminal to the shell until it is in the foreground. */
+  private static int read(byte[] buffer) throws IOException {
+    while (StandardInput.isInBackground()) {
+      pause();
+    }
+    return System.in.read(buffer);
+  }
+
+  private static void pause() {
+    CompletableFuture.runAsync(() -> {}, RETRY_DELAY).join();
   }
 }
