@@ -267,7 +267,9 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
     }
     List.copyOf(openSources.keySet()).forEach(this::endSourcesOf);
     files.ifPresent(Destination::close);
-    consoles.values().forEach(Destination::close);
+    consoles.get(stdout).close();
+    reports.flush();
+    consoles.get(stderr).close();
     isClosed = true;
     awaitReports();
   }
