@@ -285,12 +285,13 @@ class CommandsIT {
 
     Ran all = mesh.run("logs", "dies[0]");
     assertThat(all.exitCode()).isZero();
-    assertThat(all.stderr()).isEmpty();
-    assertThat(all.stdout()).containsExactlyInAnyOrder("one", "two", "three");
+    assertThat(all.stdout()).containsExactly("one", "three");
+    assertThat(all.stderr()).containsExactly("two");
 
     Ran last = mesh.run("logs", "dies[0]", "--lines", "1", "--json");
     assertThat(last.json().get("proc").asText()).isEqualTo("dies[0]");
-    assertThat(last.json().get("line").asInt()).isEqualTo(2);
+    assertThat(last.json().get("stream").asText() + " " + last.json().get("text").asText())
+        .isIn("stdout three", "stderr two"); // the host reads the streams independently
   }
 
   @Test
@@ -355,8 +356,12 @@ class CommandsIT {
 
       assertThat(logs.awaitExit()).isZero();
       assertThat(logs.stdout().lines())
-          .anyMatch(line -> line.matches("many\\[1] +\\| own 1"))
-          .noneMatch(line -> line.endsWith("own 0"));
+          .containsExactlyInAnyOrder(
+              "many[0] | same",
+              "many[1] | same",
+              "many[2] | same",
+              "many[1] | own 1",
+              "many[2] | own 2");
     }
     Ran one = mesh.run("logs", "many[1]", "--lines", "1").succeeds();
     assertThat(one.stdout()).containsExactly("own 1");
@@ -373,7 +378,8 @@ class CommandsIT {
     assertThat(logs.stderr())
         .singleElement()
         .asString()
-        .startsWith("inside[0] | no output: it runs inside the JVM of host akka://mesh@");
+        .startsWith("mesh logs: the ranks of inside are LOCAL procs")
+        .contains("akka://mesh@");
 
     mesh.run("world", "stop", "inside").succeeds();
   }

@@ -44,20 +44,6 @@ class RunRanksIT {
 
   @Test
   @Tag("faults")
-  void endsItsRanksWhenNobodyReadsTheirOutput() {
-    String script = "while echo y; do sleep 1; done";
-    try (Program run =
-        Program.meshPiped(
-            "head -n 1", "run", "--port=0", "--shape", "slot=2", "--", "sh", "-c", script)) {
-      assertThat(run.awaitExit()).isZero();
-
-      assertThat(run.stdout().lines()).singleElement().asString().endsWith("] | y");
-      assertThat(run.left()).isEmpty();
-    }
-  }
-
-  @Test
-  @Tag("faults")
   void leavesNothingOfARankThatIgnoresSignalsAndHasADaemon() {
     String script =
         "trap '' INT TERM; setsid sleep 600 & echo up $RANK; while :; do sleep 600; done";

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.topology.WorldId;
 import java.io.IOException;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
+@DisplayName("RU-13: output on a terminal")
 class TerminalLinesTest {
   private final RecordingChannel screen = new RecordingChannel();
   private TerminalLines lines = new TerminalLines(new LineWriter(screen), true);
