@@ -18,8 +18,8 @@ import io.rankmesh.internal.client.RankRestart;
 import io.rankmesh.internal.client.RankSignal;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldResize;
+import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
-import io.rankmesh.internal.diagnosis.OutputLookup;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.output.OutputFeed;
 import io.rankmesh.protocol.system.StopScope;
@@ -141,7 +141,7 @@ public final class MeshAdmin {
    * @return the input; fails with {@link MeshException} if the program has not been started
    */
   public CompletableFuture<ProcInput> input(ProcId proc) {
-    return new OutputLookup(client, proc)
+    return new HostLookup(client, proc)
         .find()
         .thenApply(found -> new ProcInput(client, found.proc(), found.node()));
   }

@@ -28,8 +28,8 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
-import io.rankmesh.internal.diagnosis.OutputLookup;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
@@ -139,7 +139,7 @@ class InspectionTest {
   @Test
   @DisplayName("HA-4: a proc is found on the host that started its newest incarnation")
   void findsTheHostOfTheProc() {
-    var found = new OutputLookup(client, rank(0)).find().toCompletableFuture();
+    var found = new HostLookup(client, rank(0)).find().toCompletableFuture();
     answer(List.of(node));
     host.expectMessageClass(HostMessage.ListProcs.class).replyTo().tell(procs(1, rank(0)));
 
@@ -153,12 +153,12 @@ class InspectionTest {
           + "hosts")
   void explainsMissingOutput() {
     assertThatThrownBy(() -> outputWithoutHost(rank(9)))
-        .hasMessage("proc train[9]: no host of its world has its output: its ranks are 0 to 7");
+        .hasMessage("proc train[9]: no host of its world has started it: its ranks are 0 to 7");
     assertThatThrownBy(() -> outputWithoutHost(rank(0)))
         .hasMessageEndingWith(": no reply within 300 ms from " + NOWHERE);
     assertThatThrownBy(() -> outputWithoutHost(rank(5))).hasMessageEndingWith(": waiting");
 
-    var gone = new OutputLookup(client, rank(0)).find().toCompletableFuture();
+    var gone = new HostLookup(client, rank(0)).find().toCompletableFuture();
     answerNothing();
     answerNothing();
     assertThatThrownBy(() -> get(gone))
@@ -166,7 +166,7 @@ class InspectionTest {
   }
 
   private void outputWithoutHost(ProcId proc) {
-    var found = new OutputLookup(client, proc).find().toCompletableFuture();
+    var found = new HostLookup(client, proc).find().toCompletableFuture();
     WorldSnapshot train =
         world(List.of(NOWHERE), List.of(), new PendingRanks(rank(4), 4, "waiting"));
     system

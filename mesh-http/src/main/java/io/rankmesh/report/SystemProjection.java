@@ -131,7 +131,7 @@ public final class SystemProjection {
       } else if (change instanceof WorldEvent.ProcLost lost) {
         lose(lost, at);
       } else if (change instanceof WorldEvent.ProcCompleted completed) {
-        ProcHealth health = new ProcHealth.Completed(completed.hasOutput());
+        ProcHealth health = new ProcHealth.Completed();
         procs.computeIfPresent(completed.proc().rank().value(), (rank, it) -> with(it, health));
       } else if (change instanceof WorldEvent.ActorFailed event) {
         fail(event.failed());

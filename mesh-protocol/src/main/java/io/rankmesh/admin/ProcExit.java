@@ -9,24 +9,22 @@ import java.util.Optional;
  * How the process of a proc exited.
  *
  * @param stderrTail the last lines of standard error, oldest first
- * @param hasOutput false if the process is known to have printed nothing
  * @param at when the process exited on its own, on its host's clock; empty if the host terminated
  *     it or there was no process
  */
-public record ProcExit(
-    Outcome outcome, List<String> stderrTail, boolean hasOutput, Optional<Instant> at) {
+public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instant> at) {
   public ProcExit {
     stderrTail = List.copyOf(stderrTail);
   }
 
-  /** Creates the exit of a process that may have printed something. */
+  /** Creates an exit without a time. */
   public ProcExit(Outcome outcome, List<String> stderrTail) {
-    this(outcome, stderrTail, true, Optional.empty());
+    this(outcome, stderrTail, Optional.empty());
   }
 
   /** Returns the exit without its time, to compare it with others. */
   public ProcExit untimed() {
-    return new ProcExit(outcome, stderrTail, hasOutput, Optional.empty());
+    return new ProcExit(outcome, stderrTail, Optional.empty());
   }
 
   /** Returns true if the process exited with code 0. */

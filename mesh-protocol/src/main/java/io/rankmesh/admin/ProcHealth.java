@@ -67,12 +67,8 @@ public sealed interface ProcHealth {
     }
   }
 
-  /**
-   * The program of the proc has exited with code 0, which is not a failure.
-   *
-   * @param hasOutput false if the program is known to have printed nothing
-   */
-  record Completed(boolean hasOutput) implements ProcHealth {
+  /** The program of the proc has exited with code 0, which is not a failure. */
+  record Completed() implements ProcHealth {
     @Override
     public String toString() {
       return "has completed";

@@ -65,12 +65,8 @@ public sealed interface WorldEvent extends MeshSerializable {
     }
   }
 
-  /**
-   * The program of a rank has exited with code 0.
-   *
-   * @param hasOutput false if the program is known to have printed nothing
-   */
-  record ProcCompleted(ProcId proc, boolean hasOutput) implements Change {
+  /** The program of a rank has exited with code 0. */
+  record ProcCompleted(ProcId proc) implements Change {
     @Override
     public WorldId world() {
       return proc.world();

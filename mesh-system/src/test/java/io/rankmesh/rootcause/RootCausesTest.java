@@ -284,7 +284,7 @@ class RootCausesTest {
   @DisplayName("FA-4: a failure keeps the last lines of output")
   void theLastOutputIsKept() {
     List<String> lines = IntStream.range(0, 50).mapToObj(line -> "line " + line).toList();
-    ProcExit exit = new ProcExit(new ProcExit.Outcome.Exited(1), lines, true, Optional.of(NOON));
+    ProcExit exit = new ProcExit(new ProcExit.Outcome.Exited(1), lines, Optional.of(NOON));
 
     RankFailure failure =
         RankFailure.ofProc(TRAIN.proc(0), new ProcHealth.Exited(exit), NOON.plusSeconds(1), "n", 7);

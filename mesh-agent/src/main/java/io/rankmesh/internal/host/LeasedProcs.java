@@ -159,7 +159,7 @@ final class LeasedProcs {
       timers.cancel(new CheckLease());
       close();
     }
-    return new ProcExit(outcome, exit.stderrTail(), exit.hasOutput(), exit.at());
+    return new ProcExit(outcome, exit.stderrTail(), exit.at());
   }
 
   /** Closes the current term. */

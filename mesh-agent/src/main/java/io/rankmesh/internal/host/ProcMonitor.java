@@ -129,7 +129,6 @@ final class ProcMonitor {
         ? new ProcExit(
             new ProcExit.Outcome.Unresponsive(detection.removedAfter()),
             exit.stderrTail(),
-            exit.hasOutput(),
             exit.at())
         : exit;
   }

@@ -91,7 +91,7 @@ public final class ChildProcess {
     if (outcome.equals(SIGKILL) && exitedAt.isPresent() && oomKills.explains(oomKillsBefore)) {
       outcome = new Outcome.OutOfMemory();
     }
-    return new ProcExit(outcome, pipes.stderrTail(), !output().isEmpty(), exitedAt);
+    return new ProcExit(outcome, pipes.stderrTail(), exitedAt);
   }
 
   public boolean isAlive() {

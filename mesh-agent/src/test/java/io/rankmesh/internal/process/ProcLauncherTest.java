@@ -46,13 +46,6 @@ class ProcLauncherTest {
   }
 
   @Test
-  void reportsWhetherTheProcessHasPrintedAnything() throws Exception {
-    assertThat(exitOf(children.sh("true")).hasOutput()).isFalse();
-    assertThat(exitOf(children.sh("echo hello")).hasOutput()).isTrue();
-    assertThat(exitOf(children.sh("echo oops >&2")).hasOutput()).isTrue();
-  }
-
-  @Test
   void limitsTheNumberOfStderrLines() throws Exception {
     ProcLauncher launcher = new ProcLauncher(Waiting.LIMIT, 2, Duration.ZERO);
 

@@ -31,7 +31,7 @@ class RankFailuresTest {
     RankFailures failures = failures(false);
 
     failures.onEvent(lost(1, new Outcome.Exited(3)));
-    failures.onEvent(new WorldEvent.ProcCompleted(TRAIN.proc(0), false));
+    failures.onEvent(new WorldEvent.ProcCompleted(TRAIN.proc(0)));
     later.forEach(Runnable::run);
 
     assertThat(lines())
@@ -104,7 +104,7 @@ class RankFailuresTest {
   /** Rank 0 has completed before the stop; the outcomes are those of the following ranks. */
   private int exitCodeAfterStop(Outcome... outcomes) {
     RankFailures failures = failures(false);
-    failures.onEvent(new WorldEvent.ProcCompleted(TRAIN.proc(0), false));
+    failures.onEvent(new WorldEvent.ProcCompleted(TRAIN.proc(0)));
     failures.onTerminating();
     failures.onEvent(new WorldEvent.Stopped(TRAIN));
     failures.onTerminated(

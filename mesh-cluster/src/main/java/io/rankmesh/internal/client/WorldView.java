@@ -111,7 +111,7 @@ final class WorldView {
                     ? null
                     : new Proc(proc.incarnation(), lost.health()));
       } else if (change instanceof WorldEvent.ProcCompleted completed) {
-        ProcHealth health = new ProcHealth.Completed(completed.hasOutput());
+        ProcHealth health = new ProcHealth.Completed();
         procs.computeIfPresent(
             completed.proc(), (id, proc) -> new Proc(proc.incarnation(), health));
       } else if (change instanceof WorldEvent.ActorFailed failed) {
@@ -188,8 +188,8 @@ final class WorldView {
       if (!(proc.health() instanceof ProcHealth.Alive)
           && !(isSame && known.health().equals(proc.health()))) {
         missed.add(
-            proc.health() instanceof ProcHealth.Completed completed
-                ? new WorldEvent.ProcCompleted(proc.proc(), completed.hasOutput())
+            proc.health() instanceof ProcHealth.Completed
+                ? new WorldEvent.ProcCompleted(proc.proc())
                 : new WorldEvent.ProcLost(proc.proc(), proc.health()));
       }
       procs.put(proc.proc(), new Proc(proc.incarnation(), proc.health()));

@@ -216,7 +216,7 @@ public final class WorldWatch {
       } else if (change instanceof WorldEvent.ProcLost loss) {
         onLost(loss, news, removed);
       } else if (change instanceof WorldEvent.ProcCompleted completed) {
-        ProcHealth health = new ProcHealth.Completed(completed.hasOutput());
+        ProcHealth health = new ProcHealth.Completed();
         onLost(new WorldEvent.ProcLost(completed.proc(), health), news, removed);
       } else if (change instanceof WorldEvent.ActorFailed) {
         news.add(change);

@@ -19,7 +19,6 @@ import akka.cluster.typed.Leave;
 import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.MeshSetup;
-import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.internal.code.CodeAgent;
 import io.rankmesh.internal.code.CodeSettings;
 import io.rankmesh.internal.downing.Leases;
@@ -200,7 +199,7 @@ public final class MeshNode implements Extension {
             ProcMain.class.getName(),
             controlPlane,
             codeAgent.narrow(),
-            output(),
+            OutputSink.standard(),
             HostSettings.from(system.settings().config()),
             FailureDetection.from(system.settings().config()),
             Leases.get(system),
@@ -218,19 +217,6 @@ public final class MeshNode implements Extension {
     if (extent == Extent.HOST || controlPlaneNode.isEmpty()) {
       terminated.complete(Done.getInstance());
     }
-  }
-
-  private OutputSink output() {
-    return system
-        .settings()
-        .setup()
-        .get(MeshSetup.class)
-        .flatMap(MeshSetup::output)
-        .<OutputSink>map(
-            its ->
-                (proc, stream, text) ->
-                    (stream == Stream.STDOUT ? its.stdout() : its.stderr()).accept(proc, text))
-        .orElseGet(OutputSink::standard);
   }
 
   /** Leaves the cluster before the host stops its procs, so that none are restarted here. */

@@ -31,6 +31,7 @@ final class HostPoll {
   private Health health = Health.ALIVE;
   private long sequence;
   private int silence;
+  private boolean isUpToDate;
 
   enum State {
     READING,
@@ -68,8 +69,19 @@ final class HostPoll {
     return state;
   }
 
-  void state(State next) {
-    state = next;
+  /** Requests no further batch, because the consumer is behind. */
+  void pause() {
+    state = State.PAUSED;
+    isUpToDate = false;
+  }
+
+  void resume() {
+    state = State.READING;
+  }
+
+  /** Returns false until the first reply, and after a pause: unknown procs may have started. */
+  boolean isUpToDate() {
+    return isUpToDate;
   }
 
   Health health() {
@@ -113,6 +125,7 @@ final class HostPoll {
     }
     session = Optional.of(batch.session());
     sequence++;
+    isUpToDate = true;
     silence = 0;
     health = Health.ALIVE;
     state = batch.isLast() ? State.DONE : state;

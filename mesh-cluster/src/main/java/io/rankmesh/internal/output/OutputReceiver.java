@@ -183,7 +183,7 @@ final class OutputReceiver {
     List<RankOutput> output = host.onBatch(batch);
     deliver(output);
     if (!output.isEmpty() && backlog >= MAX_BACKLOG && host.state() == State.READING) {
-      host.state(State.PAUSED);
+      host.pause();
     }
     request(host);
     return progress();
@@ -206,7 +206,7 @@ final class OutputReceiver {
     if (--backlog == MAX_BACKLOG - 1) {
       for (HostPoll host : hosts.values()) {
         if (host.state() == State.PAUSED) {
-          host.state(State.READING);
+          host.resume();
           request(host);
         }
       }
@@ -218,11 +218,7 @@ final class OutputReceiver {
     for (HostPoll host : unfinishedHosts()) {
       host.onRetry();
       mustSearch |= host.silence() > 1;
-      if (host.isLost(isDraining, patience)) {
-        giveUp(host);
-      } else {
-        request(host);
-      }
+      poll(host);
     }
     if (mustSearch && searches == 0) {
       search();
@@ -231,7 +227,20 @@ final class OutputReceiver {
     return progress();
   }
 
+  private void poll(HostPoll host) {
+    if (host.isLost(isDraining, patience)) {
+      giveUp(host);
+    } else {
+      request(host);
+    }
+  }
+
   private void giveUp(HostPoll host) {
+    if (!host.isUpToDate() && host.unfinished().isEmpty()) {
+      context
+          .getLog()
+          .warn("host {} does not reply; if it has output, that is missing", host.node());
+    }
     deliver(host.giveUp());
     if (host.health() == Health.REMOVED) { // a new host may use its address
       hosts.remove(host.node());
@@ -280,7 +289,7 @@ final class OutputReceiver {
       mustSearch |= !world.pending().isEmpty(); // they may print before they join
       for (HostInfo placed : world.hosts()) {
         HostPoll host = hosts.get(placed.node());
-        if (host != null && !host.hasReplied()) {
+        if (host != null && !host.isUpToDate()) {
           placed.ranks().stream().forEach(rank -> expect(host, world.world().proc(rank)));
         }
       }
@@ -367,13 +376,7 @@ final class OutputReceiver {
       isDraining = true;
       retriesForLastSearch = HostPoll.MIN_SILENCE;
       search();
-      for (HostPoll host : unfinishedHosts()) {
-        if (host.isLost(true, patience)) {
-          giveUp(host);
-        } else {
-          request(host);
-        }
-      }
+      unfinishedHosts().forEach(this::poll);
     }
     return Behaviors.same();
   }

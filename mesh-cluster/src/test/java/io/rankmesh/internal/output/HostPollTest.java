@@ -83,9 +83,9 @@ class HostPollTest {
   @Test
   void aPausedHostIsNotSilent() {
     beginBoth();
-    host.state(HostPoll.State.PAUSED);
+    host.pause();
     beSilent(PATIENCE);
-    host.state(HostPoll.State.READING);
+    host.resume();
 
     assertThat(host.isLost(true, PATIENCE)).isFalse();
   }

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.host.output;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import akka.Done;
 import akka.actor.typed.ActorRef;
@@ -14,6 +13,7 @@ import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.process.output.Spool;
 import io.rankmesh.internal.process.output.SpoolDirectory;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;
@@ -109,8 +109,9 @@ public final class OutputStore {
     }
     CompletableFuture<Done> read = new CompletableFuture<>();
     server.tell(new OutputServer.AwaitReaders(read));
-    return read.completeOnTimeout(
-        Done.getInstance(), settings.shutdownTimeout().toMillis(), MILLISECONDS);
+    return read.applyToEither(
+        AwakeClock.after(settings.shutdownTimeout()).thenApply(over -> Done.getInstance()),
+        done -> done);
   }
 
   /** Called when the host's agent has stopped. */

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.process.output;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -60,8 +60,7 @@ final class OutputPump {
   synchronized void finish(Duration patience) {
     isFinishing = true;
     if (isReading) {
-      CompletableFuture.delayedExecutor(patience.toMillis(), MILLISECONDS)
-          .execute(this::completeIfReading);
+      AwakeClock.after(patience).thenRunAsync(this::completeIfReading);
     }
   }
 

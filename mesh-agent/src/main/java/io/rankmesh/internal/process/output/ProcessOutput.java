@@ -104,10 +104,6 @@ public final class ProcessOutput {
     return latest.lines(1).stream().findFirst();
   }
 
-  public boolean isEmpty() {
-    return spool.size() == 0;
-  }
-
   /** Handles the exit of the process, so that the rest of its output need not wait for a reader. */
   public void exited() {
     spool.openReserve();

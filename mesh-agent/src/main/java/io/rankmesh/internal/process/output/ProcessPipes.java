@@ -1,8 +1,8 @@
 package io.rankmesh.internal.process.output;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +64,6 @@ public final class ProcessPipes {
     return copied
         .thenRun(output::close)
         .thenCompose(closed -> output.whenEchoed())
-        .completeOnTimeout(null, timeout.toMillis(), MILLISECONDS);
+        .acceptEither(AwakeClock.after(timeout), first -> {});
   }
 }

@@ -175,7 +175,7 @@ class JvmCommandTest {
 
       ProcExit exit = Children.exitOf(children.launch(Map.of(), command));
 
-      assertThat(exit).isEqualTo(new ProcExit(new Exited(0), List.of(), false, Optional.empty()));
+      assertThat(exit).isEqualTo(new ProcExit(new Exited(0), List.of(), Optional.empty()));
       assertThat(children.stdout()).isEmpty();
     }
   }

@@ -91,7 +91,7 @@ record Supervision(
   void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
     ProcHealth health =
         exit.isClean() && isProgram(proc)
-            ? new ProcHealth.Completed(exit.hasOutput())
+            ? new ProcHealth.Completed()
             : new ProcHealth.Exited(exit);
     slot(proc, start)
         .ifPresentOrElse(
@@ -299,8 +299,8 @@ record Supervision(
     }
     state.changed(world);
     world.ended(slot.proc().rank().value(), health);
-    if (health instanceof ProcHealth.Completed completed) {
-      state.publish(world, new WorldEvent.ProcCompleted(slot.proc(), completed.hasOutput()));
+    if (health instanceof ProcHealth.Completed) {
+      state.publish(world, new WorldEvent.ProcCompleted(slot.proc()));
       evictions.review(world, now);
       return;
     }

@@ -171,7 +171,7 @@ final class Takeover {
     }
     List<Integer> completed = world.completedRanks().stream().boxed().toList();
     if (!completed.isEmpty()) {
-      ranks.put(new ProcHealth.Completed(true), new ArrayList<>(completed));
+      ranks.put(new ProcHealth.Completed(), new ArrayList<>(completed));
     }
     return ranks.entrySet().stream()
         .map(entry -> new WorldRecord.Lost(RankSet.of(entry.getValue()), entry.getKey()))

@@ -188,6 +188,6 @@ class FailureHistoryTest {
 
   private static ProcExit exit(Instant at, String error) {
     List<String> output = List.of(error, "\tat shop.Main.main(Main.java:5)");
-    return new ProcExit(new Outcome.Exited(1), output, true, Optional.of(at));
+    return new ProcExit(new Outcome.Exited(1), output, Optional.of(at));
   }
 }

@@ -4,7 +4,6 @@ import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;
-import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -191,21 +190,9 @@ class ProgramWorldsTest {
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Completed());
     assertThat(scene.snapshot(TRAIN).procs())
         .extracting(ProcInfo::health)
-        .containsOnly(new ProcHealth.Completed(true));
+        .containsOnly(new ProcHealth.Completed());
     assertThat(scene.events())
-        .endsWith(new WorldEvent.ProcCompleted(LAST, true), new WorldEvent.Completed(TRAIN));
-  }
-
-  @Test
-  @DisplayName("SA-18: the event of a completed program states whether there is output to read")
-  void theEventOfACompletedProgramStatesWhetherItHasOutput() {
-    create(new Recovery.Evict());
-    join(0, 1, 2, 3);
-
-    scene.exits(
-        LAST, new ProcExit(new ProcExit.Outcome.Exited(0), List.of(), false, Optional.empty()));
-
-    assertThat(scene.events()).endsWith(new WorldEvent.ProcCompleted(LAST, false));
+        .endsWith(new WorldEvent.ProcCompleted(LAST), new WorldEvent.Completed(TRAIN));
   }
 
   @Test

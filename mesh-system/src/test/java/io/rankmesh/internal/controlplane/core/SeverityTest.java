@@ -91,7 +91,7 @@ class SeverityTest {
       case "unreachable" -> new ProcHealth.Expired(false);
       case "removed" -> new ProcHealth.Expired(true);
       case "failure" -> new ProcHealth.ConnectionFailure("timed out");
-      case "completed" -> new ProcHealth.Completed(true);
+      case "completed" -> new ProcHealth.Completed();
       case "exited" -> new ProcHealth.Exited(exit(1));
       default -> throw new IllegalArgumentException(name);
     };

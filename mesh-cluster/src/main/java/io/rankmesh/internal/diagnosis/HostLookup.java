@@ -20,12 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds the host that has the output of a proc: the host that started its newest incarnation. */
-public record OutputLookup(ControlPlaneClient client, ProcId proc) {
-  /** A start of the proc, and the node address of the host that has its output. */
+/** Finds the host that has started the newest incarnation of a proc. */
+public record HostLookup(ControlPlaneClient client, ProcId proc) {
+  /** A start of the proc, and the node address of its host. */
   public record Found(ProcStart proc, String node) {}
 
-  /** Fails with {@link MeshException} if no known host has the output. */
+  /** Fails with {@link MeshException} if no known host has started the proc. */
   public CompletableFuture<Found> find() {
     return client
         .snapshot(SnapshotFilter.world(proc.world()))
@@ -55,7 +55,7 @@ public record OutputLookup(ControlPlaneClient client, ProcId proc) {
         .map(
             world ->
                 new MeshException(
-                    "proc %s: no host of its world has its output: %s"
+                    "proc %s: no host of its world has started it: %s"
                         .formatted(proc, reason(world, hosts))))
         .orElseGet(() -> WorldLookup.unknown(proc.world(), system));
   }
