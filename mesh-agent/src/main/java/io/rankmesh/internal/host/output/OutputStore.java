@@ -1,6 +1,5 @@
 package io.rankmesh.internal.host.output;
 
-
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;

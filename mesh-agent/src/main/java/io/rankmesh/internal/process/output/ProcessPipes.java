@@ -1,6 +1,5 @@
 package io.rankmesh.internal.process.output;
 
-
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
