@@ -60,6 +60,17 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
 
   /** How the process exited. */
   public sealed interface Outcome {
+    /**
+     * Returns the outcome for {@link Process#exitValue}. The JVM reports death by signal n as 128 +
+     * n. A shell reports the death of its own child in the same way, so the two cases can't be
+     * distinguished. Codes 129 to 159 are treated as signals, which is almost always correct.
+     */
+    static Outcome of(int exitValue) {
+      return exitValue > 128 && exitValue < 160
+          ? new Signaled(exitValue - 128)
+          : new Exited(exitValue);
+    }
+
     /** The process exited with this code. */
     record Exited(int code) implements Outcome {
       @Override

@@ -32,8 +32,6 @@ public final class ChildProcess {
   /** Time that orphans get to write their last output after the process has exited. */
   private static final long OUTPUT_GRACE_MS = 1000;
 
-  private static final int SIGNAL_BASE = 128;
-  private static final int LAST_SIGNAL = 31;
   private static final Outcome SIGKILL = new Outcome.Signaled(9);
 
   // Signals are sent through the handle. Process.destroy would also close the pipes, and the last
@@ -87,7 +85,7 @@ public final class ChildProcess {
   }
 
   private ProcExit exitNow() {
-    Outcome outcome = outcome(process.exitValue());
+    Outcome outcome = Outcome.of(process.exitValue());
     if (outcome.equals(SIGKILL) && exitedAt.isPresent() && oomKills.explains(oomKillsBefore)) {
       outcome = new Outcome.OutOfMemory();
     }
@@ -178,10 +176,6 @@ public final class ChildProcess {
    * Returns the exit of the process. The stage always completes normally. It completes after the
    * process has exited, its output has been read, and its remaining descendants have been killed.
    * Blocked output delays it for a limited time. Dependent actions must not block.
-   *
-   * <p>The JVM reports death by signal n as exit code 128 + n. A shell reports the death of its own
-   * child in the same way, so the two cases cannot be distinguished. Codes 129 to 159 (signals 1 to
-   * 31) are treated as signals, which is almost always correct.
    */
   public CompletionStage<ProcExit> exit() {
     return exit;
@@ -232,13 +226,6 @@ public final class ChildProcess {
     } catch (IOException e) {
       // Nothing was ever written, so nothing is lost.
     }
-  }
-
-  static Outcome outcome(int exitValue) {
-    int signal = exitValue - SIGNAL_BASE;
-    return signal >= 1 && signal <= LAST_SIGNAL
-        ? new Outcome.Signaled(signal)
-        : new Outcome.Exited(exitValue);
   }
 
   @Override

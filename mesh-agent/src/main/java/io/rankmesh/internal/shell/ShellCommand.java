@@ -47,23 +47,6 @@ public final class ShellCommand {
   public static ProcessBuilder builder(
       List<String> command, Map<String, String> variables, Optional<String> directory)
       throws IOException {
-    return builder(Tools.PREFIX, command, variables, directory);
-  }
-
-  /**
-   * Like {@link #builder}, for a process that shares the terminal and the directory of this JVM.
-   */
-  public static ProcessBuilder inThisSession(List<String> command, Map<String, String> variables)
-      throws IOException {
-    return builder(List.of(), command, variables, Optional.empty());
-  }
-
-  private static ProcessBuilder builder(
-      List<String> prefix,
-      List<String> command,
-      Map<String, String> variables,
-      Optional<String> directory)
-      throws IOException {
     ProcessBuilder builder = new ProcessBuilder();
     UserEnvironment.restore(builder);
     for (Map.Entry<String, String> variable : variables.entrySet()) {
@@ -85,11 +68,11 @@ public final class ShellCommand {
     List<String> words = new ArrayList<>(command);
     if (NativeText.isPassedUnchanged(command.get(0))) { // otherwise the JDK can't look for it
       File program = find(command.get(0), builder);
-      if (prefix.isEmpty()) {
+      if (Tools.PREFIX.isEmpty()) {
         words.set(0, program.getAbsolutePath());
       }
     }
-    words.addAll(0, prefix);
+    words.addAll(0, Tools.PREFIX);
     return builder.command(
         words.stream().allMatch(NativeText::isPassedUnchanged)
             ? words

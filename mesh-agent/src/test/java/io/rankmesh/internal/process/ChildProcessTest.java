@@ -4,6 +4,7 @@ import static io.rankmesh.internal.process.Children.exitOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcExit.Outcome.Exited;
 import io.rankmesh.admin.ProcExit.Outcome.Signaled;
 import io.rankmesh.testing.Processes;
@@ -32,13 +33,13 @@ class ChildProcessTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3, 127, 128, 160, 192, 255})
   void reportsACodeWithoutSignalAsAnExit(int code) {
-    assertThat(ChildProcess.outcome(code)).isEqualTo(new Exited(code));
+    assertThat(Outcome.of(code)).isEqualTo(new Exited(code));
   }
 
   @ParameterizedTest
   @CsvSource({"129, 1", "137, 9", "143, 15", "159, 31"})
   void reportsTheCodeOfASignalAsTheSignal(int code, int signal) {
-    assertThat(ChildProcess.outcome(code)).isEqualTo(new Signaled(signal));
+    assertThat(Outcome.of(code)).isEqualTo(new Signaled(signal));
   }
 
   @ParameterizedTest

@@ -2,7 +2,7 @@ package io.rankmesh.cli.run;
 
 import com.typesafe.config.Config;
 import io.rankmesh.Mesh;
-import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.options.NodeOptions;
@@ -20,14 +20,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A Java application. Its main class, the driver, runs in a JVM of its own, with the standard
- * streams of this process.
+ * streams of this process. It has a session of its own, so that a signal to the process group of
+ * the command, such as Ctrl-C, reaches it only once.
  */
 final class ApplicationJob implements Job {
-  private static final int SIGNAL_BASE = 128;
-  private static final int LAST_SIGNAL = 31;
+  /** The driver inherits these variables, so it must not get their options a second time. */
+  private static final List<String> OPTION_VARIABLES =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
   private final Application application;
   private final List<String> arguments;
@@ -55,15 +58,26 @@ final class ApplicationJob implements Job {
   public void launch(Config client) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(option -> !option.startsWith("-Xss")) // main methods expect the usual stack
-        .forEach(command::add);
+    command.addAll(jvmOptions());
     command.add("@" + writeOptions(client));
     command.add(application.mainClass());
     command.addAll(arguments);
     driver =
         Optional.of(
-            ShellCommand.inThisSession(command, UserEnvironment.forJvms()).inheritIO().start());
+            ShellCommand.builder(command, UserEnvironment.forJvms(), Optional.empty())
+                .inheritIO()
+                .start());
+  }
+
+  /** Returns the options of this JVM's command line, such as its class data archive. */
+  private static List<String> jvmOptions() {
+    List<String> options =
+        new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    for (String variable : OPTION_VARIABLES) {
+      Stream.of(System.getenv().getOrDefault(variable, "").split("\\s+")).forEach(options::remove);
+    }
+    options.removeIf(option -> option.startsWith("-Xss")); // main methods expect the usual stack
+    return options;
   }
 
   /** Writes an argument file, because a class path can be too long for a command line. */
@@ -108,9 +122,9 @@ final class ApplicationJob implements Job {
 
   /** Reports a death by signal, as a shell does. */
   private int exitCode(Process exited) {
-    int signal = exited.exitValue() - SIGNAL_BASE;
-    if (signal > 0 && signal <= LAST_SIGNAL && !isTerminated) {
-      messages.say(application.mainClass() + " " + new ProcExit.Outcome.Signaled(signal));
+    Outcome outcome = Outcome.of(exited.exitValue());
+    if (outcome instanceof Outcome.Signaled && !(isTerminated && StopRequest.explains(outcome))) {
+      messages.say(application.mainClass() + " " + outcome);
     }
     return exited.exitValue();
   }

@@ -4,6 +4,7 @@ import akka.Done;
 import io.rankmesh.MeshException;
 import io.rankmesh.Restarts;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.RankFailure;
@@ -13,6 +14,7 @@ import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.report.ProblemsReport;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -94,20 +96,35 @@ final class RankFailures {
   synchronized void onTerminated(List<ProcTermination> ranks) {
     OptionalInt code = OptionalInt.empty();
     for (ProcTermination rank : ranks) {
-      if (!(rank.outcome() instanceof Outcome.Exited exited)) {
-        continue;
-      }
-      if (exited.code() == 0) {
+      Outcome outcome = rank.outcome();
+      ProcExit exit = new ProcExit(outcome, List.of());
+      boolean hasRun = !(outcome instanceof Outcome.NotStarted);
+      if (exit.isClean()) {
         completed.add(rank.proc());
-      } else if (code.isEmpty()) {
-        code = OptionalInt.of(exited.code());
+      } else if (code.isEmpty() && hasRun && !StopRequest.explains(outcome)) {
+        messages.sayAfter(rank.proc(), rank.proc() + " " + outcome);
+        code = OptionalInt.of(exit.code());
       }
     }
+    reportKilled(ranks);
     if (!failures.isEmpty()) {
       complete(List.of());
     }
     boolean hasSucceeded = completed.size() == spec.shape().size();
     exitCode.complete(code.orElse(hasSucceeded ? 0 : StopRequest.TERMINATION.exitCode()));
+  }
+
+  private void reportKilled(List<ProcTermination> ranks) {
+    RankSet killed =
+        RankSet.of(
+            ranks.stream()
+                .filter(rank -> rank.step() == ProcTermination.Step.KILLED)
+                .mapToInt(rank -> rank.proc().rank().value()));
+    if (!killed.isEmpty()) {
+      messages.say(
+          "%s[%s] did not exit in time and had to be killed; --grace sets that time"
+              .formatted(spec.id(), killed));
+    }
   }
 
   void onMeshLost(Throwable reason) {

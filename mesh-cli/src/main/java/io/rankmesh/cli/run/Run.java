@@ -34,11 +34,8 @@ final class Run {
   /** The exit code of a process that SIGPIPE has killed. */
   private static final int BROKEN_PIPE = 141;
 
-  /** Lets the hosts, whose grace period starts a moment later, kill the ranks first. */
-  private static final Duration KILL_MARGIN = Duration.ofSeconds(1);
-
   /** How long a run that must exit waits for the exits and the output of killed ranks. */
-  private static final Duration AFTER_KILL = Duration.ofSeconds(3);
+  private static final Duration AFTER_KILL = Duration.ofSeconds(5);
 
   /** {@code timeout} signals both a process and its group, which is not a second Ctrl-C. */
   private static final Duration DUPLICATE_SIGNAL = Duration.ofMillis(100);
@@ -59,7 +56,7 @@ final class Run {
   private Optional<Long> interruptedAtNanos = Optional.empty();
   private Optional<Integer> jobExitCode = Optional.empty();
   private boolean isSignaled;
-  private boolean isSuspended;
+  private Optional<CompletableFuture<Done>> suspension = Optional.empty();
   private boolean mayHaveProcesses = true;
   private boolean isOutputMissing;
   private boolean isOver;
@@ -83,16 +80,7 @@ final class Run {
           HttpOptions.serve(mesh, messages::say, StandardStream.STDERR::isTerminal);
       try (OutputSubscription output =
           Await.value(mesh.admin().receiveOutput(worlds.id(), printer))) {
-        while (!tasks.isEmpty()) { // signals that have arrived during the start of the mesh
-          tasks.take().run();
-        }
-        job.start(mesh)
-            .whenCompleteAsync((code, failure) -> onJobExit(code, failure, output), tasks::add);
-        printer.whenFailed().thenRunAsync(() -> stop(StopRequest.OUTPUT_FAILURE), tasks::add);
-        timeLimit.ifPresent(limit -> after(limit, this::onTimeLimit));
-        while (!isOver) {
-          tasks.take().run();
-        }
+        supervise(output, timeLimit);
       } finally {
         http.ifPresent(MeshHttp::close);
       }
@@ -101,6 +89,28 @@ final class Run {
       restoreSignals.forEach(Runnable::run);
     }
     return exitCode();
+  }
+
+  private void supervise(OutputSubscription output, Optional<Duration> timeLimit)
+      throws InterruptedException {
+    while (!tasks.isEmpty()) { // signals that have arrived during the start of the mesh
+      tasks.take().run();
+    }
+    job.start(mesh)
+        .whenCompleteAsync((code, failure) -> onJobExit(code, failure, output), tasks::add);
+    printer.whenFailed().thenRunAsync(() -> stop(StopRequest.OUTPUT_FAILURE), tasks::add);
+    output
+        .whenTerminated()
+        .exceptionallyAsync(
+            failure -> {
+              onOutputLost(failure);
+              return Done.getInstance();
+            },
+            tasks::add);
+    timeLimit.ifPresent(limit -> after(limit, this::onTimeLimit));
+    while (!isOver) {
+      tasks.take().run();
+    }
   }
 
   private List<Runnable> handleSignals() {
@@ -143,18 +153,20 @@ final class Run {
 
   /** Terminates the job once, however many requests there are. */
   private void stop(StopRequest request) {
-    Duration deadline = worlds.gracePeriod().plus(KILL_MARGIN);
     if (stopRequest.isEmpty()) {
       stopRequest = Optional.of(request);
       String grace = Words.time(worlds.gracePeriod());
       String stopping = "; stopping the job, which has " + grace + " to exit (Ctrl-C kills it)";
       request.reason().ifPresent(reason -> messages.say(reason + stopping));
       job.terminate(mesh);
-      after(deadline, () -> kill("the grace period of " + grace + " is over (see --grace)"));
+      if (job.driver().isPresent()) { // hosts enforce the grace period of ranks
+        String overdue = "the grace period of " + grace + " is over (see --grace)";
+        after(worlds.gracePeriod(), () -> kill(overdue));
+      }
     }
     if (request.isSignal() && !isSignaled) {
       isSignaled = true;
-      after(deadline.plus(AFTER_KILL), this::abandon);
+      after(worlds.gracePeriod().plus(AFTER_KILL), this::abandon);
     }
   }
 
@@ -168,7 +180,7 @@ final class Run {
 
   private void abandon() {
     messages.say("exiting before all ranks have exited and all their output has been written");
-    jobExitCode = Optional.of(StopRequest.TERMINATION.exitCode());
+    isOutputMissing = true;
     isOver = true;
   }
 
@@ -186,16 +198,16 @@ final class Run {
   }
 
   private void suspend() {
-    isSuspended = true;
-    forward(Signal.STOP).completeOnTimeout(null, SUSPEND_TIMEOUT.toMillis(), MILLISECONDS).join();
+    CompletableFuture<Done> sent = forward(Signal.STOP);
+    suspension = Optional.of(sent);
+    sent.copy().completeOnTimeout(null, SUSPEND_TIMEOUT.toMillis(), MILLISECONDS).join();
     send(Signal.STOP, ProcessHandle.current());
   }
 
+  /** SIGCONT must not overtake a SIGSTOP that is still on its way to a host. */
   private void resume() {
-    if (isSuspended) {
-      isSuspended = false;
-      forward(Signal.CONT);
-    }
+    suspension.ifPresent(sent -> sent.thenRunAsync(() -> forward(Signal.CONT), tasks::add));
+    suspension = Optional.empty();
   }
 
   /** Stops the worlds that are left, and waits for the rest of the output. */
@@ -204,33 +216,41 @@ final class Run {
       messages.say(reason(failure));
     }
     jobExitCode = Optional.of(failure == null ? code : ExitCode.SOFTWARE);
-    orSay("worlds of the job may still be running", worlds.stop(mesh))
-        .thenRunAsync(() -> mayHaveProcesses = false, tasks::add)
-        .thenCompose(stopped -> output.drain())
-        .whenCompleteAsync((drained, missing) -> onDrained(missing), tasks::add);
+    worlds.stop(mesh).whenCompleteAsync((done, error) -> onStopped(error, output), tasks::add);
+  }
+
+  private void onStopped(Throwable failure, OutputSubscription output) {
+    if (failure == null) {
+      mayHaveProcesses = false;
+    } else {
+      messages.say("the mesh will stop the job's worlds when it can: " + reason(failure));
+      after(worlds.gracePeriod(), this::abandon);
+    }
+    output.drain().whenCompleteAsync((drained, error) -> onDrained(error), tasks::add);
+  }
+
+  private void onOutputLost(Throwable failure) {
+    if (!isOutputMissing) {
+      isOutputMissing = true;
+      messages.say("output may be missing: " + reason(failure));
+      stop(StopRequest.OUTPUT_FAILURE);
+    }
   }
 
   private void onDrained(Throwable failure) {
     if (failure != null) {
-      messages.say("output may be missing: " + reason(failure));
-      isOutputMissing = true;
+      onOutputLost(failure);
     }
     closePrinter().whenCompleteAsync((closed, error) -> isOver = true, tasks::add);
   }
 
   /** Uses a thread of its own, because a reader that does not read blocks it. */
   private CompletableFuture<Void> closePrinter() {
-    return CompletableFuture.runAsync(
-        printer::close,
-        closing -> {
-          Thread thread = new Thread(closing, "close-output");
-          thread.setDaemon(true);
-          thread.start();
-        });
+    return CompletableFuture.runAsync(printer::close, task -> new Thread(task, "output").start());
   }
 
   private int exitCode() {
-    int ofJob = jobExitCode.orElseThrow();
+    int ofJob = jobExitCode.orElse(StopRequest.TERMINATION.exitCode());
     int code = stopRequest.map(request -> request.exitCode(ofJob)).orElse(ofJob);
     if (code != ExitCode.OK) {
       return code;

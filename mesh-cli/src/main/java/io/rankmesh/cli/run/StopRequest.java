@@ -1,5 +1,6 @@
 package io.rankmesh.cli.run;
 
+import io.rankmesh.admin.ProcExit.Outcome;
 import java.util.Optional;
 
 /**
@@ -11,9 +12,9 @@ import java.util.Optional;
  *     does not wait beyond the grace period for the reader of its output.
  */
 record StopRequest(Optional<String> reason, int exitCode, boolean isSignal) {
-  static final StopRequest HANGUP = signal("SIGHUP", 1);
-  static final StopRequest INTERRUPT = signal("SIGINT", 2);
-  static final StopRequest TERMINATION = signal("SIGTERM", 15);
+  static final StopRequest HANGUP = signal("SIGHUP", 129);
+  static final StopRequest INTERRUPT = signal("SIGINT", 130);
+  static final StopRequest TERMINATION = signal("SIGTERM", 143);
 
   /** Has the exit code of {@code timeout}. */
   static final StopRequest TIME_LIMIT =
@@ -22,11 +23,13 @@ record StopRequest(Optional<String> reason, int exitCode, boolean isSignal) {
   /** The printer reports the failure, which also determines the exit code. */
   static final StopRequest OUTPUT_FAILURE = new StopRequest(Optional.empty(), 0, false);
 
-  private static final int SIGNAL_BASE = 128;
-  private static final int SIGKILL = 9;
+  private static StopRequest signal(String name, int exitCode) {
+    return new StopRequest(Optional.of("received " + name), exitCode, true);
+  }
 
-  private static StopRequest signal(String name, int number) {
-    return new StopRequest(Optional.of("received " + name), SIGNAL_BASE + number, true);
+  /** Returns whether a process has died of the SIGTERM or SIGKILL of a stop. */
+  static boolean explains(Outcome outcome) {
+    return outcome instanceof Outcome.Signaled by && (by.signal() == 15 || by.signal() == 9);
   }
 
   /**
@@ -35,7 +38,6 @@ record StopRequest(Optional<String> reason, int exitCode, boolean isSignal) {
    * @param ofJob the exit code of the stopped job
    */
   int exitCode(int ofJob) {
-    boolean hasDied = ofJob == TERMINATION.exitCode || ofJob == SIGNAL_BASE + SIGKILL;
-    return isSignal && !hasDied ? ofJob : exitCode;
+    return isSignal && !explains(Outcome.of(ofJob)) ? ofJob : exitCode;
   }
 }

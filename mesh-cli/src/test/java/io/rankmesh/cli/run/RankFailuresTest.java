@@ -98,7 +98,9 @@ class RankFailuresTest {
     assertThat(exitCodeAfterStop(saved, new Outcome.Exited(99))).isEqualTo(99);
     assertThat(exitCodeAfterStop(saved, new Outcome.Signaled(15))).isEqualTo(143);
     assertThat(exitCodeAfterStop(saved)).as("a rank has never started").isEqualTo(143);
-    assertThat(lines()).isEmpty();
+    assertThat(exitCodeAfterStop(new Outcome.Signaled(11), saved)).isEqualTo(139);
+    assertThat(lines())
+        .containsExactly("train[2] exited with code 99", "train[1] was killed by signal 11");
   }
 
   /** Rank 0 has completed before the stop; the outcomes are those of the following ranks. */
