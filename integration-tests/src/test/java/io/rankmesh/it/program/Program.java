@@ -173,6 +173,11 @@ public final class Program implements AutoCloseable {
     signal.sendTo(pid());
   }
 
+  /** Sends the signal to the program and all its children. Guards keep enforcing their leases. */
+  public void sendToAllButGuards(Signal signal) {
+    family.runningWithoutGuards().forEach(process -> signal.sendTo(process.pid()));
+  }
+
   /** Sends SIGINT to the program and all its children, as Ctrl-C in a terminal does. */
   public void pressCtrlC() {
     Signal.INT.sendToGroup(pid());

@@ -27,6 +27,7 @@ import io.rankmesh.protocol.cast.NodeLost;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.settings.Settings;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
@@ -39,7 +40,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -225,8 +225,10 @@ public final class Links implements Extension {
    * latest after the delivery timeout.
    */
   public CompletableFuture<Done> drain() {
-    return drain(settings.lease())
-        .completeOnTimeout(Done.getInstance(), settings.delivery(), TimeUnit.NANOSECONDS);
+    CompletableFuture<Done> drained = drain(settings.lease());
+    AwakeClock.after(Duration.ofNanos(settings.delivery()))
+        .thenRun(() -> drained.complete(Done.getInstance()));
+    return drained;
   }
 
   private CompletableFuture<Done> drain(long patienceNanos) {

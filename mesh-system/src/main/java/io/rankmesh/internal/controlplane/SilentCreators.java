@@ -83,7 +83,7 @@ final class SilentCreators {
               .formatted(silence.toSeconds()));
     }
     if (!isRepeated) {
-      LOG.info(
+      LOG.warn(
           "system: the client at {} is silent; its worlds keep running for up to {} s",
           creator.path().address(),
           settings.silentCreatorTimeout().toSeconds());
