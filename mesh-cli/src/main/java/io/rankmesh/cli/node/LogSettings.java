@@ -1,12 +1,15 @@
 package io.rankmesh.cli.node;
 
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.util.DefaultJoranConfigurator;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.filter.Filter;
@@ -20,12 +23,24 @@ import ch.qos.logback.core.status.NopStatusListener;
  * event as a JSON document.
  *
  * <p>Code instead of a logback.xml, because parsing the file would take a tenth of a second in each
- * JVM. Another file can be set with {@code -Dlogback.configurationFile}.
+ * JVM. The logback.xml of an application on the class path applies instead. Akka and the mesh then
+ * log only problems, unless that file sets a level for them.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
 public final class LogSettings extends ContextAwareBase implements Configurator {
   /** System property with the {@link Format}. */
   static final String FORMAT = "mesh.log.format";
+
+  static final String FILE = "logback.xml";
+
+  // Names of loggers.
+  static final String AKKA = "akka";
+  static final String MESH = "io.rankmesh.internal";
+  static final String PROGRESS = "io.rankmesh.progress";
+
+  // System properties with levels.
+  private static final String MESH_LEVEL = "mesh.log";
+  private static final String AKKA_LEVEL = "mesh.log.akka";
 
   /** Prefixes the message with the name of the user's actor, if there is one. */
   private static final String LINE =
@@ -40,11 +55,58 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
 
   @Override
   public ExecutionStatus configure(LoggerContext logback) {
-    if (System.getProperty("logback.configurationFile") != null
-        || getClass().getResource("/logback-test.xml") != null) {
+    if (isOverridden()) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
-    logback.getStatusManager().add(new NopStatusListener());
+    if (getClass().getClassLoader().getResource(FILE) != null) {
+      Configurator file = new DefaultJoranConfigurator();
+      file.setContext(logback);
+      file.configure(logback);
+    } else {
+      logback.getStatusManager().add(new NopStatusListener());
+      Logger root = logback.getLogger(Logger.ROOT_LOGGER_NAME);
+      root.addAppender(stderr(logback));
+      root.setLevel(Level.toLevel(System.getProperty(MESH_LEVEL, "WARN")));
+      logback.getLogger(PROGRESS).setLevel(Level.INFO);
+    }
+    limitLevels(logback);
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /** Returns whether Logback prefers another file to {@value #FILE}. */
+  static boolean isOverridden() {
+    return System.getProperty("logback.configurationFile") != null
+        || LogSettings.class.getResource("/logback-test.xml") != null;
+  }
+
+  /** Keeps Akka and the mesh from inheriting a verbose level from the root logger. */
+  static void limitLevels(LoggerContext logback) {
+    logback
+        .getLogger("akka.io.TcpListener")
+        .setLevel(Level.OFF); // the programs report a port in use
+    limit(logback, "akka.management", AKKA_LEVEL, Level.OFF); // failed probes
+    limit(logback, AKKA, AKKA_LEVEL, Level.ERROR);
+    limit(logback, MESH, MESH_LEVEL, Level.WARN);
+  }
+
+  private static void limit(LoggerContext logback, String name, String property, Level limit) {
+    Logger logger = logback.getLogger(name);
+    if (System.getProperty(property) != null) {
+      logger.setLevel(Level.toLevel(System.getProperty(property)));
+    } else if (inheritsFromRoot(logback, name)
+        && limit.isGreaterOrEqual(logger.getEffectiveLevel())) {
+      logger.setLevel(limit);
+    }
+  }
+
+  private static boolean inheritsFromRoot(LoggerContext logback, String name) {
+    int dot = name.lastIndexOf('.');
+    return logback.getLogger(name).getLevel() == null
+        && (dot < 0 || inheritsFromRoot(logback, name.substring(0, dot)));
+  }
+
+  /** Returns a started appender that writes to stderr in the mesh's format. */
+  static Appender<ILoggingEvent> stderr(LoggerContext logback) {
     boolean isJson = System.getProperty(FORMAT, "").equals(Format.json.name());
     Encoder<ILoggingEvent> lines = encoder(isJson ? Format.json : Format.text);
     lines.setContext(logback);
@@ -55,13 +117,7 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
     stderr.setEncoder(lines);
     stderr.addFilter(new RefusalFilter());
     stderr.start();
-    logback.getLogger("ROOT").addAppender(stderr);
-    level(logback, "ROOT", System.getProperty("mesh.log", "WARN"));
-    level(logback, "akka", System.getProperty("mesh.log.akka", "ERROR"));
-    level(logback, "akka.io.TcpListener", "OFF"); // the programs report a port that is in use
-    level(logback, "akka.management", System.getProperty("mesh.log.akka", "OFF")); // failed probes
-    level(logback, "io.rankmesh.progress", "INFO");
-    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    return stderr;
   }
 
   static Encoder<ILoggingEvent> encoder(Format format) {
@@ -78,10 +134,6 @@ public final class LogSettings extends ContextAwareBase implements Configurator 
     json.setWithArguments(false);
     json.setWithFormattedMessage(true);
     return json;
-  }
-
-  private static void level(LoggerContext logback, String logger, String level) {
-    logback.getLogger(logger).setLevel(Level.toLevel(level));
   }
 
   /**

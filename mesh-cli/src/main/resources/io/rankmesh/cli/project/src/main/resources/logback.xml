@@ -6,6 +6,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %msg%n</pattern>
     </encoder>
   </appender>
+  <logger name="com.example" level="INFO"/>
+  <logger name="io.rankmesh.progress" level="INFO"/>
   <logger name="akka" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
