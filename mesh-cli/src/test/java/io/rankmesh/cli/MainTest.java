@@ -136,6 +136,9 @@ class MainTest {
         "world create w --shape a=1 --restart-window 3s | --max-restarts and --restart-window require",
         "world create w --shape a=1 --procs jvm --exec sh | --exec and --procs can't be combined",
         "world create w --shape a=1 --arg x | --arg requires --exec",
+        "run --debug 1 -- python3 | --debug is for Java applications; start a program after -- under its own debugger",
+        "run --debug train app.jar | Invalid value for option '--debug':"
+            + " must be a number, a rank such as train[2], or driver, was train",
         "run --file missing.py -- python3 | Invalid value for option '--file' (PATH): missing.py does not exist",
         "run --file pom.xml --dir / -- cat | --dir and --file can't be combined: a program with --file runs in a new directory",
         "world create w --shape a=1 --timeout 5 | Invalid value for option '--timeout':"

@@ -3,6 +3,7 @@ package io.rankmesh.cli.run;
 import com.typesafe.config.Config;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.options.NodeOptions;
@@ -35,6 +36,7 @@ final class ApplicationJob implements Job {
   private final Application application;
   private final List<String> arguments;
   private final Map<String, String> settings;
+  private final Optional<DebugSession> debug;
   private final Messages messages;
   private Optional<Path> optionsFile = Optional.empty();
   private Optional<Process> driver = Optional.empty();
@@ -47,10 +49,12 @@ final class ApplicationJob implements Job {
       Application application,
       List<String> arguments,
       Map<String, String> settings,
+      Optional<DebugSession> debug,
       Messages messages) {
     this.application = application;
     this.arguments = arguments;
     this.settings = settings;
+    this.debug = debug;
     this.messages = messages;
   }
 
@@ -59,6 +63,7 @@ final class ApplicationJob implements Job {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(jvmOptions());
+    debug.ifPresent(session -> command.addAll(session.driverOptions()));
     command.add("@" + writeOptions(client));
     command.add(application.mainClass());
     command.addAll(arguments);
@@ -67,6 +72,7 @@ final class ApplicationJob implements Job {
             ShellCommand.builder(command, UserEnvironment.forJvms(), Optional.empty())
                 .inheritIO()
                 .start());
+    debug.ifPresent(session -> session.onDriverStarted(messages));
   }
 
   /** Returns the options of this JVM's command line, such as its class data archive. */
@@ -120,6 +126,11 @@ final class ApplicationJob implements Job {
     return driver.orElseThrow().onExit().thenApply(this::exitCode);
   }
 
+  @Override
+  public void onOutput(Mesh mesh, RankOutput output) {
+    debug.ifPresent(session -> session.onOutput(mesh, output, messages));
+  }
+
   /** Reports a death by signal, as a shell does. */
   private int exitCode(Process exited) {
     Outcome outcome = Outcome.of(exited.exitValue());
@@ -145,5 +156,6 @@ final class ApplicationJob implements Job {
   public void close() {
     driver.ifPresent(process -> process.destroyForcibly().onExit().join());
     optionsFile.ifPresent(file -> file.toFile().delete());
+    debug.ifPresent(session -> session.onEnd(messages));
   }
 }

@@ -95,7 +95,8 @@ public final class DemoCommand implements Callable<Integer> {
     OutputPrinter printer = output.open();
     printer.hostsShareStreams();
     Job job =
-        new ApplicationJob(wordCount, arguments, worlds.driverSettings(), Messages.of(printer));
+        new ApplicationJob(
+            wordCount, arguments, worlds.driverSettings(), Optional.empty(), Messages.of(printer));
     RunMesh mesh = new OwnMesh(hosts, port, ConfigFactory.empty(), tls, printer::report);
     return new Run(job, worlds, printer).execute(mesh, Optional.empty());
   }

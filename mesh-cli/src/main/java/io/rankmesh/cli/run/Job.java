@@ -2,6 +2,7 @@ package io.rankmesh.cli.run;
 
 import com.typesafe.config.Config;
 import io.rankmesh.Mesh;
+import io.rankmesh.admin.RankOutput;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,9 @@ sealed interface Job extends AutoCloseable permits ProgramJob, ApplicationJob {
 
   /** Starts the rest of the job, and returns its exit code. Fails if the job can't run. */
   CompletableFuture<Integer> start(Mesh mesh);
+
+  /** Observes the output of the ranks. Must not block. */
+  default void onOutput(Mesh mesh, RankOutput output) {}
 
   /** Asks the job to exit, as SIGTERM does. */
   void terminate(Mesh mesh);

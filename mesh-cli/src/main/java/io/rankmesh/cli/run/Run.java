@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import akka.Done;
 import io.rankmesh.Mesh;
 import io.rankmesh.OutputSubscription;
+import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.options.HttpOptions;
@@ -79,7 +80,7 @@ final class Run {
       Optional<MeshHttp> http =
           HttpOptions.serve(mesh, messages::say, StandardStream.STDERR::isTerminal);
       try (OutputSubscription output =
-          Await.value(mesh.admin().receiveOutput(worlds.id(), printer))) {
+          Await.value(mesh.admin().receiveOutput(worlds.id(), this::onOutput))) {
         supervise(output, timeLimit);
       } finally {
         http.ifPresent(MeshHttp::close);
@@ -111,6 +112,11 @@ final class Run {
     while (!isOver) {
       tasks.take().run();
     }
+  }
+
+  private void onOutput(RankOutput output) {
+    job.onOutput(mesh, output);
+    printer.accept(output);
   }
 
   private List<Runnable> handleSignals() {

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ClassPath;
+import io.rankmesh.cli.node.LocalProcLogging;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.HttpOptions;
 import io.rankmesh.cli.options.NodeOptions;
@@ -38,9 +39,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs a program on a mesh.",
       "%nAPP is a Java application that calls Mesh.connect(): a jar, a directory of"
-          + " classes, or a Maven project, which is compiled first. A jar may contain its"
+          + " classes, or a Maven or Gradle project, which is compiled first. A jar may contain its"
           + " libraries, list them in its manifest, or be a Spring Boot jar. If the mesh has"
-          + " the same library, the mesh's version is used.",
+          + " another version of a library, that is used, with a warning.",
       "%nPROGRAM, after --, is any executable. It runs once per rank, with torchrun's"
           + " environment variables (RANK, WORLD_SIZE, ...).",
       "%nWith --seed or --discover, the job runs on that mesh, and the code of APP is shipped to"
@@ -90,9 +91,19 @@ public final class RunCommand implements Callable<Integer> {
       names = "--main",
       paramLabel = "CLASS",
       description =
-          "Main class of APP. Default: the one in the manifest, or the only class with a main"
-              + " method.")
+          "Main class of APP. Default: the one that the manifest or the Gradle build names, or the"
+              + " only class with a main method.")
   private Optional<String> mainClass = Optional.empty();
+
+  @Option(
+      names = "--debug",
+      paramLabel = "RANK",
+      description =
+          "Make a JVM of APP wait for a debugger, and the job wait at its breakpoints: a rank such"
+              + " as 2 or train[2], or `driver` for the main class. The port is on loopback, and"
+              + " lets every user of that machine run code.",
+      converter = DebugSession.Converter.class)
+  private Optional<DebugSession> debug = Optional.empty();
 
   @Option(
       names = {"-n", "--shape"},
@@ -141,6 +152,9 @@ public final class RunCommand implements Callable<Integer> {
     recovery.check();
     programOptions.check();
     Config settings = http.settings().withFallback(node.file());
+    if (debug.isPresent()) {
+      settings = DebugSession.MESH_SETTINGS.withFallback(settings);
+    }
     boolean isShared = node.namesMesh();
     if (isShared && hosts.isPresent()) {
       throw invalid("--hosts starts a new mesh, so it can't be combined with --seed or --discover");
@@ -174,16 +188,22 @@ public final class RunCommand implements Callable<Integer> {
       }
     } else {
       ClassPath.add(application.classPath());
+      LocalProcLogging.configure(Thread.currentThread().getContextClassLoader());
     }
     node.path().ifPresent(file -> properties.put("mesh.program.config", file.toString()));
     JobWorlds worlds = worlds(settings);
     properties.putAll(worlds.driverSettings());
     OutputPrinter printer = output.open();
-    Job job = new ApplicationJob(application, arguments, properties, Messages.of(printer));
+    application.hiddenLibraries().ifPresent(warning -> printer.report("warning: " + warning));
+    Job job = new ApplicationJob(application, arguments, properties, debug, Messages.of(printer));
     return new Run(job, worlds, printer).execute(mesh(settings, 2, printer), timeLimit);
   }
 
   private int runProgram(Config settings, boolean isShared) throws Exception {
+    if (debug.isPresent()) {
+      throw invalid(
+          "--debug is for Java applications; start a program after -- under its own debugger");
+    }
     JobWorlds worlds = worlds(settings);
     String name = ProgramJob.worldName(program, arguments) + (isShared ? "-" + worlds.id() : "");
     WorldSpec ranks = WorldSpec.named(name).shape(shape.orElse(Shape.parse("slot=1")));

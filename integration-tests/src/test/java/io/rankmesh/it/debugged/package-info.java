@@ -1,0 +1,2 @@
+/** An application that a debugger suspends, and its tests. */
+package io.rankmesh.it.debugged;

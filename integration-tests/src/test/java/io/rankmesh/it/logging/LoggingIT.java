@@ -1,0 +1,86 @@
+package io.rankmesh.it.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.deployment.ConsumerProject;
+import io.rankmesh.it.program.Program;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Marker;
+
+/** Runs a jar that has a logback.xml, and contains an old SLF4J. */
+@Tag("faults")
+class LoggingIT {
+  private static final String LOGBACK_XML =
+      """
+      <configuration>
+        <appender name="OUT" class="ch.qos.logback.core.ConsoleAppender">
+          <encoder class="%s"/>
+        </appender>
+        <logger name="app.silenced" level="OFF"/>
+        <root level="DEBUG"><appender-ref ref="OUT"/></root>
+      </configuration>
+      """
+          .formatted(LoggingProgram.OwnEncoder.class.getName());
+
+  @TempDir Path directory;
+  private String jar;
+
+  @BeforeEach
+  void buildJar() throws IOException {
+    Path classes = directory.resolve("classes");
+    ConsumerProject.copyPackage(LoggingProgram.class, classes);
+    Files.writeString(classes.resolve("logback.xml"), LOGBACK_XML);
+    Path metadata = Files.createDirectories(classes.resolve("META-INF/maven/org.slf4j/slf4j-api"));
+    Files.writeString(metadata.resolve("pom.properties"), "artifactId=slf4j-api\nversion=1.7.36");
+    try (InputStream library = Marker.class.getResourceAsStream("Marker.class")) {
+      Files.copy(
+          library, Files.createDirectories(classes.resolve("org/slf4j")).resolve("Marker.class"));
+    }
+    jar = directory.resolve("app.jar").toString();
+    String[] arguments = {
+      "cfe", jar, LoggingProgram.class.getName(), "-C", classes.toString(), "."
+    };
+    assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, arguments))
+        .isZero();
+  }
+
+  @Test
+  @DisplayName("JV-2, JV-3: the file applies to the driver and all procs, but Akka stays quiet")
+  void appliesOnANewMesh() {
+    try (Program run = Program.mesh("run", "--port=0", jar, "local", "jvm")) {
+      assertThat(run.awaitExit()).isZero();
+      assertThat(withoutProgress(run))
+          .containsExactlyInAnyOrder("<app> in driver", "<app> in local", "jvm[0] | <app> in jvm");
+      assertThat(run.stderr().text()).containsOnlyOnce("instead of 1.7.36");
+    }
+  }
+
+  @Test
+  @DisplayName("JV-3: the file applies to procs with shipped code")
+  void appliesOnARunningMesh() {
+    try (RunningMesh mesh = new RunningMesh();
+        Program run = Program.mesh("run", "--seed", mesh.seed(), jar, "jvm")) {
+      assertThat(run.awaitExit()).isZero();
+      assertThat(withoutProgress(run))
+          .containsExactlyInAnyOrder("<app> in driver", "jvm[0] | <app> in jvm");
+    }
+  }
+
+  /** A slow machine makes the driver report the progress of a world. */
+  private static List<String> withoutProgress(Program run) {
+    return run.stdout().lines().stream()
+        .filter(line -> !line.startsWith("<io.rankmesh.progress>") && !line.startsWith(" "))
+        .toList();
+  }
+}

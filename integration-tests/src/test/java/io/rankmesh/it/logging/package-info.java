@@ -1,0 +1,2 @@
+/** An application with a logback.xml, and its tests. */
+package io.rankmesh.it.logging;
