@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * expired, but not for holding one. Thread-safe.
  *
  * <p>A daemon thread ticks, and the clock advances by at most {@link #LONGEST_STEP} from one tick
- * to the next. A thread that resumes before the ticking one therefore sees no jump either.
+ * to the next. A thread that finds the tick overdue, because it has resumed first, ticks itself.
  */
 public final class AwakeClock {
   /** How much of a pause counts. */
@@ -65,26 +65,29 @@ public final class AwakeClock {
     return OF_THIS_JVM.paused();
   }
 
+  /** Returns real time minus the pauses, which only grow. So the clock never jumps ahead. */
   long read() {
-    long limit = limitNanos; // read first, because a tick writes it last
-    long awake = realNanos.getAsLong() - pausedNanos;
-    return awake - limit < 0 ? awake : limit;
+    while (true) {
+      long limit = limitNanos; // read first, because a tick writes it last
+      long paused = pausedNanos;
+      long awake = realNanos.getAsLong() - paused;
+      if (awake - limit <= 0) {
+        return awake;
+      }
+      tick();
+    }
   }
 
   long paused() {
-    return pausedAt(realNanos.getAsLong());
+    read(); // records a pause that has just ended
+    return pausedNanos;
   }
 
-  private long pausedAt(long real) {
-    long beyondLimit = real - limitNanos;
-    return Math.max(pausedNanos, beyondLimit);
-  }
-
-  /** Called by one thread. */
-  void tick() {
-    long real = realNanos.getAsLong();
-    pausedNanos = pausedAt(real);
-    limitNanos = real - pausedNanos + LONGEST_STEP_NANOS;
+  synchronized void tick() {
+    long awake = realNanos.getAsLong() - pausedNanos;
+    long pause = Math.max(0, awake - limitNanos);
+    pausedNanos += pause;
+    limitNanos = awake - pause + LONGEST_STEP_NANOS;
   }
 
   private static AwakeClock start() {

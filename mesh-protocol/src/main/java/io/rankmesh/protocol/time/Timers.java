@@ -90,8 +90,9 @@ public final class Timers<T> {
   private Duration remaining(Fired timer) {
     Duration paused = Duration.ofNanos(pausedNanos.getAsLong() - timer.pausedNanos());
     Duration early = timer.delay().minusNanos(realNanos.getAsLong() - timer.realNanos());
-    boolean isManualTime = early.compareTo(AwakeClock.LONGEST_STEP) > 0;
-    return paused.isZero() || isManualTime ? Duration.ZERO : early.plus(paused);
+    // Pauses do not advance a scheduler with a time of its own, such as that of the test kit.
+    boolean followsRealTime = early.compareTo(AwakeClock.LONGEST_STEP) <= 0;
+    return followsRealTime && !paused.isZero() ? early.plus(paused) : Duration.ZERO;
   }
 
   private final class Postponer extends BehaviorInterceptor<Object, T> {

@@ -37,6 +37,18 @@ class AwakeClockTest {
     assertThat(clock.paused()).isEqualTo(PAUSE.minus(AwakeClock.LONGEST_STEP).toNanos());
   }
 
+  @Test
+  @DisplayName("TM-2: after a pause, the clock follows real time without waiting for a tick")
+  void continuesWithoutATick() {
+    real.addAndGet(PAUSE.toNanos());
+    Duration resumed = elapsed();
+
+    real.addAndGet(TICK.toNanos());
+    assertThat(elapsed()).isEqualTo(resumed.plus(TICK));
+    clock.tick();
+    assertThat(elapsed()).isEqualTo(resumed.plus(TICK));
+  }
+
   private void run(int ticks) {
     for (int tick = 0; tick < ticks; tick++) {
       real.addAndGet(TICK.toNanos());
