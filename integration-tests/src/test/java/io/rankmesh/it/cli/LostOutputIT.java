@@ -37,6 +37,26 @@ class LostOutputIT {
     }
   }
 
+  @Test
+  @DisplayName("RU-12: a job that recovers from the loss of a host succeeds")
+  void aJobSurvivesTheLossOfItsOutput() {
+    String script = "[ $TORCHELASTIC_RESTART_COUNT != 0 ] || { echo up; sleep 600; }";
+    try (RunningMesh mesh = new RunningMesh();
+        Program run =
+            Program.mesh(
+                "run", "--seed", mesh.seed(), "--recovery=respawn", "--", "sh", "-c", script)) {
+      run.stdout().awaitLine("up");
+      try (Program spare = mesh.start("host")) {
+        mesh.awaitHost(spare);
+
+        mesh.host().send(Signal.KILL);
+
+        assertThat(run.awaitExit()).isZero();
+        assertThat(run.stderr().text()).contains("output may be missing");
+      }
+    }
+  }
+
   private static Program start(RunningMesh mesh) {
     Program run = Program.mesh("run", "--seed", mesh.seed(), "-n", "1", "--", "sh", "-c", SCRIPT);
     run.stdout().awaitLine("up");

@@ -36,7 +36,7 @@ class ResumedJobIT {
     Waiting.until(
         "a checkpoint of " + program,
         () -> Stream.of(checkpoints.toFile().list()).anyMatch(name -> name.startsWith("check")));
-    ProcessHandle driver = program.awaitChild("mesh.program");
+    ProcessHandle driver = program.awaitChild(".args " + ResumableProgram.class.getName());
     program.send(Signal.KILL);
     driver.destroyForcibly();
     program.awaitExit();
@@ -54,9 +54,7 @@ class ResumedJobIT {
   private void finish(Program program) throws IOException {
     Files.createFile(checkpoints.resolve("finish"));
     assertThat(program.stdout().awaitLine("sum per step")).isEqualTo("sum per step: 3.0");
-    Waiting.until(
-        "the exit of the driver",
-        () -> program.running().stream().noneMatch(process -> process.contains("mesh.program")));
+    assertThat(program.awaitExit()).isZero();
   }
 
   @Test

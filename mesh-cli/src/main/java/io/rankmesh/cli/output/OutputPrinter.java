@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -38,8 +39,9 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
   private final Optional<Destination> files;
   private final Reports reports = new Reports(this::printReport, MAX_REPORT_DELAY);
   private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private final Set<ProcId> incomplete = ConcurrentHashMap.newKeySet();
+  private volatile boolean hasWriteError;
   private volatile boolean isClosedByReader;
-  private volatile boolean isIncomplete;
   private volatile boolean hostsShareStreams;
   private volatile boolean isClosed;
 
@@ -98,13 +100,17 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
   }
 
   /**
-   * Declares, before any output, that there is only one rank. Without prefixes, its bytes then pass
-   * through without waiting for the ends of lines.
+   * Declares, before any output, that there is only one rank. Its bytes then pass through without
+   * waiting for the ends of lines, unless prefixed lines share a terminal or another destination.
    */
   public void expectOneRank() {
-    if (!hasPrefixes) {
-      consoles.forEach((console, destination) -> destination.use(new RawBytes(console.writer())));
-    }
+    consoles.forEach(
+        (console, destination) -> {
+          boolean isShared = stdout == stderr || console.kind() == Console.Kind.TERMINAL;
+          if (!hasPrefixes || !isShared) {
+            destination.use(new SingleRank(console.writer(), hasPrefixes));
+          }
+        });
   }
 
   /** Declares that the hosts are in this JVM, so the user sees what LOCAL procs print. */
@@ -157,7 +163,7 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
   }
 
   private void onLost(RankOutput.Lost lost) {
-    isIncomplete = true;
+    incomplete.add(lost.proc());
     endSourcesOf(lost.proc());
     report("warning: the output of " + lost.proc() + " is incomplete: " + lost.why());
   }
@@ -236,7 +242,7 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
 
   private void onFailure(String destination, IOException error) {
     String reason = "can't write the output to " + destination + ": " + FileErrors.reason(error);
-    isIncomplete = true;
+    hasWriteError = true;
     reports.add(reason);
     failure.complete(reason);
   }
@@ -254,9 +260,14 @@ public final class OutputPrinter implements Consumer<RankOutput>, AutoCloseable 
     return isClosedByReader;
   }
 
-  /** Returns whether output was lost, other than to a closed pipe. The reason has been printed. */
-  public boolean isIncomplete() {
-    return isIncomplete;
+  /** Returns whether a write has failed, other than to a closed pipe. That has been reported. */
+  public boolean hasWriteError() {
+    return hasWriteError;
+  }
+
+  /** Returns the ranks whose output has not arrived completely. That has been reported. */
+  public Set<ProcId> incompleteRanks() {
+    return Set.copyOf(incomplete);
   }
 
   /** Writes unfinished lines and waiting messages, and returns when all has been written. */

@@ -10,6 +10,7 @@ import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.options.TlsOptions;
 import io.rankmesh.internal.shell.ShellCommand;
 import io.rankmesh.internal.shell.UserEnvironment;
+import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.Charset;
@@ -145,6 +146,12 @@ final class ApplicationJob implements Job {
   public void terminate(Mesh mesh) {
     isTerminated = true;
     driver.ifPresent(Process::destroy);
+  }
+
+  /** The driver decides whether the loss of a host is a failure. */
+  @Override
+  public boolean needsOutputOf(ProcId rank) {
+    return false;
   }
 
   @Override

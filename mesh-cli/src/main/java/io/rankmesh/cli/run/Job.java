@@ -3,6 +3,7 @@ package io.rankmesh.cli.run;
 import com.typesafe.config.Config;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.RankOutput;
+import io.rankmesh.topology.ProcId;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,9 @@ sealed interface Job extends AutoCloseable permits ProgramJob, ApplicationJob {
 
   /** Asks the job to exit, as SIGTERM does. */
   void terminate(Mesh mesh);
+
+  /** Returns whether the job fails if output of this rank is missing. Call it after the exit. */
+  boolean needsOutputOf(ProcId rank);
 
   /** Returns the process of the job that is not a rank, once it has been launched. */
   Optional<ProcessHandle> driver();

@@ -10,6 +10,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.PendingRanks;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.io.File;
 import java.util.List;
@@ -121,6 +122,12 @@ final class ProgramJob implements Job {
         .thenApply(ShutdownReport::exited)
         .exceptionally(failure -> List.of()) // the run tries again, and reports a failure
         .thenAccept(failures::onTerminated);
+  }
+
+  /** A job that has recovered from the loss of a host succeeds without its last lines. */
+  @Override
+  public boolean needsOutputOf(ProcId rank) {
+    return !failures.wasRestarted(rank);
   }
 
   @Override

@@ -44,6 +44,7 @@ final class RankFailures {
   private final boolean failFast;
   private final Messages messages;
   private final Executor delayed;
+  private final Set<ProcId> restarted = new HashSet<>();
   private final Set<ProcId> completed = new HashSet<>();
   private final Map<ProcId, WorldEvent.ProcJoined> joined = new HashMap<>();
   private final Map<ProcId, RankFailure> failures = new LinkedHashMap<>();
@@ -83,6 +84,10 @@ final class RankFailures {
   /** Completes when a rank has failed. */
   CompletableFuture<Done> first() {
     return first;
+  }
+
+  synchronized boolean wasRestarted(ProcId proc) {
+    return restarted.contains(proc);
   }
 
   /** Records that this command stops the ranks. */
@@ -134,7 +139,9 @@ final class RankFailures {
 
   synchronized void onEvent(WorldEvent event) {
     if (event instanceof WorldEvent.ProcJoined started) {
-      joined.put(started.proc(), started);
+      if (joined.put(started.proc(), started) != null) {
+        restarted.add(started.proc());
+      }
       completed.remove(started.proc()); // a joint restart includes completed ranks
       onJoined(started.proc());
     } else if (event instanceof WorldEvent.ProcLost lost && !lost.health().isStoppedOnRequest()) {

@@ -264,7 +264,10 @@ final class Run {
     if (printer.isClosedByReader()) {
       return BROKEN_PIPE;
     }
-    return isOutputMissing || printer.isIncomplete() ? ExitCode.SOFTWARE : ExitCode.OK;
+    boolean isResultIncomplete = printer.incompleteRanks().stream().anyMatch(job::needsOutputOf);
+    return isOutputMissing || isResultIncomplete || printer.hasWriteError()
+        ? ExitCode.SOFTWARE
+        : ExitCode.OK;
   }
 
   private CompletableFuture<Done> orSay(String problem, CompletableFuture<Done> action) {

@@ -49,7 +49,7 @@ class OutputPrinterTest {
             "train[0] | same\ntrain[1] | same\ntrain[1] | \n"
                 + "train[0] | \u00ff\u0000\r\u00c3\r\ntrain[1] | no newline\n");
     assertThat(stderr.text()).isEqualTo("train[0] | warning\n");
-    assertThat(printer.isIncomplete()).isFalse();
+    assertThat(printer.hasWriteError()).isFalse();
   }
 
   @Test
@@ -97,6 +97,18 @@ class OutputPrinterTest {
 
     assertThat(stdout.text()).isEqualTo("\u0000\r");
     printer.close();
+  }
+
+  @Test
+  void anEndlessLineOfASingleRankIsNotHeldBack() {
+    printer.expectOneRank();
+
+    add(0, STDOUT, "one\n10%\r");
+    assertThat(stdout.text()).isEqualTo("train[0] | one\ntrain[0] | 10%\r");
+
+    add(0, STDOUT, "20%\nlast");
+    printer.close();
+    assertThat(stdout.text()).endsWith("train[0] | 10%\r20%\ntrain[0] | last\n");
   }
 
   @Test
@@ -151,7 +163,7 @@ class OutputPrinterTest {
     String reason = "can't write the output to stdout: No space left on device";
     assertThat(printer.whenFailed()).isCompletedWithValue(reason);
     assertThat(stderr.text()).isEqualTo("mesh run: " + reason + "\n");
-    assertThat(printer.isIncomplete()).isTrue();
+    assertThat(printer.incompleteRanks()).isNotEmpty();
     assertThat(printer.isClosedByReader()).isFalse();
   }
 
@@ -184,7 +196,7 @@ class OutputPrinterTest {
     assertThat(stdout.text()).isEqualTo("train[0] | before\ntrain[0] | after\n");
     assertThat(stderr.text())
         .isEqualTo("mesh run: warning: the output of train[0] is incomplete: its host was lost\n");
-    assertThat(printer.isIncomplete()).isTrue();
+    assertThat(printer.hasWriteError()).isTrue();
   }
 
   @Test
@@ -196,7 +208,7 @@ class OutputPrinterTest {
     printer.close();
 
     assertThat(stderr.text().lines()).singleElement().asString().contains("train", "mesh@a:1");
-    assertThat(printer.isIncomplete()).isFalse();
+    assertThat(printer.hasWriteError()).isFalse();
   }
 
   @Test
