@@ -44,6 +44,9 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
     if (outcome instanceof Outcome.NotStarted notStarted) {
       return notStarted.code().orElse(1);
     }
+    if (outcome instanceof Outcome.Preempted) {
+      return 128 + Outcome.Preempted.SIGNAL;
+    }
     if (outcome instanceof Outcome.OutOfMemory) {
       return 128 + Outcome.OutOfMemory.SIGNAL;
     }
@@ -84,6 +87,19 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
       @Override
       public String toString() {
         return "was killed by signal " + signal;
+      }
+    }
+
+    /**
+     * A program exited with code 0 after SIGTERM while its world kept running, for example because
+     * its host shut down. It may have written a checkpoint, but does not count as completed.
+     */
+    record Preempted() implements Outcome {
+      static final int SIGNAL = 15;
+
+      @Override
+      public String toString() {
+        return "was stopped by its host before it had completed";
       }
     }
 

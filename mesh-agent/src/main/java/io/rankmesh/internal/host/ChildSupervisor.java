@@ -451,7 +451,7 @@ final class ChildSupervisor {
    */
   Behavior<Command> onExited(ChildExited exited) {
     ProcStart proc = exited.proc();
-    ProcExit exit = monitor.exited(proc, leased.exited(proc, exited.exit()));
+    ProcExit exit = stopper.exited(proc, monitor.exited(proc, leased.exited(proc, exited.exit())));
     Optional<ExitEffect> effect = table.exited(proc, exit);
     effect.ifPresent(known -> onExited(proc, exit, known));
     return Behaviors.same();
@@ -459,7 +459,7 @@ final class ChildSupervisor {
 
   private void onExited(ProcStart proc, ProcExit exit, ExitEffect effect) {
     timers.cancel(new JoinTimeout(proc));
-    stopper.exited(proc);
+
     launcher.releasePermit(proc);
     programs.remove(proc);
     inputs.remove(proc);

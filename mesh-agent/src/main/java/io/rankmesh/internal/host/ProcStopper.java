@@ -2,6 +2,7 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.HostAgent.KillDue;
@@ -40,9 +41,12 @@ final class ProcStopper {
   private final Map<ProcStart, Launch> launches = new HashMap<>();
   private final Map<ProcStart, Stop> stops = new HashMap<>();
 
-  private record Stop(Duration gracePeriod, Set<KillDue> deadlines) {
-    Stop(Duration gracePeriod) {
-      this(gracePeriod, new HashSet<>());
+  /**
+   * @param isWithWorld whether the proc stops because its world does
+   */
+  private record Stop(Duration gracePeriod, boolean isWithWorld, Set<KillDue> deadlines) {
+    Stop(Duration gracePeriod, boolean isWithWorld) {
+      this(gracePeriod, isWithWorld, new HashSet<>());
     }
   }
 
@@ -72,7 +76,7 @@ final class ProcStopper {
   /** Stops a proc within the grace period of its world. */
   void stop(ProcStart proc, String reason) {
     if (launches.containsKey(proc) && !stops.containsKey(proc)) {
-      begin(proc, launches.get(proc).gracePeriod());
+      begin(proc, new Stop(launches.get(proc).gracePeriod(), false));
       notifyProc(proc, reason);
     }
   }
@@ -91,7 +95,7 @@ final class ProcStopper {
       gracePeriod.ifPresent(shorter -> killAfterGracePeriod(proc, shorter));
       return;
     }
-    begin(proc, gracePeriod.orElse(launches.get(proc).gracePeriod()));
+    begin(proc, new Stop(gracePeriod.orElse(launches.get(proc).gracePeriod()), true));
     if (isProgram(proc) || !children.apply(proc).isLaunched()) {
       onStopDue(new StopDue(proc));
     } else {
@@ -99,11 +103,11 @@ final class ProcStopper {
     }
   }
 
-  private void begin(ProcStart proc, Duration gracePeriod) {
-    stops.put(proc, new Stop(gracePeriod));
+  private void begin(ProcStart proc, Stop stop) {
+    stops.put(proc, stop);
     table.stoppingBy(proc, Step.STOPPED);
     monitor.stopping(proc);
-    killAfterGracePeriod(proc, gracePeriod);
+    killAfterGracePeriod(proc, stop.gracePeriod);
   }
 
   private void killAfterGracePeriod(ProcStart proc, Duration gracePeriod) {
@@ -137,7 +141,7 @@ final class ProcStopper {
     if (!table.stoppingBy(proc, Step.KILLED)) {
       return;
     }
-    stops.putIfAbsent(proc, new Stop(Duration.ZERO));
+    stops.putIfAbsent(proc, new Stop(Duration.ZERO, false));
     if (children.apply(proc) instanceof LocalChild local) {
       ProcAgent.kill(local.agent());
       killAfter(proc, exitTimeout);
@@ -151,13 +155,21 @@ final class ProcStopper {
     children.apply(deadline.proc()).kill();
   }
 
-  void exited(ProcStart proc) {
-    launches.remove(proc);
+  /** Forgets a proc. Returns its exit, which is not clean for a program that was preempted. */
+  ProcExit exited(ProcStart proc, ProcExit exit) {
     Stop stop = stops.remove(proc);
+    boolean isPreempted =
+        stop != null
+            && !stop.isWithWorld
+            && isProgram(proc)
+            && exit.isClean()
+            && exit.at().isEmpty();
+    launches.remove(proc);
     if (stop != null) {
       timers.cancel(new StopDue(proc));
       stop.deadlines.forEach(timers::cancel);
     }
+    return isPreempted ? new ProcExit(new ProcExit.Outcome.Preempted(), exit.stderrTail()) : exit;
   }
 
   private boolean isProgram(ProcStart proc) {

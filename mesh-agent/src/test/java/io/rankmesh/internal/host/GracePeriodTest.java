@@ -138,6 +138,20 @@ class GracePeriodTest {
   }
 
   @Test
+  @DisplayName(
+      "HA-30: a program that exits with 0 after SIGTERM has not completed, unless its world stops")
+  void aPreemptedProgramHasNotCompleted() {
+    String saves = "trap 'exit 0' TERM; sleep 600 & echo up; wait";
+    start(saves);
+    restart();
+    assertThat(host.exits.receiveMessage().exit().outcome()).isEqualTo(new Outcome.Preempted());
+
+    host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), TestHost.sh(saves));
+    expectLine("up");
+    expectExit(new Outcome.Exited(0), Step.TERMINATED, host.stopWorld(TRAIN, GRACE_PERIOD));
+  }
+
+  @Test
   @DisplayName("HA-31: KILL ends the grace period")
   void killEndsTheGracePeriod() {
     start(COUNTER);

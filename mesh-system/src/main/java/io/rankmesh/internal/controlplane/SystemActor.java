@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.StashBuffer;
 import akka.pattern.Patterns;
-import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -50,7 +49,6 @@ import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.ResizeReply;
 import io.rankmesh.protocol.system.RestartReply;
-import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRecord;
@@ -59,16 +57,12 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
 
 /**
  * The actor of the control plane, {@code system[0].root}.
@@ -89,7 +83,7 @@ public final class SystemActor {
   private final Subscriptions subscriptions;
   private final EffectRunner effects;
   private final DurableCommits commits;
-  private final Map<SystemMessage.Stop, List<WorldId>> awaitedStops = new HashMap<>();
+  private final StopRequests stopRequests = new StopRequests(this::reply);
   private boolean isRestoring;
 
   private SystemActor(
@@ -601,30 +595,7 @@ public final class SystemActor {
   // Stops
 
   private Behavior<Command> onStop(SystemMessage.Stop stop) {
-    if (awaitedStops.containsKey(stop)) {
-      stop.replyTo().tell(new StopReply.Stopping(awaitedStops.get(stop)));
-      return Behaviors.same();
-    }
-    Consumer<ShutdownReport> caller =
-        report -> {
-          awaitedStops.remove(stop);
-          reply(stop.replyTo(), new StopReply.Stopped(report));
-        };
-    List<WorldId> worldIds =
-        worlds.stop(
-            stop.scope(),
-            stop.gracePeriod(),
-            stop.awaitOutcome() ? Optional.of(caller) : Optional.empty(),
-            now());
-    if (stop.awaitOutcome()) {
-      awaitedStops.put(stop, worldIds);
-    }
-    return commit(
-        () -> {
-          if (!stop.awaitOutcome()) {
-            stop.replyTo().tell(new StopReply.Stopping(worldIds));
-          }
-        });
+    return commit(stopRequests.handle(stop, worlds, now()));
   }
 
   private Behavior<Command> onHostSilent(StopTimedOut silent) {

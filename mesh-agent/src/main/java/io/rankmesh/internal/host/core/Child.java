@@ -101,6 +101,7 @@ public final class Child {
     boolean isStoppedByHost =
         step != Step.STOPPED && (outcome instanceof Outcome.Signaled || insideHost);
     return isStoppedByHost
+            || outcome instanceof Outcome.Preempted
             || outcome instanceof Outcome.Abandoned
             || outcome instanceof Outcome.LeaseExpired
         ? KILLED
