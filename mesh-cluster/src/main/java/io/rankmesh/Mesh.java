@@ -308,7 +308,7 @@ public final class Mesh implements Extension, AutoCloseable {
   /**
    * Stops worlds like {@link #stop(WorldId...)}, with another grace period than their own.
    *
-   * @param gracePeriod from 0 to 10 days; has no effect on worlds that are already stopping
+   * @param gracePeriod from 0 to 10 days; a stop that is in progress can only be shortened
    */
   public CompletableFuture<ShutdownReport> stop(List<WorldId> worlds, Duration gracePeriod) {
     return client.stop(new StopScope.Worlds(worlds), Optional.of(gracePeriod));

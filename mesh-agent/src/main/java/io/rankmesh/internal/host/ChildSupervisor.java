@@ -233,17 +233,10 @@ final class ChildSupervisor {
     stopper.kill(proc);
   }
 
-  /**
-   * Stops a proc, which a newer start replaces as soon as it has exited. One that has never joined
-   * and was given up has nothing to save.
-   */
+  /** Stops a proc, which a newer start replaces as soon as it has exited. */
   private void replace(ProcStart older) {
     context.getLog().info("proc {}: start {} is replaced", older.proc(), older.start());
-    if (table.find(older).flatMap(Child::exit).isPresent()) {
-      stopper.kill(older);
-    } else {
-      stopper.stop(older, "a newer start replaces it");
-    }
+    stopper.stop(older, "a newer start replaces it");
   }
 
   Behavior<Command> onLaunched(ChildLaunched launched) {
@@ -392,7 +385,7 @@ final class ChildSupervisor {
     if (table.giveUp(proc, exit)) {
       logExit(proc, exit);
       reportExit(proc, exit);
-      stopper.stop(proc, "it has not joined in time");
+      stopper.giveUp(proc);
     }
     return Behaviors.same();
   }

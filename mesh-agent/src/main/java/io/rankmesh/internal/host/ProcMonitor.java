@@ -78,15 +78,10 @@ final class ProcMonitor {
     }
   }
 
-  /**
-   * Stops monitoring a proc that begins to stop, unless it is unreachable. A JVM sends no
-   * heartbeats while its shutdown hooks run.
-   */
+  /** Stops monitoring a proc that begins to stop. A JVM sends no heartbeats while it exits. */
   void stopping(ProcStart proc) {
-    if (!heartbeats.isUnreachable(proc)) {
-      procs.remove(proc);
-      heartbeats.remove(proc);
-    }
+    procs.remove(proc);
+    heartbeats.remove(proc);
   }
 
   void onHeartbeat(ProcStart proc) {

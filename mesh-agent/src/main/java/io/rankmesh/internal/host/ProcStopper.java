@@ -103,6 +103,12 @@ final class ProcStopper {
     }
   }
 
+  /** Stops a proc that has not joined in time. It has nothing to save, and so no grace period. */
+  void giveUp(ProcStart proc) {
+    stop(proc, "it has not joined in time");
+    killAfter(proc, exitTimeout);
+  }
+
   private void begin(ProcStart proc, Stop stop) {
     stops.put(proc, stop);
     table.stoppingBy(proc, Step.STOPPED);

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.os;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -37,9 +38,18 @@ public record ProcessState(long pid, String command, char state, long ticks) {
 
   /** Returns whether a process is in this process group; false without {@code /proc}. */
   public static boolean isInGroup(long pid, long group) {
+    return field(pid, GROUP).equals(Long.toString(group));
+  }
+
+  /** Returns whether a process has exited, but has not been reaped; false without {@code /proc}. */
+  public static boolean isZombie(long pid) {
+    return field(pid, STATE).equals("Z");
+  }
+
+  private static String field(long pid, int position) {
     String stat = read(pid, "stat");
     int nameEnd = stat.lastIndexOf(')');
-    return nameEnd >= 0 && Long.parseLong(stat.substring(nameEnd + 2).split(" ")[GROUP]) == group;
+    return nameEnd < 0 ? "" : stat.substring(nameEnd + 2).split(" ")[position];
   }
 
   private static Optional<ProcessState> of(long pid, int depth) {
@@ -116,7 +126,9 @@ public record ProcessState(long pid, String command, char state, long ticks) {
 
   private static String read(long pid, String file) {
     try {
-      return Files.readString(Path.of("/proc", Long.toString(pid), file)).strip();
+      // Files.readString would fail on a name that the kernel has cut inside a character.
+      byte[] bytes = Files.readAllBytes(Path.of("/proc", Long.toString(pid), file));
+      return new String(bytes, StandardCharsets.UTF_8).strip();
     } catch (IOException e) {
       return "";
     }

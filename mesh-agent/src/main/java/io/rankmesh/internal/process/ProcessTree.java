@@ -117,6 +117,6 @@ final class ProcessTree {
 
   /** Returns false for a zombie, which lingers if a container's init process does not reap it. */
   private static boolean isRunning(ProcessHandle process) {
-    return process.isAlive() && process.info().command().isPresent();
+    return process.isAlive() && !ProcessState.isZombie(process.pid());
   }
 }

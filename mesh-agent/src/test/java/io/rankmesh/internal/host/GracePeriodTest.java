@@ -9,6 +9,7 @@ import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.admin.Signal;
+import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
@@ -149,6 +150,14 @@ class GracePeriodTest {
     host.spawn(new ProcStart(TRAIN.proc(0), TestHost.START + 1), TestHost.sh(saves));
     expectLine("up");
     expectExit(new Outcome.Exited(0), Step.TERMINATED, host.stopWorld(TRAIN, GRACE_PERIOD));
+  }
+
+  @Test
+  @DisplayName("HA-30: a process is known to be in the group although its name is not valid UTF-8")
+  void aNameThatIsCutInsideACharacterIsRead() {
+    long pid = start("printf 'a\\303' >/proc/$$/comm; " + COUNTER).pid();
+
+    assertThat(ProcessState.isInGroup(pid, pid)).isTrue();
   }
 
   @Test

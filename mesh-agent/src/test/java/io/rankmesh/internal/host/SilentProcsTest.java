@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -58,6 +59,21 @@ class SilentProcsTest extends HostTest {
     assertThat(host.answers.receiveMessage().proc()).isEqualTo(TRAIN.proc(1));
     assertThat(host.exits.receiveMessage().proc()).isEqualTo(TRAIN.proc(1));
     assertThat(host.procs()).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("HA-30: a proc that is stopping may be silent, even if it was unreachable before")
+  void aStoppingProcIsNotMonitored() {
+    start(TestHost.LONG);
+    host.answers.expectMessage(new ProcResponsiveness(PROC.proc(), PROC.start(), false));
+    host.stopWorld(TRAIN, TestHost.LONG);
+
+    ProcStart other = TestHost.proc(TestHost.SERVE, 0);
+    host.joinedJvm(TestHost.SERVE, kit.system().ignoreRef());
+    ProcResponsiveness silent = new ProcResponsiveness(other.proc(), other.start(), false);
+    Waiting.until("a report on the other proc", () -> host.answers.receiveMessage().equals(silent));
+
+    assertThat(host.answers.receiveSeveralMessages(3)).containsOnly(silent);
   }
 
   @Test

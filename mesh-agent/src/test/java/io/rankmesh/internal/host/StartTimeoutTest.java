@@ -37,7 +37,7 @@ class StartTimeoutTest {
   private static final WorldId TRAIN = TestHost.TRAIN;
   private static final ProcId PROC = TRAIN.proc(0);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(3);
   private static final Outcome NEVER_JOINED = new Outcome.NeverJoined(TIMEOUT);
 
   private static ActorTestKit kit;
@@ -57,7 +57,15 @@ class StartTimeoutTest {
 
   @BeforeEach
   void startHost() {
-    host = new TestHost(kit, GRACE_PERIOD, TIMEOUT);
+    host =
+        new TestHost(
+            kit,
+            TestHost.LONG,
+            EXIT_TIMEOUT,
+            TIMEOUT,
+            TestHost.DETECTION,
+            kit.system().ignoreRef(),
+            TestHost.OUTPUT);
   }
 
   @AfterEach
@@ -82,7 +90,7 @@ class StartTimeoutTest {
     assertThat(host.procs()).hasSize(1);
     stop.expectNoMessage(Duration.ZERO);
 
-    timePasses(GRACE_PERIOD);
+    timePasses(EXIT_TIMEOUT);
 
     stop.expectMessage(TestHost.ended(new ProcTermination(PROC, new Signaled(9), Step.KILLED)));
     assertThat(host.procs()).isEmpty();
@@ -95,7 +103,7 @@ class StartTimeoutTest {
     ProcessHandle process = stubborn();
     timePasses(TIMEOUT);
     host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED, "no license"));
-    timePasses(GRACE_PERIOD);
+    timePasses(EXIT_TIMEOUT);
 
     Processes.awaitEnd(process);
     awaitState(ChildState.FAILED);
@@ -162,7 +170,7 @@ class StartTimeoutTest {
     host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED));
     assertThat(host.procs()).hasSize(1);
 
-    timePasses(GRACE_PERIOD);
+    timePasses(EXIT_TIMEOUT);
 
     awaitState(ChildState.FAILED);
     assertThat(host.procs()).isEmpty();

@@ -122,7 +122,7 @@ final class TestHost implements AutoCloseable {
     this(kit, gracePeriod, Duration.ZERO, procStartTimeout, DETECTION, code, OUTPUT);
   }
 
-  private TestHost(
+  TestHost(
       ActorTestKit kit,
       Duration gracePeriod,
       Duration exitTimeout,

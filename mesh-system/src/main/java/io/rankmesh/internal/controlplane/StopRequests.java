@@ -6,7 +6,6 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage.Stop;
 import io.rankmesh.topology.WorldId;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,16 +29,15 @@ final class StopRequests {
   }
 
   /** Begins a stop unless the request is a repetition. Returns what to do once it is stored. */
-  Runnable handle(Stop stop, Worlds worlds, Instant now) {
+  Runnable handle(Stop stop, Worlds worlds) {
     if (awaited.containsKey(stop)) {
       return confirmation(stop, awaited.get(stop));
     }
     if (!stop.awaitOutcome()) {
-      return confirmation(
-          stop, worlds.stop(stop.scope(), stop.gracePeriod(), Optional.empty(), now));
+      return confirmation(stop, worlds.stop(stop.scope(), stop.gracePeriod(), Optional.empty()));
     }
     Consumer<ShutdownReport> caller = report -> onStopped(stop, report);
-    awaited.put(stop, worlds.stop(stop.scope(), stop.gracePeriod(), Optional.of(caller), now));
+    awaited.put(stop, worlds.stop(stop.scope(), stop.gracePeriod(), Optional.of(caller)));
     return () -> {};
   }
 

@@ -570,7 +570,7 @@ public final class SystemActor {
 
   private Behavior<Command> onCreatorProbed(CreatorProbed probed) {
     ProcAddress creator = effects.addressOf(probed.creator());
-    subscriptions.onProbed(probed).ifPresent(how -> worlds.ownerLost(creator, how, now()));
+    subscriptions.onProbed(probed).ifPresent(how -> worlds.ownerLost(creator));
     return commit(() -> {});
   }
 
@@ -595,7 +595,7 @@ public final class SystemActor {
   // Stops
 
   private Behavior<Command> onStop(SystemMessage.Stop stop) {
-    return commit(stopRequests.handle(stop, worlds, now()));
+    return commit(stopRequests.handle(stop, worlds));
   }
 
   private Behavior<Command> onHostSilent(StopTimedOut silent) {

@@ -68,11 +68,6 @@ public final class Heartbeats {
     return unanswered.getOrDefault(proc, Integer.MAX_VALUE) <= unreachableAfter;
   }
 
-  /** Returns whether the proc is known and has missed several heartbeats. */
-  public boolean isUnreachable(ProcStart proc) {
-    return unanswered.getOrDefault(proc, 0) > unreachableAfter;
-  }
-
   public void remove(ProcStart proc) {
     unanswered.remove(proc);
   }

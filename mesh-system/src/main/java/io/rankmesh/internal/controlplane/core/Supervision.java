@@ -237,7 +237,7 @@ record Supervision(
     ProcId proc = after.proc();
     boolean isLost = SupervisionLedger.isFinal(after.health());
     if (isLost && state.ledger().managesSystem(proc)) {
-      shutdowns.stopEverything(now);
+      shutdowns.stopEverything();
     }
     Optional<WorldState> known = state.world(proc.world());
     if (known.isEmpty() || state.isStopping(proc.world())) {
@@ -309,7 +309,7 @@ record Supervision(
     evictions.review(world, now);
     if (world.managesSystem()
         && world.request().orElseThrow().recovery() instanceof Recovery.Evict) {
-      shutdowns.stopEverything(now);
+      shutdowns.stopEverything();
     }
   }
 

@@ -251,7 +251,8 @@ final class Takeover {
    */
   private Optional<Instant> evictionAt(WorldRecord.Created record, Instant now) {
     boolean isOver = record.status().isOver();
-    Duration timeout = isOver ? state.limits().worldRetention() : state.limits().worldEviction();
+    Duration timeout =
+        isOver ? state.limits().worldRetention() : state.limits().recoveryTime(record.request());
     Instant earliest = isOver ? Instant.MIN : now.plus(timeout.dividedBy(2));
     Instant latest = now.plus(timeout);
     return record

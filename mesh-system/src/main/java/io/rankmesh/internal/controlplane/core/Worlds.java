@@ -296,7 +296,7 @@ public final class Worlds {
   public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
     supervision.lateJoin(proc, start).ifPresent(request -> joining.join(request, now));
     supervision.procExited(proc, start, exit, now);
-    shutdowns.procExited(proc, start, exit, now);
+    shutdowns.procExited(proc, start, exit);
   }
 
   /**
@@ -362,11 +362,8 @@ public final class Worlds {
    * @return the worlds that are being stopped
    */
   public List<WorldId> stop(
-      StopScope scope,
-      Optional<Duration> gracePeriod,
-      Optional<Consumer<ShutdownReport>> caller,
-      Instant now) {
-    return shutdowns.stop(scope, gracePeriod, caller, now);
+      StopScope scope, Optional<Duration> gracePeriod, Optional<Consumer<ShutdownReport>> caller) {
+    return shutdowns.stop(scope, gracePeriod, caller);
   }
 
   /** Handles a proc's reply to a stop request. */
@@ -409,7 +406,7 @@ public final class Worlds {
     if (!takeOver.isOver()) {
       state.emit(new Effect.StartDeadline(deadline, state.limits().retry()));
     } else if (deadline instanceof Deadline.StopTimeout) {
-      shutdowns.deadlineExpired(deadline.world(), now);
+      shutdowns.deadlineExpired(deadline.world());
     } else if (deadline instanceof Deadline.ProgramsKilled) {
       restarts.programsKilled(deadline.world());
     } else {

@@ -70,4 +70,31 @@ class GracePeriodsTest {
         .containsExactly(
             new StartDeadline(new Deadline.Eviction(SLOW), LIMITS.worldEviction().plus(HOUR)));
   }
+
+  @Test
+  @DisplayName("SA-13: a takeover does not cut the time for a joint restart short")
+  void aTakeoverKeepsTheTimeForAJointRestart() {
+    scene.exits(SLOW.proc(0), 1);
+
+    scene.movesControlPlane();
+
+    assertThat(scene.all(StartDeadline.class))
+        .contains(
+            new StartDeadline(new Deadline.Eviction(SLOW), LIMITS.worldEviction().plus(HOUR)));
+  }
+
+  @Test
+  @DisplayName("SA-16: a second stop shortens the grace period, also for the next control plane")
+  void aSecondStopShortensTheGracePeriod() {
+    scene.stopWithOwnGracePeriods(new StopScope.Worlds(List.of(SLOW)));
+
+    scene.stop(SLOW);
+    scene.stop(SLOW);
+
+    assertThat(scene.all(Effect.StopWorldOnHost.class))
+        .extracting(Effect.StopWorldOnHost::gracePeriod)
+        .containsExactly(HOUR, Scene.PROC_TIMEOUT);
+    assertThat(scene.recordOf(SLOW).ending().orElseThrow().gracePeriod())
+        .contains(Scene.PROC_TIMEOUT);
+  }
 }

@@ -180,7 +180,7 @@ final class Scene {
   List<WorldId> stop(WorldId... ids) {
     return keep(
         worlds.stop(
-            new StopScope.Worlds(List.of(ids)), Optional.of(PROC_TIMEOUT), Optional.empty(), now));
+            new StopScope.Worlds(List.of(ids)), Optional.of(PROC_TIMEOUT), Optional.empty()));
   }
 
   void stopAndWait(long caller, WorldId... ids) {
@@ -188,17 +188,17 @@ final class Scene {
   }
 
   void stopAndWait(long caller, StopScope scope) {
-    keep(worlds.stop(scope, Optional.of(PROC_TIMEOUT), Optional.of(new Caller(caller)), now));
+    keep(worlds.stop(scope, Optional.of(PROC_TIMEOUT), Optional.of(new Caller(caller))));
   }
 
   /** Stops worlds without replacing their grace periods. */
   void stopWithOwnGracePeriods(StopScope scope) {
-    keep(worlds.stop(scope, Optional.empty(), Optional.empty(), now));
+    keep(worlds.stop(scope, Optional.empty(), Optional.empty()));
   }
 
   List<WorldId> stopEverything() {
     return keep(
-        worlds.stop(new StopScope.Everything(), Optional.of(PROC_TIMEOUT), Optional.empty(), now));
+        worlds.stop(new StopScope.Everything(), Optional.of(PROC_TIMEOUT), Optional.empty()));
   }
 
   /** Requests a restart of ranks, with the newest start number that a snapshot shows. */
@@ -231,11 +231,12 @@ final class Scene {
   }
 
   void ownerIsLost(ProcAddress owner) {
-    worlds.ownerLost(owner, "has terminated", now);
+    worlds.ownerLost(owner);
     keep();
   }
 
   void graceIsOver(WorldId world) {
+    graceTimerExpires(world); // extends the deadline if a process has exited
     passes(LIMITS.stopMargin());
     graceTimerExpires(world);
   }

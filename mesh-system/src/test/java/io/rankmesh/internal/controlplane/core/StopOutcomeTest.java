@@ -114,8 +114,7 @@ class StopOutcomeTest {
     scene.graceTimerExpires(TRAIN);
     assertThat(scene.effects())
         .containsExactly(
-            new Effect.StartDeadline(
-                new Deadline.StopTimeout(TRAIN), Scene.LIMITS.stopMargin().minusSeconds(1)));
+            new Effect.StartDeadline(new Deadline.StopTimeout(TRAIN), Scene.LIMITS.stopMargin()));
 
     scene.graceIsOver(TRAIN);
     assertThat(outcome(1).unresponsive())

@@ -228,8 +228,7 @@ final class Plane {
     worlds.stop(
         scope,
         Optional.of(timeout),
-        awaitOutcome ? Optional.of(report -> replyTo.run()) : Optional.empty(),
-        now());
+        awaitOutcome ? Optional.of(report -> replyTo.run()) : Optional.empty());
     commit(awaitOutcome ? () -> {} : replyTo);
   }
 

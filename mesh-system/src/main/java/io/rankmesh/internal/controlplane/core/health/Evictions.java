@@ -48,7 +48,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       return;
     }
     if (world.restartsJointly() && world.restarts().hasGivenUp()) {
-      shutdowns.evict(world, causes(world), now); // the other ranks can't continue alone
+      shutdowns.evict(world, causes(world)); // the other ranks can't continue alone
       return;
     }
     boolean hasLost =
@@ -62,10 +62,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     }
   }
 
-  /** Ranks that are restarted jointly may use their grace period first. */
   private Duration recoveryTime(WorldState world) {
-    Duration stopping = world.restartsJointly() ? state.gracePeriod(world) : Duration.ZERO;
-    return state.limits().worldEviction().plus(stopping);
+    return world.request().map(state.limits()::recoveryTime).orElse(state.limits().worldEviction());
   }
 
   private void startDeadline(WorldState world, Duration after, Instant now) {
@@ -95,13 +93,13 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     Optional<WorldState> expired = state.world(id).filter(world -> world.evictionAt().isPresent());
     if (expired.filter(world -> world.status().isOver()).isPresent()) {
       StopScope world = new StopScope.Worlds(List.of(id));
-      shutdowns.stop(world, Optional.empty(), Optional.empty(), now);
+      shutdowns.stop(world, Optional.empty(), Optional.empty());
     } else if (expired
         .filter(world -> waitsForLease(world) || mayWaitForDebugger(world))
         .isPresent()) {
       startDeadline(expired.get(), recoveryTime(expired.get()), now);
     } else {
-      expired.ifPresent(world -> shutdowns.evict(world, causes(world), now));
+      expired.ifPresent(world -> shutdowns.evict(world, causes(world)));
     }
   }
 
@@ -144,7 +142,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     for (WorldState world : state.worlds()) {
       if (world.owner().equals(Optional.of(subscriber)) && !state.isStopping(world.id())) {
         String cause = "its creator at " + subscriber.node() + " " + how;
-        shutdowns.evict(world, List.of(cause), now);
+        shutdowns.evict(world, List.of(cause));
       }
     }
   }

@@ -22,7 +22,6 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -66,23 +65,22 @@ public final class Shutdowns {
    * @return the worlds that are being stopped
    */
   public List<WorldId> stop(
-      StopScope scope,
-      Optional<Duration> gracePeriod,
-      Optional<Consumer<ShutdownReport>> caller,
-      Instant now) {
+      StopScope scope, Optional<Duration> gracePeriod, Optional<Consumer<ShutdownReport>> caller) {
     List<WorldId> worlds = worlds(scope);
     boolean everything = scope instanceof StopScope.Everything;
     if (!everything
         && worlds.stream()
             .flatMap(id -> state.world(id).stream())
             .anyMatch(WorldState::managesSystem)) {
-      return stop(new StopScope.Everything(), gracePeriod, caller, now);
+      return stop(new StopScope.Everything(), gracePeriod, caller);
     }
     for (WorldId world : worlds) {
       if (state.shutdown(world).isEmpty()) {
         stop(
             state.world(world).orElseThrow(),
             new Ending(Optional.empty(), everything, gracePeriod));
+      } else {
+        gracePeriod.ifPresent(period -> shorten(state.world(world).orElseThrow(), period));
       }
     }
     List<WorldId> stopping = new ArrayList<>(worlds);
@@ -108,15 +106,15 @@ public final class Shutdowns {
   }
 
   /** Stops everything because the proc that manages the system is lost. */
-  public void stopEverything(Instant now) {
-    stop(new StopScope.Everything(), Optional.empty(), Optional.empty(), now);
+  public void stopEverything() {
+    stop(new StopScope.Everything(), Optional.empty(), Optional.empty());
   }
 
   /** Stops the remaining procs of a world that has not recovered in time. */
-  public void evict(WorldState world, List<String> causes, Instant now) {
+  public void evict(WorldState world, List<String> causes) {
     stop(world, new Ending(Optional.of(causes), false, Optional.empty()));
     if (world.managesSystem()) {
-      stopEverything(now);
+      stopEverything();
     }
     finishIfComplete(world.id());
   }
@@ -128,6 +126,18 @@ public final class Shutdowns {
     for (HostNode host : world.hosts().byRank().values()) {
       shutdown.awaitHost(host.clusterNode());
       stopOnHost(host, world.id(), ending);
+    }
+  }
+
+  /** Gives the procs of a stopping world at most this much more time. */
+  private void shorten(WorldState world, Duration gracePeriod) {
+    if (gracePeriod.compareTo(state.gracePeriod(world)) < 0) {
+      state.shutdown(world.id()).orElseThrow().gracePeriod(gracePeriod);
+      state.changed(world);
+      startDeadline(world.id());
+      for (HostNode host : world.hosts().byRank().values()) {
+        state.emit(new Effect.StopWorldOnHost(host, world.id(), gracePeriod));
+      }
     }
   }
 
@@ -297,8 +307,9 @@ public final class Shutdowns {
     progress(result.proc().world(), shutdown -> shutdown.procReplied(result));
   }
 
-  public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
-    progress(proc.world(), shutdown -> shutdown.procExited(proc, start, exit, now));
+  public void procExited(ProcId proc, long start, ProcExit exit) {
+    state.shutdown(WorldId.SYSTEM).ifPresent(system -> system.procExited(proc, start, exit));
+    progress(proc.world(), shutdown -> shutdown.procExited(proc, start, exit));
   }
 
   /**
@@ -337,16 +348,10 @@ public final class Shutdowns {
    * deadline is extended as long as processes keep exiting, because many JVMs on few CPUs take
    * longer.
    */
-  public void deadlineExpired(WorldId world, Instant now) {
-    Instant extended =
-        state.shutdowns().stream()
-            .filter(s -> world.equals(WorldId.SYSTEM) || world.equals(s.world()))
-            .map(shutdown -> shutdown.lastExit().plus(state.limits().stopMargin()))
-            .max(Comparator.naturalOrder())
-            .orElse(now);
-    if (extended.isAfter(now)) {
-      Duration rest = Duration.between(now, extended);
-      state.emit(new Effect.StartDeadline(new Deadline.StopTimeout(world), rest));
+  public void deadlineExpired(WorldId world) {
+    if (state.shutdown(world).filter(WorldShutdown::takeProgress).isPresent()) {
+      state.emit(
+          new Effect.StartDeadline(new Deadline.StopTimeout(world), state.limits().stopMargin()));
       return;
     }
     if (world.equals(WorldId.SYSTEM)) {

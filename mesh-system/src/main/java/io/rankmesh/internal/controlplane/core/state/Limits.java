@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.WorldRequest;
 import java.time.Duration;
 
 /**
@@ -20,6 +22,12 @@ public record Limits(
     Duration retry,
     int processesPerHost,
     Duration worldRetention) {
+  /** Returns how long a world may lack a rank. Before a joint restart, the other ranks stop. */
+  public Duration recoveryTime(WorldRequest world) {
+    boolean isJoint = world.recovery() instanceof Recovery.Respawn respawn && respawn.isJoint();
+    return isJoint ? worldEviction.plus(world.gracePeriod()) : worldEviction;
+  }
+
   /** Returns how long the control plane waits for procs that have this grace period. */
   public Duration stopTimeout(Duration gracePeriodOfProcs) {
     return gracePeriodOfProcs.plus(stopMargin);

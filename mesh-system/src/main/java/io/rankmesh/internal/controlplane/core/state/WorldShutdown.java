@@ -13,19 +13,20 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /** One world that is being stopped: which procs and hosts were notified, and their replies. */
 public final class WorldShutdown {
   private final WorldId world;
-  private final Ending ending;
+
   private final boolean isRestored;
   private final Map<ProcId, Incarnation> requested = new HashMap<>();
   private final Map<ProcId, ClusterNode> awaitedProcs = new TreeMap<>();
@@ -34,7 +35,8 @@ public final class WorldShutdown {
   private final List<ActorId> actorsStopped = new ArrayList<>();
   private final List<ActorId> actorsAborted = new ArrayList<>();
   private final Map<ProcId, ProcTermination> ended = new TreeMap<>();
-  private Instant lastExit = Instant.EPOCH;
+  private Ending ending;
+  private boolean hasProgress;
 
   /**
    * @param isRestored whether the stop began under a previous control plane. Which procs and hosts
@@ -52,6 +54,11 @@ public final class WorldShutdown {
 
   public Ending ending() {
     return ending;
+  }
+
+  /** Replaces the grace period of this stop. */
+  public void gracePeriod(Duration gracePeriod) {
+    ending = new Ending(ending.evictedFor(), ending.everything(), Optional.of(gracePeriod));
   }
 
   public boolean isRestored() {
@@ -95,17 +102,19 @@ public final class WorldShutdown {
     awaitedProcs.remove(result.proc());
   }
 
-  /** Returns when the last process exited, or a time in the distant past if none has. */
-  public Instant lastExit() {
-    return lastExit;
+  /** Returns whether a process has exited since the last call. */
+  public boolean takeProgress() {
+    boolean hadProgress = hasProgress;
+    hasProgress = false;
+    return hadProgress;
   }
 
   /**
    * Stops waiting for a proc whose process has exited and can no longer reply. Its host's reply
    * omits it if it has exited before the host's own request arrived.
    */
-  public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
-    lastExit = now;
+  public void procExited(ProcId proc, long start, ProcExit exit) {
+    hasProgress = true;
     if (requested.containsKey(proc) && requested.get(proc).start() == start) {
       awaitedProcs.remove(proc);
       ended.putIfAbsent(
