@@ -32,6 +32,7 @@ import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcStart;
@@ -39,6 +40,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * The agent of one host. It announces the host to the control plane, and starts and stops procs at
@@ -98,7 +100,7 @@ public final class HostAgent {
   record StopReplySent(long stop) implements Command {}
 
   /** The host's process is exiting, because of a signal or because its node leaves the cluster. */
-  private record ShutDown() implements Command {}
+  private record ShutDown(CompletableFuture<Boolean> isHandled) implements Command {}
 
   /** The next heartbeats to JVM procs are due. */
   record NextHeartbeat() implements Command {}
@@ -148,6 +150,9 @@ public final class HostAgent {
    * period.
    */
   private void stopProcsFirst(CoordinatedShutdown shutdown, ActorRef<Command> self) {
+    Duration actorStopTimeout =
+        DurationConverters.toJava(
+            shutdown.timeout(CoordinatedShutdown.PhaseActorSystemTerminate()));
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeClusterShutdown(),
         "mesh-host-procs",
@@ -157,8 +162,16 @@ public final class HostAgent {
               .equals(Optional.of(CoordinatedShutdown.clusterDowningReason()))) {
             return CompletableFuture.completedFuture(Done.getInstance());
           }
-          self.tell(new ShutDown());
-          return children.whenShutDown().thenCompose(exited -> output.whenRead());
+          CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
+          self.tell(new ShutDown(isHandled));
+          // An agent that is stopping handles no message, and never ends if an actor is blocked.
+          AwakeClock.after(actorStopTimeout).thenRun(() -> isHandled.complete(false));
+          children.whenShutDown().thenRun(() -> isHandled.complete(true));
+          return isHandled.thenCompose(
+              handled ->
+                  handled
+                      ? children.whenShutDown().thenCompose(exited -> output.whenRead())
+                      : CompletableFuture.completedFuture(Done.getInstance()));
         });
   }
 
@@ -184,7 +197,7 @@ public final class HostAgent {
         .onMessage(KillDue.class, then(children.stopper()::onKillDue))
         .onMessage(OutputRead.class, read -> children.onOutputRead())
         .onMessage(StopReplySent.class, children::onStopReplySent)
-        .onMessage(ShutDown.class, ends -> children.shutDown())
+        .onMessage(ShutDown.class, this::onShutDown)
         .onMessage(CheckLease.class, check -> children.onCheckLease())
         .onMessage(NextHeartbeat.class, then(beat -> children.monitor().beat()))
         .onMessage(Heartbeat.class, this::onHeartbeat)
@@ -203,6 +216,11 @@ public final class HostAgent {
       handler.accept(message);
       return Behaviors.same();
     };
+  }
+
+  private Behavior<Command> onShutDown(ShutDown shutDown) {
+    shutDown.isHandled().complete(true);
+    return children.shutDown();
   }
 
   private Behavior<Command> onHeartbeat(Heartbeat heartbeat) {

@@ -570,7 +570,7 @@ public final class SystemActor {
 
   private Behavior<Command> onCreatorProbed(CreatorProbed probed) {
     ProcAddress creator = effects.addressOf(probed.creator());
-    subscriptions.onProbed(probed).ifPresent(how -> worlds.ownerLost(creator));
+    subscriptions.onProbed(probed).ifPresent(how -> worlds.ownerLost(creator, how));
     return commit(() -> {});
   }
 

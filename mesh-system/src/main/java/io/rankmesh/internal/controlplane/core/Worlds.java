@@ -418,9 +418,9 @@ public final class Worlds {
    * Handles an expired subscription to world events, and evicts the worlds that the subscriber
    * owns. After a takeover, this is postponed until hosts and procs have reported.
    */
-  public void ownerLost(ProcAddress subscriber, String how, Instant now) {
+  public void ownerLost(ProcAddress subscriber, String how) {
     if (takeOver.isOver()) {
-      evictions.ownerLost(subscriber, how, now);
+      evictions.ownerLost(subscriber, how);
     } else {
       state.emit(new Effect.AwaitOwner(subscriber));
     }

@@ -231,7 +231,7 @@ final class Scene {
   }
 
   void ownerIsLost(ProcAddress owner) {
-    worlds.ownerLost(owner);
+    worlds.ownerLost(owner, "has terminated");
     keep();
   }
 

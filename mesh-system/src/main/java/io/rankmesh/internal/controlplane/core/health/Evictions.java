@@ -138,7 +138,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    *
    * @param how how it was lost, such as {@code has terminated}
    */
-  public void ownerLost(ProcAddress subscriber, String how, Instant now) {
+  public void ownerLost(ProcAddress subscriber, String how) {
     for (WorldState world : state.worlds()) {
       if (world.owner().equals(Optional.of(subscriber)) && !state.isStopping(world.id())) {
         String cause = "its creator at " + subscriber.node() + " " + how;
