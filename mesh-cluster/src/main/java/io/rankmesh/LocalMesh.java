@@ -11,9 +11,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.internal.downing.Leases;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,15 +30,23 @@ public final class LocalMesh implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMesh.class);
 
   private static final long CLOSE_TIMEOUT_S = 30;
+  private static final int MAX_HOSTS_ON_DEMAND = 64;
 
   /** The first node runs the control plane and a host; each other node runs a host. */
-  private final List<ActorSystem<Void>> nodes;
+  private final List<ActorSystem<Void>> nodes = new CopyOnWriteArrayList<>();
 
+  private final Config settings;
+  private final MeshSetup setup;
+  private final UnaryOperator<NodeConfig> options;
+  private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
   private final Mesh mesh;
+  private boolean isClosed; // guarded by this
 
-  private LocalMesh(List<ActorSystem<Void>> nodes) {
-    this.nodes = nodes;
-    this.mesh = Mesh.get(nodes.get(0));
+  private LocalMesh(int port, Config settings, MeshSetup setup, UnaryOperator<NodeConfig> options) {
+    this.settings = settings;
+    this.setup = setup;
+    this.options = options;
+    this.mesh = addNode(port, MeshRoles.SYSTEM, MeshRoles.HOST);
   }
 
   /**
@@ -78,32 +86,43 @@ public final class LocalMesh implements AutoCloseable {
    */
   public static LocalMesh start(
       int hosts, int port, Config settings, MeshSetup setup, UnaryOperator<NodeConfig> options) {
-    List<ActorSystem<Void>> nodes = new ArrayList<>();
-    nodes.add(node(port, settings, setup, options, MeshRoles.SYSTEM, MeshRoles.HOST));
-    Address first = Cluster.get(nodes.get(0)).selfMember().address();
-    for (int host = 1; host < hosts; host++) {
-      nodes.add(node(0, settings, setup, options, MeshRoles.HOST));
-    }
-    for (ActorSystem<Void> node : nodes) {
-      Cluster.get(node).manager().tell(Join.create(first));
-      Mesh.get(node);
-      Leases.get(node).shareJvmWith(Leases.get(nodes.get(0)));
-    }
-    return new LocalMesh(List.copyOf(nodes));
+    LocalMesh local = new LocalMesh(port, settings, setup, options);
+    local.growTo(hosts);
+    return local;
   }
 
-  private static ActorSystem<Void> node(
-      int port,
-      Config settings,
-      MeshSetup setup,
-      UnaryOperator<NodeConfig> options,
-      String... roles) {
-    Config config =
-        options.apply(NodeConfig.withRoles(roles).address("127.0.0.1", port)).over(settings);
-    return ActorSystem.create(
-        Behaviors.empty(),
-        NodeConfig.SYSTEM_NAME,
-        ActorSystemSetup.create(BootstrapSetup.create(config), setup));
+  /** From now on, starts further hosts when a world needs them, up to 64. Call it once. */
+  public void addHostsOnDemand() {
+    new HostsOnDemand(mesh, hosts -> growTo(Math.min(hosts, MAX_HOSTS_ON_DEMAND))).start();
+  }
+
+  private synchronized void growTo(int hosts) {
+    while (!isClosed && nodes.size() < hosts) {
+      addNode(0, MeshRoles.HOST);
+    }
+  }
+
+  private Mesh addNode(int port, String... roles) {
+    Thread thread = Thread.currentThread();
+    ClassLoader ofThread = thread.getContextClassLoader();
+    thread.setContextClassLoader(classLoader); // finds the application's settings and actor types
+    try {
+      Config config =
+          options.apply(NodeConfig.withRoles(roles).address("127.0.0.1", port)).over(settings);
+      ActorSystem<Void> node =
+          ActorSystem.create(
+              Behaviors.empty(),
+              NodeConfig.SYSTEM_NAME,
+              ActorSystemSetup.create(BootstrapSetup.create(config), setup));
+      nodes.add(node);
+      Address first = Cluster.get(nodes.get(0)).selfMember().address();
+      Cluster.get(node).manager().tell(Join.create(first));
+      Mesh ofNode = Mesh.get(node);
+      Leases.get(node).shareJvmWith(Leases.get(nodes.get(0)));
+      return ofNode;
+    } finally {
+      thread.setContextClassLoader(ofThread);
+    }
   }
 
   public Mesh mesh() {
@@ -122,6 +141,9 @@ public final class LocalMesh implements AutoCloseable {
    */
   @Override
   public void close() {
+    synchronized (this) {
+      isClosed = true;
+    }
     if (!mesh.whenTerminated().isDone()) {
       try {
         mesh.admin().shutdown().join();

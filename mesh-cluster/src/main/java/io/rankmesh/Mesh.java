@@ -72,8 +72,8 @@ public final class Mesh implements Extension, AutoCloseable {
    *
    * <p>The mesh is found through {@code akka.cluster.seed-nodes}, which {@code mesh run} sets.
    * Without seed nodes, for example when the program is started by an IDE, this method starts a
-   * mesh with two hosts in this JVM. Connections use mutual TLS with {@linkplain TlsKeys#ofUser the
-   * user's keys}, unless {@code mesh.tls} selects others.
+   * mesh in this JVM, with as many hosts as its worlds need. Connections use mutual TLS with
+   * {@linkplain TlsKeys#ofUser the user's keys}, unless {@code mesh.tls} selects others.
    *
    * <pre>{@code
    * try (Mesh mesh = Mesh.connect()) {

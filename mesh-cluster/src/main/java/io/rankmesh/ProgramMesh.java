@@ -68,9 +68,9 @@ final class ProgramMesh {
     }
   }
 
-  /** Starts a mesh with as many hosts as {@code mesh run} starts. */
   private static Mesh start() {
-    LocalMesh local = LocalMesh.start(2, ConfigFactory.defaultApplication());
+    LocalMesh local = LocalMesh.start();
+    local.addHostsOnDemand();
     return local.mesh().onClose(local::close);
   }
 

@@ -9,6 +9,7 @@ import io.rankmesh.Greeter.Greet;
 import io.rankmesh.Greeter.Greeting;
 import io.rankmesh.Greeter.Params;
 import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
@@ -21,11 +22,13 @@ import org.junit.jupiter.api.Test;
 /** {@link Mesh#connect}, with actor types that are not registered. */
 class ProgramMeshTest {
   @Test
-  void aProgramWithoutSeedNodesRunsItsOwnMeshOfTwoHosts() {
+  void aProgramWithoutSeedNodesRunsItsOwnMeshWithTheHostsThatItNeeds() {
     try (Mesh mesh = Mesh.connect()) {
       World world = Waiting.get(mesh.createWorld(WorldSpec.named("own").shape("host=2,slot=2")));
+      World bigger = Waiting.get(world.resize("host", 3));
 
-      assertThat(greetings(world)).contains("Hello Ann from host=1,slot=1").hasSize(4);
+      assertThat(greetings(bigger)).contains("Hello Ann from host=2,slot=1").hasSize(6);
+      assertThat(Waiting.get(mesh.snapshot(SnapshotFilter.all())).nodes().orElseThrow()).hasSize(3);
     }
   }
 

@@ -97,7 +97,8 @@ public final class DemoCommand implements Callable<Integer> {
     Job job =
         new ApplicationJob(
             wordCount, arguments, worlds.driverSettings(), Optional.empty(), Messages.of(printer));
-    RunMesh mesh = new OwnMesh(hosts, port, ConfigFactory.empty(), tls, printer::report);
+    RunMesh mesh =
+        new OwnMesh(Optional.of(hosts), port, ConfigFactory.empty(), tls, printer::report);
     return new Run(job, worlds, printer).execute(mesh, Optional.empty());
   }
 

@@ -26,7 +26,7 @@ final class OwnMesh implements RunMesh {
           akka.jvm-shutdown-hooks = off
           """);
 
-  private final int hosts;
+  private final Optional<Integer> hosts;
   private final Config settings;
   private final TlsOptions tls;
   private final Consumer<String> messages;
@@ -37,10 +37,16 @@ final class OwnMesh implements RunMesh {
   /**
    * Reserves the address of the mesh, which {@link #open} starts.
    *
+   * @param hosts number of hosts; by default, as many as the worlds need
    * @param port port of the control plane; a free one is used if it is 0 or taken
    * @param settings override the application.conf on the class path
    */
-  OwnMesh(int hosts, int port, Config settings, TlsOptions tls, Consumer<String> messages) {
+  OwnMesh(
+      Optional<Integer> hosts,
+      int port,
+      Config settings,
+      TlsOptions tls,
+      Consumer<String> messages) {
     this.hosts = hosts;
     this.settings =
         settings.withFallback(DEFAULTS).withFallback(ConfigFactory.defaultApplication());
@@ -71,7 +77,7 @@ final class OwnMesh implements RunMesh {
       started =
           Optional.of(
               LocalMesh.start(
-                  hosts,
+                  hosts.orElse(1),
                   port.number(),
                   settings,
                   MeshSetup.withActorTypes(),
@@ -79,6 +85,9 @@ final class OwnMesh implements RunMesh {
     } catch (RuntimeException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new MeshException("can't start a mesh at " + address() + ": " + cause.getMessage());
+    }
+    if (hosts.isEmpty()) {
+      started.get().addHostsOnDemand();
     }
     return started.get().mesh();
   }

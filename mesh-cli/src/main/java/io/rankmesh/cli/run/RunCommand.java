@@ -69,8 +69,8 @@ public final class RunCommand implements Callable<Integer> {
       names = "--hosts",
       paramLabel = "N",
       description =
-          "Number of hosts to start, 1 to 64. Default: 2 for APP, and as many as --shape needs for"
-              + " PROGRAM.",
+          "Number of hosts to start, 1 to 64. Default: as many as the worlds need. Moving a rank"
+              + " needs one more.",
       converter = Arguments.ProcessCount.class)
   private Optional<Integer> hosts = Optional.empty();
 
@@ -196,7 +196,7 @@ public final class RunCommand implements Callable<Integer> {
     OutputPrinter printer = output.open();
     application.hiddenLibraries().ifPresent(warning -> printer.report("warning: " + warning));
     Job job = new ApplicationJob(application, arguments, properties, debug, Messages.of(printer));
-    return new Run(job, worlds, printer).execute(mesh(settings, 2, printer), timeLimit);
+    return new Run(job, worlds, printer).execute(mesh(settings, printer), timeLimit);
   }
 
   private int runProgram(Config settings, boolean isShared) throws Exception {
@@ -213,9 +213,8 @@ public final class RunCommand implements Callable<Integer> {
     if (ranks.shape().size() == 1) {
       printer.expectOneRank();
     }
-    int needed = (ranks.shape().size() + ranks.procsPerHost() - 1) / ranks.procsPerHost();
     Job job = new ProgramJob(ranks, failFast, Messages.of(printer));
-    return new Run(job, worlds, printer).execute(mesh(settings, needed, printer), timeLimit);
+    return new Run(job, worlds, printer).execute(mesh(settings, printer), timeLimit);
   }
 
   private JobWorlds worlds(Config settings) {
@@ -227,7 +226,7 @@ public final class RunCommand implements Callable<Integer> {
         .getConfig("mesh.client");
   }
 
-  private RunMesh mesh(Config settings, int neededHosts, OutputPrinter printer) {
+  private RunMesh mesh(Config settings, OutputPrinter printer) {
     if (node.namesMesh()) {
       Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0));
       defaults.put("mesh.client.attach-timeout", "30s"); // a job is worth waiting for a busy node
@@ -235,7 +234,7 @@ public final class RunCommand implements Callable<Integer> {
     }
     node.tls().warnIfInsecure();
     printer.hostsShareStreams();
-    return new OwnMesh(hosts.orElse(neededHosts), port, settings, node.tls(), printer::report);
+    return new OwnMesh(hosts, port, settings, node.tls(), printer::report);
   }
 
   private ParameterException invalid(String reason) {

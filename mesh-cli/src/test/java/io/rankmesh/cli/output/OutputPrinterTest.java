@@ -163,7 +163,7 @@ class OutputPrinterTest {
     String reason = "can't write the output to stdout: No space left on device";
     assertThat(printer.whenFailed()).isCompletedWithValue(reason);
     assertThat(stderr.text()).isEqualTo("mesh run: " + reason + "\n");
-    assertThat(printer.incompleteRanks()).isNotEmpty();
+    assertThat(printer.hasWriteError()).isTrue();
     assertThat(printer.isClosedByReader()).isFalse();
   }
 
@@ -196,7 +196,7 @@ class OutputPrinterTest {
     assertThat(stdout.text()).isEqualTo("train[0] | before\ntrain[0] | after\n");
     assertThat(stderr.text())
         .isEqualTo("mesh run: warning: the output of train[0] is incomplete: its host was lost\n");
-    assertThat(printer.hasWriteError()).isTrue();
+    assertThat(printer.incompleteRanks()).containsExactly(TRAIN.proc(0));
   }
 
   @Test

@@ -1,0 +1,74 @@
+package io.rankmesh;
+
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.topology.RankSet;
+import java.time.Duration;
+import java.util.IntSummaryStatistics;
+import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells a {@link LocalMesh} how many hosts its worlds need. Worlds share hosts. */
+final class HostsOnDemand {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMesh.class);
+
+  /** Interval between checks while a world does not even have its first host. */
+  private static final Duration RETRY = Duration.ofMillis(100);
+
+  private final Mesh mesh;
+  private final IntConsumer growTo;
+
+  /**
+   * @param growTo starts hosts until there are this many; may block
+   */
+  HostsOnDemand(Mesh mesh, IntConsumer growTo) {
+    this.mesh = mesh;
+    this.growTo = growTo;
+  }
+
+  void start() {
+    mesh.events(SnapshotFilter.all(), this::onEvent);
+  }
+
+  private void onEvent(WorldEvent event) {
+    if (event instanceof WorldEvent.Current
+        || event instanceof WorldEvent.Created
+        || event instanceof WorldEvent.Resized) {
+      check();
+    }
+  }
+
+  private void check() {
+    mesh.snapshot(SnapshotFilter.all())
+        .thenAcceptAsync(this::onState, task -> new Thread(task, "mesh-new-hosts").start());
+  }
+
+  private void onState(SystemSnapshot state) {
+    try {
+      for (WorldSnapshot world : state.worlds()) {
+        if (!world.hosts().isEmpty()) {
+          growTo.accept(hostsFor(world));
+        } else if (!world.pending().isEmpty()) {
+          AwakeClock.after(RETRY).thenRun(this::check);
+          return;
+        }
+      }
+    } catch (RuntimeException e) {
+      LOG.error("can't start another host in this JVM", e);
+    }
+  }
+
+  /** Assumes that further hosts get as many ranks as the fullest one has. */
+  private static int hostsFor(WorldSnapshot world) {
+    IntSummaryStatistics ranks =
+        world.hosts().stream().map(HostInfo::ranks).mapToInt(RankSet::size).summaryStatistics();
+    long unplaced = world.shape().size() - ranks.getSum();
+    int perHost = Math.max(1, ranks.getMax());
+    return world.hosts().size() + (int) ((unplaced + perHost - 1) / perHost);
+  }
+}
