@@ -58,6 +58,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -221,7 +222,7 @@ final class ChildLauncher {
         && localRank < MPI_SAMPLES) {
       launched.thenAccept(process -> warnAboutMpi(proc, process));
     }
-    CompletableFuture<ProcExit> exit = launched.thenCompose(ChildProcess::exit);
+    CompletableFuture<ProcExit> exit = launched.thenCompose(process -> exitOf(proc, process));
     if (launch.environment() instanceof Exec program && !program.files().isEmpty()) {
       exit =
           exit.whenCompleteAsync(
@@ -238,9 +239,20 @@ final class ChildLauncher {
     return new ProcessChild(code, launched, exit, blocking, Optional.empty());
   }
 
+  /** Sends a warning before the exit is reported, after which clients may stop listening. */
+  private CompletionStage<ProcExit> exitOf(ProcStart proc, ChildProcess process) {
+    return process
+        .exit()
+        .whenComplete(
+            (exit, failure) -> process.orphanWarning().ifPresent(text -> warn(proc, text)));
+  }
+
+  private void warn(ProcStart proc, String warning) {
+    controlPlane.tell(new ProcWarning(proc.proc(), proc.start(), warning));
+  }
+
   private void warnAboutMpi(ProcStart proc, ChildProcess process) {
-    programs.detectMpi(
-        process, warning -> controlPlane.tell(new ProcWarning(proc.proc(), proc.start(), warning)));
+    programs.detectMpi(process, warning -> warn(proc, warning));
   }
 
   /** Returns a JVM that has already started; null if there is none for this proc. */

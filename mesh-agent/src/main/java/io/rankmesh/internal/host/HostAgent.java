@@ -289,6 +289,8 @@ public final class HostAgent {
     if (message instanceof HostMessage.SpawnProc spawn) {
       ports.onSpawn(spawn);
       children.spawn(spawn);
+    } else if (message instanceof HostMessage.AbandonOutput abandoned) {
+      output.abandon(abandoned.world(), abandoned.reader());
     } else if (message instanceof HostMessage.TerminateProcs end) {
       children.terminate(end);
     } else if (message instanceof HostMessage.StopProcs stop) {

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
@@ -29,9 +28,6 @@ import java.util.stream.Collectors;
  * ParentWatch}).
  */
 public final class ChildProcess {
-  /** Time that orphans get to write their last output after the process has exited. */
-  private static final long OUTPUT_GRACE_MS = 1000;
-
   private static final Outcome SIGKILL = new Outcome.Signaled(9);
 
   // Signals are sent through the handle. Process.destroy would also close the pipes, and the last
@@ -42,6 +38,7 @@ public final class ChildProcess {
   private final String mark;
   private final CompletionStage<ProcExit> exit;
   private final ProcessPipes pipes;
+  private final Orphans orphans;
   private final OomKills oomKills;
   private final long oomKillsBefore;
 
@@ -52,12 +49,11 @@ public final class ChildProcess {
   /**
    * Monitors a process.
    *
-   * @param orphans kills the processes that this one has left running
    * @param mark the {@link OrphanReaper#MARK} of the process
    * @param oomKills the processes that were killed by the OOM killer
    */
   ChildProcess(
-      Process process, ProcessPipes pipes, OrphanReaper orphans, String mark, OomKills oomKills) {
+      Process process, ProcessPipes pipes, Orphans orphans, String mark, OomKills oomKills) {
     this.process = process;
     this.mark = mark;
     this.oomKills = oomKills;
@@ -65,6 +61,7 @@ public final class ChildProcess {
     this.handle = process.toHandle();
     this.tree = new ProcessTree(handle);
     this.pipes = pipes;
+    this.orphans = orphans;
     this.exit =
         process
             .onExit()
@@ -76,9 +73,7 @@ public final class ChildProcess {
                   }
                   return tree.whenStopped();
                 })
-            .thenCompose(
-                exited -> pipes.exited().completeOnTimeout(null, OUTPUT_GRACE_MS, MILLISECONDS))
-            .thenCompose(read -> orphans.end(mark))
+            .thenCompose(exited -> orphans.end(process.exitValue() == 0))
             .thenCompose(alone -> pipes.finish())
             .thenApply(read -> exitNow())
             .minimalCompletionStage();
@@ -175,10 +170,16 @@ public final class ChildProcess {
   /**
    * Returns the exit of the process. The stage always completes normally. It completes after the
    * process has exited, its output has been read, and its remaining descendants have been killed.
-   * Blocked output delays it for a limited time. Dependent actions must not block.
+   * Blocked output and filters ({@link Orphans}) delay it for a limited time. Dependent actions
+   * must not block.
    */
   public CompletionStage<ProcExit> exit() {
     return exit;
+  }
+
+  /** Returns a warning about the processes that were killed after its {@link #exit}, if any. */
+  public Optional<String> orphanWarning() {
+    return orphans.warning();
   }
 
   /** Returns the last lines that the process has written to stderr so far, oldest first. */
@@ -193,12 +194,14 @@ public final class ChildProcess {
    */
   public void terminate() {
     isStoppedByHost = isStoppedByHost || handle.isAlive();
+    orphans.stop();
     tree.terminate();
   }
 
   /** Sends SIGKILL to the process and its descendants. Blocks for a few milliseconds. */
   public void kill() {
     isStoppedByHost = isStoppedByHost || handle.isAlive();
+    orphans.stop();
     tree.kill();
   }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -50,6 +51,16 @@ final class OrphanReaper {
       executor.execute(this::sweep);
     }
     return exited.computeIfAbsent(mark, m -> new CompletableFuture<>());
+  }
+
+  /** Finds the processes that the exited child with this mark has left running. */
+  CompletableFuture<List<ProcessHandle>> find(String mark) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            ProcessHandle.allProcesses()
+                .filter(process -> mark.equals(markOf(process.pid())))
+                .toList(),
+        executor);
   }
 
   private void sweep() {

@@ -26,7 +26,7 @@ public final class ProcLauncher implements AutoCloseable {
   private final Duration outputTimeout;
   private final int stderrTailLines;
   private final ChildGuard unleased;
-  private final OrphanReaper orphans = new OrphanReaper();
+  private final OrphanReaper reaper = new OrphanReaper();
   private final OomKills oomKills = OomKills.ofThisCgroup();
 
   /**
@@ -80,6 +80,7 @@ public final class ProcLauncher implements AutoCloseable {
     ChildGuard guard = term.map(LeaseTerm::guard).orElse(unleased);
     String mark = guard.prepare();
     builder.environment().put(OrphanReaper.MARK, mark);
+    ProcessPipes pipes = new ProcessPipes(proc.toString(), output, outputTimeout, stderrTailLines);
     Process process;
     try {
       if (term.isPresent()) {
@@ -87,16 +88,19 @@ public final class ProcLauncher implements AutoCloseable {
       }
       process = JvmCommand.start(builder);
     } catch (IOException e) {
+      pipes.cancel();
       guard.forget(mark);
       String reason = String.valueOf(e.getMessage()).lines().collect(Collectors.joining(" "));
       throw new IOException(reason, e);
     }
+    pipes.connect(process);
+    Orphans orphans = new Orphans(process.pid(), reaper, mark, pipes);
     if (term.filter(LeaseTerm::hasExpired).isPresent()) { // this JVM was paused during the fork
       process.toHandle().destroyForcibly();
     } else {
       register(guard, mark, process.toHandle(), proc);
     }
-    ChildProcess child = watch(process, proc, output, mark);
+    ChildProcess child = new ChildProcess(process, pipes, orphans, mark, oomKills);
     child.exit().thenRun(() -> guard.forget(mark));
     return child;
   }
@@ -115,21 +119,6 @@ public final class ProcLauncher implements AutoCloseable {
       guard.watch(mark, process);
     } catch (IOException e) {
       LOG.warn("proc {} may outlive its host, because it has no guard: {}", proc, e.getMessage());
-    }
-  }
-
-  private ChildProcess watch(Process process, ProcId proc, ProcessOutput output, String mark) {
-    boolean watched = false;
-    try {
-      ProcessPipes pipes =
-          new ProcessPipes(proc.toString(), process, output, outputTimeout, stderrTailLines);
-      ChildProcess child = new ChildProcess(process, pipes, orphans, mark, oomKills);
-      watched = true;
-      return child;
-    } finally {
-      if (!watched) { // its output cannot be read: do not leave it untracked
-        process.destroyForcibly();
-      }
     }
   }
 }

@@ -202,6 +202,7 @@ class HostStopTest extends HostTest {
             HostMessage.TerminateProcs.class,
             HostMessage.ListProcs.class,
             HostMessage.ReadOutput.class,
+            HostMessage.AbandonOutput.class,
             HostMessage.ReadStacks.class,
             HostMessage.WriteInput.class,
             HostMessage.SignalProcs.class,

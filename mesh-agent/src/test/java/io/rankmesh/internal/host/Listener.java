@@ -10,6 +10,7 @@ import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
+import io.rankmesh.protocol.system.HostReport.ProcWarning;
 import io.rankmesh.protocol.system.HostReport.ProcsStopped;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
@@ -25,12 +26,14 @@ final class Listener {
       TestProbe<ProcLoading> loading,
       TestProbe<ProcStarted> starts,
       TestProbe<ProcResponsiveness> answers,
-      TestProbe<ProcExited> exits) {
+      TestProbe<ProcExited> exits,
+      TestProbe<ProcWarning> warnings) {
     return Behaviors.receive(SystemMessage.class)
         .onMessage(ProcLoading.class, report -> passOn(report, loading))
         .onMessage(ProcStarted.class, report -> passOn(report, starts))
         .onMessage(ProcResponsiveness.class, report -> passOn(report, answers))
         .onMessage(AckRequested.class, report -> acknowledge(report, exits))
+        .onMessage(ProcWarning.class, report -> passOn(report, warnings))
         .onMessage(Join.class, join -> passOn(join, joins))
         .onMessage(
             ProcsStopped.class,

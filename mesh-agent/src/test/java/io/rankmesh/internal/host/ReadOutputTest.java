@@ -10,6 +10,7 @@ import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.RankOutput.End;
 import io.rankmesh.admin.RankOutput.InHost;
 import io.rankmesh.internal.host.output.OutputSettings;
+import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostMessage.ReadOutput.Mode;
 import io.rankmesh.protocol.host.OutputBatch;
 import io.rankmesh.protocol.host.OutputSelection;
@@ -138,6 +139,30 @@ class ReadOutputTest extends HostTest {
 
       assertThat(reader.read(Mode.FINISH).events()).isEmpty();
     }
+  }
+
+  @Test
+  @DisplayName("OU-5: a rank whose creator and reader are gone is not blocked by its full spool")
+  void abandonedOutputIsReleased() {
+    TestReader reader = readerOf(host);
+    host.spawn(TestHost.sh("seq 400000"), TRAIN, 0);
+
+    host.agent.tell(new HostMessage.AbandonOutput(TestHost.EPOCH, TRAIN, "job"));
+
+    assertThat(host.exits.receiveMessage().exit().isClean()).isTrue();
+    assertThat(reader.readToEnd().events).isEmpty();
+  }
+
+  @Test
+  @DisplayName("OU-5: a reader that outlives the creator of a world loses nothing")
+  void aPresentReaderKeepsAbandonedOutput() {
+    TestReader reader = readerOf(host);
+    host.spawn(TestHost.sh("seq 400000"), TRAIN, 0);
+    reader.read(Mode.FOLLOW);
+
+    host.agent.tell(new HostMessage.AbandonOutput(TestHost.EPOCH, TRAIN, "job"));
+
+    assertThat(readerOf(host).readToEnd().text(0, STDOUT).equals(seq(400_000))).isTrue();
   }
 
   @Test

@@ -32,6 +32,7 @@ import io.rankmesh.protocol.system.HostReport.ProcExited;
 import io.rankmesh.protocol.system.HostReport.ProcLoading;
 import io.rankmesh.protocol.system.HostReport.ProcResponsiveness;
 import io.rankmesh.protocol.system.HostReport.ProcStarted;
+import io.rankmesh.protocol.system.HostReport.ProcWarning;
 import io.rankmesh.protocol.system.SystemMessage.Join;
 import io.rankmesh.testing.Processes;
 import io.rankmesh.testing.Waiting;
@@ -81,6 +82,7 @@ final class TestHost implements AutoCloseable {
   final TestProbe<ProcStarted> starts;
   final TestProbe<ProcResponsiveness> answers;
   final TestProbe<ProcExited> exits;
+  final TestProbe<ProcWarning> warnings;
   final TestProbe<Line> lines;
   final AtomicInteger ends = new AtomicInteger();
   final AtomicReference<Instant> now = new AtomicReference<>(NOW);
@@ -88,11 +90,11 @@ final class TestHost implements AutoCloseable {
   final TestLease lease = new TestLease();
   final ActorRef<HostMessage> agent;
   Optional<ProcessGroup> group = Optional.empty();
+  Duration gracePeriod;
   Optional<String> outputReader = Optional.empty();
   boolean isLeased;
 
   private final ActorTestKit kit;
-  private final Duration gracePeriod;
 
   /** A line of a child's output. */
   record Line(ProcId proc, Stream stream, String text) {}
@@ -137,6 +139,7 @@ final class TestHost implements AutoCloseable {
     this.starts = kit.createTestProbe(ProcStarted.class);
     this.answers = kit.createTestProbe(ProcResponsiveness.class);
     this.exits = kit.createTestProbe(ProcExited.class);
+    this.warnings = kit.createTestProbe(ProcWarning.class);
     this.lines = kit.createTestProbe(Line.class);
     HostSetup setup =
         new HostSetup(
@@ -146,7 +149,7 @@ final class TestHost implements AutoCloseable {
             ProcessHandle.current().pid(),
             ActorTypes.of(List.of(blockedActors.type())),
             HelloProc.class.getName(),
-            kit.spawn(Listener.create(joins, loading, starts, answers, exits)),
+            kit.spawn(Listener.create(joins, loading, starts, answers, exits, warnings)),
             code,
             (proc, stream, text) -> lines.getRef().tell(new Line(proc, stream, text)),
             new HostSettings(

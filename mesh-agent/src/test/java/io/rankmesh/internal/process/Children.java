@@ -73,7 +73,8 @@ public final class Children implements AutoCloseable {
 
   private static ProcessOutput output(OutputForwarder lines) {
     SpoolDirectory spools = new SpoolDirectory(Path.of("target"), 1, () -> {});
-    return new ProcessOutput(PROC, spools.newSpool(false), Optional.of(lines), Optional.empty());
+    return new ProcessOutput(
+        PROC, spools.newSpool(false), Optional.of(lines), Optional.empty(), Duration.ZERO);
   }
 
   /** Returns the next line that a child has printed to stdout. */

@@ -1,10 +1,12 @@
 package io.rankmesh.cli.run;
 
 import akka.Done;
+import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.report.StacksReport;
 import io.rankmesh.topology.Labels;
@@ -13,8 +15,10 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -67,9 +71,25 @@ record JobWorlds(String id, Duration gracePeriod) {
                 .thenAccept(stacks -> texts.accept(StacksReport.of(stacks, false).text())));
   }
 
+  /** Passes on each distinct warning once, for the first rank that causes it. */
+  CompletableFuture<EventSubscription> warnings(Mesh mesh, Consumer<String> lines) {
+    Set<String> seen = ConcurrentHashMap.newKeySet();
+    return mesh.events(
+        filter(),
+        event -> {
+          if (event instanceof WorldEvent.ProcWarning warning && seen.add(warning.warning())) {
+            lines.accept(warning.proc() + " " + warning.warning());
+          }
+        });
+  }
+
+  private SnapshotFilter filter() {
+    return new SnapshotFilter(List.of(), Labels.of(LABEL, id), Labels.none());
+  }
+
   private CompletableFuture<Done> forEach(
       Mesh mesh, Function<WorldId, CompletableFuture<?>> action) {
-    return mesh.snapshot(new SnapshotFilter(List.of(), Labels.of(LABEL, id), Labels.none()))
+    return mesh.snapshot(filter())
         .thenCompose(
             snapshot ->
                 CompletableFuture.allOf(

@@ -8,16 +8,14 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A program that runs once per rank of one world. */
 final class ProgramJob implements Job {
@@ -30,7 +28,7 @@ final class ProgramJob implements Job {
   private final RankFailures failures;
   private final CompletableFuture<EventSubscription> events = new CompletableFuture<>();
   private final CompletableFuture<Done> accepted = new CompletableFuture<>();
-  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private boolean isTerminated;
 
   /**
@@ -69,7 +67,7 @@ final class ProgramJob implements Job {
     if (isTerminated) {
       return CompletableFuture.completedFuture(StopRequest.TERMINATION.exitCode());
     }
-    return mesh.events(SnapshotFilter.world(spec.id()), this::onEvent)
+    return mesh.events(SnapshotFilter.world(spec.id()), failures::onEvent)
         .thenCompose(
             subscription -> {
               events.complete(subscription);
@@ -95,20 +93,13 @@ final class ProgramJob implements Job {
     warnAboutUnreadInput();
   }
 
-  private void onEvent(WorldEvent event) {
-    if (event instanceof WorldEvent.ProcWarning warning && warned.add(warning.warning())) {
-      messages.say(warning.proc() + " " + warning.warning());
-    }
-    failures.onEvent(event);
-  }
-
   private boolean hasInput() {
     return spec.environment() instanceof Exec program && program.hasInput();
   }
 
   private void warnAboutUnreadInput() {
     String warning = "standard input is not forwarded; use --stdin, or </dev/null to ignore it";
-    if (!hasInput() && StandardInput.hasUnreadData() && warned.add(warning)) {
+    if (!hasInput() && StandardInput.hasUnreadData() && !hasWarned.getAndSet(true)) {
       messages.say(warning);
     }
   }

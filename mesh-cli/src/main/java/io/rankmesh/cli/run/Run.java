@@ -3,6 +3,7 @@ package io.rankmesh.cli.run;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import akka.Done;
+import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.OutputSubscription;
 import io.rankmesh.admin.RankOutput;
@@ -79,10 +80,12 @@ final class Run {
       mesh = where.open();
       Optional<MeshHttp> http =
           HttpOptions.serve(mesh, messages::say, StandardStream.STDERR::isTerminal);
+      EventSubscription warnings = Await.value(worlds.warnings(mesh, messages::say));
       try (OutputSubscription output =
           Await.value(mesh.admin().receiveOutput(worlds.id(), this::onOutput))) {
         supervise(output, timeLimit);
       } finally {
+        warnings.close();
         http.ifPresent(MeshHttp::close);
       }
     } finally {

@@ -8,8 +8,11 @@ import io.rankmesh.protocol.host.OutputBatch;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,6 +29,8 @@ final class HostPoll {
   private final long subscription;
   private final Set<ProcStart> open = new LinkedHashSet<>();
   private final Set<ProcId> expected = new TreeSet<>(); // placed here since the last reply
+  private final Map<ProcId, Long> ended = new HashMap<>(); // the latest start that has ended
+  private final Set<ProcId> inHost = new HashSet<>();
   private Optional<Long> session = Optional.empty();
   private State state = State.READING;
   private Health health = Health.ALIVE;
@@ -105,6 +110,19 @@ final class HostPoll {
     expected.add(proc);
   }
 
+  /**
+   * Expects a rank that is placed on this host, unless its output is known to be complete.
+   *
+   * @param start the start that has joined, if any
+   */
+  void onPlaced(ProcId proc, Optional<Long> start) {
+    Long last = ended.get(proc);
+    boolean hasEnded = last != null && start.map(last::equals).orElse(true);
+    if (!hasEnded && !inHost.contains(proc)) {
+      expect(proc);
+    }
+  }
+
   /** Returns the ranks whose output would be incomplete without another reply. */
   Set<ProcId> unfinished() {
     Set<ProcId> ranks = new TreeSet<>(expected);
@@ -130,9 +148,13 @@ final class HostPoll {
     health = Health.ALIVE;
     state = batch.isLast() ? State.DONE : state;
     open.addAll(batch.begun());
+    batch.begun().forEach(begun -> inHost.remove(begun.proc()));
     for (RankOutput event : batch.events()) {
       if (event instanceof End end) {
         open.remove(new ProcStart(end.proc(), end.start()));
+        ended.put(end.proc(), end.start());
+      } else if (event instanceof RankOutput.InHost) {
+        inHost.add(event.proc());
       }
       events.add(event);
     }

@@ -287,11 +287,21 @@ final class OutputReceiver {
     }
     for (WorldSnapshot world : scope.worlds(state)) {
       mustSearch |= !world.pending().isEmpty(); // they may print before they join
-      for (HostInfo placed : world.hosts()) {
-        HostPoll host = hosts.get(placed.node());
-        if (host != null && !host.isUpToDate()) {
-          placed.ranks().stream().forEach(rank -> expect(host, world.world().proc(rank)));
-        }
+      expectRanks(world);
+    }
+  }
+
+  /** Even a host that has just replied may turn silent before it mentions its new ranks. */
+  private void expectRanks(WorldSnapshot world) {
+    Map<ProcId, Long> starts = new HashMap<>();
+    world.procs().forEach(joined -> starts.put(joined.proc(), joined.incarnation().start()));
+    for (HostInfo placed : world.hosts()) {
+      HostPoll host = hosts.get(placed.node());
+      if (host != null && host.state() != State.DONE) {
+        placed.ranks().stream()
+            .mapToObj(world.world()::proc)
+            .filter(scope::includes)
+            .forEach(proc -> host.onPlaced(proc, Optional.ofNullable(starts.get(proc))));
       }
     }
   }

@@ -12,6 +12,7 @@ import io.rankmesh.protocol.host.OutputBatch;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +79,23 @@ class HostPollTest {
     assertThat(host.isLost(false, PATIENCE)).isFalse();
     assertThat(host.isLost(true, PATIENCE)).isTrue();
     assertThat(host.giveUp()).singleElement().isInstanceOf(Lost.class);
+  }
+
+  @Test
+  @DisplayName("OU-2: a host that turns silent loses the ranks that it has not mentioned yet")
+  void placedRanksAreLostUnlessTheyHaveEnded() {
+    ProcId unmentioned = ProcId.parse("train[2]");
+    ProcId local = ProcId.parse("inside[0]");
+    beginBoth();
+    host.onBatch(batch(1, List.of(), end(FIRST, Stream.STDOUT), end(SECOND, Stream.STDOUT)));
+    host.onBatch(batch(1, List.of(), new RankOutput.InHost(local, "node")));
+
+    host.onPlaced(FIRST, Optional.of(7L));
+    host.onPlaced(SECOND, Optional.of(8L));
+    host.onPlaced(unmentioned, Optional.empty());
+    host.onPlaced(local, Optional.of(7L));
+
+    assertThat(host.giveUp()).extracting(RankOutput::proc).containsExactly(SECOND, unmentioned);
   }
 
   @Test

@@ -190,6 +190,13 @@ public sealed interface HostMessage extends MeshSerializable {
   }
 
   /**
+   * Notifies a host that the creator of a world is gone. As soon as the reader is gone too, the
+   * host treats the world's output as if it had no reader. The control plane sends this message
+   * once; there is no reply. If it is lost, the host keeps the output for the reader as usual.
+   */
+  record AbandonOutput(Epoch epoch, WorldId world, String reader) implements HostMessage, OfEpoch {}
+
+  /**
    * Writes bytes to the standard input of a program whose environment has an input. A client sends
    * this message, and repeats it until it receives {@link InputWritten}. The host replies when the
    * program's pipe has accepted the bytes, and does not write repeated bytes again. It ignores the

@@ -107,6 +107,9 @@ final class EffectRunner {
     } else if (effect instanceof Effect.StopLocalProcs stop) {
       host(stop.host().agent())
           .tell(new HostMessage.StopProcs(epoch, stop.procs(), stop.timeout(), REASON));
+    } else if (effect instanceof Effect.AbandonOutput output) {
+      host(output.host().agent())
+          .tell(new HostMessage.AbandonOutput(epoch, output.world(), output.reader()));
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
       stopOnHost(
           stop,

@@ -81,6 +81,7 @@ final class OutputCursor {
   /** A cursor that is ready and finds no chunk is at the end of a closed spool. */
   private void end(BatchBuilder batch) {
     reportGap(spool().size(), LAST_PLACE, batch);
+    spool().whyCut().ifPresent(why -> batch.add(LAST_PLACE, new RankOutput.Lost(proc, why)));
     for (Stream stream : Stream.values()) {
       batch.add(LAST_PLACE, new RankOutput.End(proc, output.proc().start(), stream));
     }

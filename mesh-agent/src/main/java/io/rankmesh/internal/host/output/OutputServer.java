@@ -36,6 +36,9 @@ final class OutputServer {
   /** Limits the sessions that killed clients leave behind, other than those of readers. */
   private static final int MAX_SESSIONS = 256;
 
+  /** A reader that sends no request for this many timeouts of its requests counts as gone. */
+  private static final int SILENT_TIMEOUTS = 10;
+
   private static final long MAX_FRAME_BYTES = 256 * 1024;
 
   private final ActorContext<Command> context;
@@ -59,6 +62,8 @@ final class OutputServer {
 
   record WorldStopped(WorldId world) implements Command {}
 
+  record Abandoned(WorldId world, String reader) implements Command {}
+
   /** A spool has changed. Sent once after the server has begun to listen. */
   record Changed() implements Command {}
 
@@ -72,6 +77,8 @@ final class OutputServer {
   private record WorldExpired(WorldId world) implements Command {}
 
   private record ReaderOverdue(String reader) implements Command {}
+
+  private record ReaderGone(String reader) implements Command {}
 
   private record ReaderExpired(String reader) implements Command {}
 
@@ -119,6 +126,8 @@ final class OutputServer {
         .onMessage(Flush.class, flush -> onFlush())
         .onMessage(ReplyDue.class, this::onReplyDue)
         .onMessage(ReaderOverdue.class, this::onReaderOverdue)
+        .onMessage(Abandoned.class, this::onAbandoned)
+        .onMessage(ReaderGone.class, gone -> settleAbandoned(gone.reader()))
         .onMessage(ReaderExpired.class, this::onReaderExpired)
         .onMessage(AwaitReaders.class, this::onAwaitReaders)
         .onSignal(PostStop.class, stopped -> onPostStop())
@@ -131,7 +140,7 @@ final class OutputServer {
       return Behaviors.same();
     }
     session.onRequest(request);
-    session.reader().ifPresent(this::onReaderSeen);
+    session.reader().ifPresent(reader -> onReaderSeen(reader, request));
     ReplyDue due = new ReplyDue(request.subscription());
     if (request.mode() == ReadOutput.Mode.CLOSE) {
       sessions.remove(request.subscription());
@@ -219,9 +228,33 @@ final class OutputServer {
     }
   }
 
-  private void onReaderSeen(String reader) {
+  private void onReaderSeen(String reader, ReadOutput request) {
     timers.cancel(new ReaderOverdue(reader));
     renew(reader);
+    ReaderGone gone = new ReaderGone(reader);
+    if (request.mode() == ReadOutput.Mode.CLOSE) {
+      timers.cancel(gone);
+      settleAbandoned(reader);
+    } else {
+      timers.startSingleTimer(gone, gone, request.timeout().multipliedBy(SILENT_TIMEOUTS));
+    }
+  }
+
+  /** The reader need not be the creator, and loses nothing while it keeps contacting the host. */
+  private Behavior<Command> onAbandoned(Abandoned abandoned) {
+    String reader = abandoned.reader();
+    catalog.owedTo(reader).stream()
+        .filter(output -> output.proc().proc().world().equals(abandoned.world()))
+        .forEach(StoredOutput::abandon);
+    return timers.isTimerActive(new ReaderGone(reader))
+        ? Behaviors.same()
+        : settleAbandoned(reader);
+  }
+
+  private Behavior<Command> settleAbandoned(String reader) {
+    catalog.owedTo(reader).stream().filter(StoredOutput::isAbandoned).forEach(catalog::settle);
+    completeShutdowns();
+    return Behaviors.same();
   }
 
   private void renew(String reader) {

@@ -15,6 +15,7 @@ import io.rankmesh.protocol.host.HostMessage.ReadOutput;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,7 +69,8 @@ public final class OutputStore {
         launch.proc().proc(),
         spool,
         reader.isPresent() ? Optional.empty() : Optional.of(echo),
-        awaited);
+        awaited,
+        launch.environment() instanceof Exec ? launch.gracePeriod() : Duration.ZERO);
   }
 
   /** Handles the start of a proc inside this JVM. */
@@ -82,7 +84,8 @@ public final class OutputStore {
   public ProcessOutput beginSpare() {
     Spool nothing = directory.newSpool(false);
     nothing.close();
-    return new ProcessOutput(WorldId.SYSTEM.proc(0), nothing, Optional.of(echo), Optional.empty());
+    return new ProcessOutput(
+        WorldId.SYSTEM.proc(0), nothing, Optional.of(echo), Optional.empty(), Duration.ZERO);
   }
 
   /** Called when the host has forgotten an exited proc. */
@@ -93,6 +96,11 @@ public final class OutputStore {
   /** Handles the request to stop a world. */
   public void stopped(WorldId world) {
     server.tell(new OutputServer.WorldStopped(world));
+  }
+
+  /** Handles the loss of the creator of a world with this reader. */
+  public void abandon(WorldId world, String reader) {
+    server.tell(new OutputServer.Abandoned(world, reader));
   }
 
   public void read(ReadOutput request) {

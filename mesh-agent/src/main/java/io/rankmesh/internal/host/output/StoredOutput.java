@@ -15,6 +15,7 @@ final class StoredOutput {
   private Optional<String> owedTo;
   private Position acknowledged = Position.START;
   private boolean isListed = true;
+  private boolean isAbandoned;
 
   /**
    * @param spool empty for a LOCAL proc
@@ -64,6 +65,16 @@ final class StoredOutput {
   /** Records that the output is no longer owed to its reader. */
   void settle() {
     owedTo = Optional.empty();
+    spool.ifPresent(Spool::stopHolding);
+  }
+
+  /** Records that the creator of its world is gone. */
+  void abandon() {
+    isAbandoned = true;
+  }
+
+  boolean isAbandoned() {
+    return isAbandoned;
   }
 
   /** Hides the output from clients that select ranks. */

@@ -17,7 +17,7 @@ final class OutputPump {
   // Small, because each child has two of these threads.
   private static final long STACK_BYTES = 256 * 1024;
 
-  private final InputStream pipe;
+  private final CompletableFuture<InputStream> connected;
   private final Stream stream;
   private final Supplier<ProcessOutput> output;
   private final byte[] buffer = new byte[Spool.MAX_CHUNK_BYTES];
@@ -25,8 +25,9 @@ final class OutputPump {
   private boolean isReading; // guarded by this
   private boolean isFinishing; // guarded by this
 
-  private OutputPump(InputStream pipe, Stream stream, Supplier<ProcessOutput> output) {
-    this.pipe = pipe;
+  private OutputPump(
+      CompletableFuture<InputStream> connected, Stream stream, Supplier<ProcessOutput> output) {
+    this.connected = connected;
     this.stream = stream;
     this.output = output;
   }
@@ -37,7 +38,10 @@ final class OutputPump {
    * @param output changes when a spare process becomes a proc
    */
   static OutputPump start(
-      String threadName, InputStream pipe, Stream stream, Supplier<ProcessOutput> output) {
+      String threadName,
+      CompletableFuture<InputStream> pipe,
+      Stream stream,
+      Supplier<ProcessOutput> output) {
     OutputPump pump = new OutputPump(pipe, stream, output);
     Thread thread = new Thread(null, pump::run, threadName, STACK_BYTES);
     thread.setDaemon(true);
@@ -75,12 +79,12 @@ final class OutputPump {
 
   // When a process has exited, the JDK closes its pipes as soon as it acquires the stream's
   // monitor. If this thread is not inside read at that moment, a grandchild that is still writing
-  // is killed by SIGPIPE. Holding the monitor prevents this, unless the process exited within the
-  // milliseconds before this thread acquired the monitor.
+  // is killed by SIGPIPE. Holding the monitor prevents this, unless the process exits before
+  // this thread has woken up.
   private void run() {
-    try (pipe) {
+    try (InputStream pipe = connected.join()) {
       synchronized (pipe) {
-        copyToEnd();
+        copyToEnd(pipe);
       }
     } catch (IOException | InterruptedException e) {
       // A pipe that cannot be read is treated as closed.
@@ -89,18 +93,18 @@ final class OutputPump {
     }
   }
 
-  private void copyToEnd() throws IOException, InterruptedException {
+  private void copyToEnd(InputStream pipe) throws IOException, InterruptedException {
     while (beginRead()) {
-      if (copy() < 0) {
+      if (copy(pipe) < 0) {
         return;
       }
     }
     for (int rest = pipe.available(); rest > 0; ) {
-      int count = copy();
+      int count = copy(pipe);
       rest = count < 0 ? 0 : rest - count;
     }
     complete();
-    while (copy() >= 0) {
+    while (copy(pipe) >= 0) {
       // The output of a daemon is still echoed.
     }
   }
@@ -110,7 +114,7 @@ final class OutputPump {
     return isReading;
   }
 
-  private int copy() throws IOException, InterruptedException {
+  private int copy(InputStream pipe) throws IOException, InterruptedException {
     int count = pipe.read(buffer);
     synchronized (this) {
       isReading = false;

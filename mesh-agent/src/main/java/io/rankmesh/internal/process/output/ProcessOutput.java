@@ -39,6 +39,7 @@ public final class ProcessOutput {
   private final Spool spool;
   private final Optional<OutputForwarder> echo;
   private final Optional<Pattern> awaited;
+  private final Duration filterTimeout;
   private final CompletableFuture<Void> printed = new CompletableFuture<>();
   private final Map<Stream, LineDecoder> decoders = new ConcurrentHashMap<>();
   private final OutputTail stderr = new OutputTail(STDERR_TAIL_BYTES);
@@ -47,13 +48,23 @@ public final class ProcessOutput {
   /**
    * @param echo receives each line
    * @param awaited what a line contains when the program is ready
+   * @param filterTimeout how long filters of the output may run after a clean exit of the process
    */
   public ProcessOutput(
-      ProcId proc, Spool spool, Optional<OutputForwarder> echo, Optional<Pattern> awaited) {
+      ProcId proc,
+      Spool spool,
+      Optional<OutputForwarder> echo,
+      Optional<Pattern> awaited,
+      Duration filterTimeout) {
     this.proc = proc;
     this.spool = spool;
     this.echo = echo;
     this.awaited = awaited;
+    this.filterTimeout = filterTimeout;
+  }
+
+  public Duration filterTimeout() {
+    return filterTimeout;
   }
 
   /** Adds bytes. Blocks while the spool is full, and for a limited time while the echo is. */
@@ -107,6 +118,11 @@ public final class ProcessOutput {
   /** Handles the exit of the process, so that the rest of its output need not wait for a reader. */
   public void exited() {
     spool.openReserve();
+  }
+
+  /** Tells readers why the output ends early. */
+  public void cut(String why) {
+    spool.cut(why);
   }
 
   /** Ends both streams for readers. */

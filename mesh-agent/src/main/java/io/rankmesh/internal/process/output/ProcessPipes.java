@@ -2,6 +2,7 @@ package io.rankmesh.internal.process.output;
 
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.protocol.time.AwakeClock;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,26 +11,38 @@ import java.util.concurrent.CompletableFuture;
 public final class ProcessPipes {
   private final Duration timeout;
   private final int stderrTailLines;
+  private final CompletableFuture<InputStream> stdoutPipe = new CompletableFuture<>();
+  private final CompletableFuture<InputStream> stderrPipe = new CompletableFuture<>();
   private final OutputPump stdout;
   private final OutputPump stderr;
   private final CompletableFuture<Void> copied;
   private volatile ProcessOutput output;
 
   /**
-   * Starts reading.
+   * Starts the threads before the process, so that they are ready however soon it exits. The caller
+   * must then call {@link #connect} or {@link #cancel}.
    *
    * @param timeout maximum time that {@link #finish} takes
    */
-  public ProcessPipes(
-      String name, Process process, ProcessOutput output, Duration timeout, int stderrTailLines) {
+  public ProcessPipes(String name, ProcessOutput output, Duration timeout, int stderrTailLines) {
     this.output = output;
     this.timeout = timeout;
     this.stderrTailLines = stderrTailLines;
-    this.stdout =
-        OutputPump.start(name + " stdout", process.getInputStream(), Stream.STDOUT, this::output);
-    this.stderr =
-        OutputPump.start(name + " stderr", process.getErrorStream(), Stream.STDERR, this::output);
+    this.stdout = OutputPump.start(name + " stdout", stdoutPipe, Stream.STDOUT, this::output);
+    this.stderr = OutputPump.start(name + " stderr", stderrPipe, Stream.STDERR, this::output);
     this.copied = CompletableFuture.allOf(stdout.whenCopied(), stderr.whenCopied());
+  }
+
+  /** Begins to read. */
+  public void connect(Process process) {
+    stdoutPipe.complete(process.getInputStream());
+    stderrPipe.complete(process.getErrorStream());
+  }
+
+  /** Ends the threads, because the process could not be started. */
+  public void cancel() {
+    stdoutPipe.complete(InputStream.nullInputStream());
+    stderrPipe.complete(InputStream.nullInputStream());
   }
 
   public ProcessOutput output() {

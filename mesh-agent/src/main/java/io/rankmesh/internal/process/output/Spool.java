@@ -35,7 +35,6 @@ public final class Spool {
   private final SpoolDirectory directory;
   private final long blocks;
   private final long ringBlocks;
-  private final boolean isHeld;
   private final long[] offsets = new long[Stream.values().length];
   private ByteBuffer newest = ByteBuffer.allocate(0);
   private Optional<RandomAccessFile> file = Optional.empty();
@@ -44,7 +43,9 @@ public final class Spool {
   private long newestBlock;
   private long released; // an address
 
+  private boolean isHeld;
   private boolean isReserveOpen;
+  private volatile Optional<String> whyCut = Optional.empty();
   private volatile long size;
   private volatile boolean isClosed;
 
@@ -226,6 +227,21 @@ public final class Spool {
   public synchronized void release(Position position) {
     released = Math.max(released, position.address());
     notifyAll();
+  }
+
+  /** Lets the writer overwrite the oldest bytes from now on, instead of waiting for the reader. */
+  public synchronized void stopHolding() {
+    isHeld = false;
+    notifyAll();
+  }
+
+  void cut(String why) {
+    whyCut = Optional.of(why);
+  }
+
+  /** Returns why bytes may be missing at the end. Does not wait. */
+  public Optional<String> whyCut() {
+    return whyCut;
   }
 
   /** Makes room for what an exited process has left in its pipes. */

@@ -11,6 +11,7 @@ import java.io.PipedOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class OutputPumpTest {
 
   private final Spool spool = new SpoolDirectory(Path.of("target"), 1, () -> {}).newSpool(true);
   private final ProcessOutput output =
-      new ProcessOutput(Children.PROC, spool, Optional.empty(), Optional.empty());
+      new ProcessOutput(Children.PROC, spool, Optional.empty(), Optional.empty(), Duration.ZERO);
   private final PipedOutputStream daemon = new PipedOutputStream();
 
   @AfterEach
@@ -33,7 +34,8 @@ class OutputPumpTest {
   private OutputPump start(int bytes) throws IOException {
     PipedInputStream pipe = new PipedInputStream(daemon, BYTES);
     daemon.write(new byte[bytes]);
-    return OutputPump.start("pump", pipe, Stream.STDOUT, () -> output);
+    return OutputPump.start(
+        "pump", CompletableFuture.completedFuture(pipe), Stream.STDOUT, () -> output);
   }
 
   @Test

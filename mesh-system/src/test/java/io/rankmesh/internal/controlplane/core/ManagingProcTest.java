@@ -5,16 +5,21 @@ import static io.rankmesh.internal.controlplane.core.Given.request;
 import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
+import io.rankmesh.protocol.host.OutputSelection.OfReader;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.WorldSupervisionReply;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
@@ -190,6 +195,23 @@ class ManagingProcTest {
         .containsExactly(
             new WorldEvent.Evicted(
                 DRIVER.world(), List.of("its creator at akka://driver@10.0.0.9:1 has terminated")));
+  }
+
+  @Test
+  @DisplayName("OU-5: hosts learn that the owner of a world with an output reader is gone")
+  void theOutputOfALostOwnerIsAbandoned() {
+    Labels labels = new OfReader("job").label();
+    scene.poolHosts("q");
+    scene.create(
+        Given.ownedBy(
+            OWNER,
+            Given.worldSpec(DRIVER.world(), Shape.of(1), 1, new Environment.Local(), labels)));
+
+    scene.ownerIsLost(OWNER);
+
+    assertThat(scene.all(Effect.AbandonOutput.class))
+        .extracting(Effect.AbandonOutput::world, Effect.AbandonOutput::reader)
+        .containsExactly(tuple(DRIVER.world(), "job"));
   }
 
   @Test

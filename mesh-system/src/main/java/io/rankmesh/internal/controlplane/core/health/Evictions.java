@@ -8,6 +8,8 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.OutputSelection.OfReader;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.ProcAddress;
@@ -140,10 +142,23 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    */
   public void ownerLost(ProcAddress subscriber, String how) {
     for (WorldState world : state.worlds()) {
-      if (world.owner().equals(Optional.of(subscriber)) && !state.isStopping(world.id())) {
+      if (!world.owner().equals(Optional.of(subscriber))) {
+        continue;
+      }
+      world
+          .request()
+          .flatMap(request -> OfReader.nameIn(request.labels()))
+          .ifPresent(reader -> abandonOutput(world, reader));
+      if (!state.isStopping(world.id())) {
         String cause = "its creator at " + subscriber.node() + " " + how;
         shutdowns.evict(world, List.of(cause));
       }
+    }
+  }
+
+  private void abandonOutput(WorldState world, String reader) {
+    for (HostNode host : world.hosts().byRank().values()) {
+      state.emit(new Effect.AbandonOutput(host, world.id(), reader));
     }
   }
 

@@ -60,6 +60,9 @@ public sealed interface Effect {
   /** Asks the host to stop procs inside its JVM. */
   record StopLocalProcs(HostNode host, ProcStarts procs, Duration timeout) implements Effect {}
 
+  /** Notifies the host that the creator of a world with an output reader is gone. */
+  record AbandonOutput(HostNode host, WorldId world, String reader) implements Effect {}
+
   /** Asks the host to stop its procs of this world. */
   record StopWorldOnHost(HostNode host, WorldId world, Duration gracePeriod) implements Effect {}
 
