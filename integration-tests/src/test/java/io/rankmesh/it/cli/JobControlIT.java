@@ -148,6 +148,17 @@ class JobControlIT {
     }
   }
 
+  @Test
+  void namesALocalActorThatExitsAndLetsTheDriverSave() throws IOException {
+    try (Program run = run(Where.OWN_MESH, "--grace=1h", application(), "exit")) {
+      assertThat(run.awaitExit()).isEqualTo(9);
+
+      assertThat(run.stderr().text()).contains("inside[0].exiting[0] called System.exit");
+      assertThat(run.stdout().lines()).contains("saved");
+      run.awaitNoneLeft();
+    }
+  }
+
   private static String worldsOverHttp(Program run) throws Exception {
     String address = run.stderr().awaitLine("serving HTTP at ").replaceAll(".* ", "");
     Path token = Path.of(run.stderr().awaitLine("the HTTP token is in ").replaceAll(".* ", ""));

@@ -40,7 +40,7 @@ final class ApplicationJob implements Job {
   private final Optional<DebugSession> debug;
   private final Messages messages;
   private Optional<Path> optionsFile = Optional.empty();
-  private Optional<Process> driver = Optional.empty();
+  private volatile Optional<Process> driver = Optional.empty();
   private volatile boolean isTerminated;
 
   /**
@@ -139,6 +139,11 @@ final class ApplicationJob implements Job {
       messages.say(application.mainClass() + " " + outcome);
     }
     return exited.exitValue();
+  }
+
+  @Override
+  public boolean hasStarted() {
+    return driver.isPresent();
   }
 
   /** The worlds keep running until the driver has exited, so that it can take a checkpoint. */

@@ -23,6 +23,9 @@ sealed interface Job extends AutoCloseable permits ProgramJob, ApplicationJob {
   /** Observes the output of the ranks. Must not block. */
   default void onOutput(Mesh mesh, RankOutput output) {}
 
+  /** Returns whether the driver, or all programs, have started. */
+  boolean hasStarted();
+
   /** Asks the job to exit, as SIGTERM does. */
   void terminate(Mesh mesh);
 

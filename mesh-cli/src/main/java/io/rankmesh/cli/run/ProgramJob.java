@@ -105,6 +105,11 @@ final class ProgramJob implements Job {
   }
 
   @Override
+  public boolean hasStarted() {
+    return failures.haveAllStarted();
+  }
+
+  @Override
   public void terminate(Mesh mesh) {
     isTerminated = true;
     failures.onTerminating();

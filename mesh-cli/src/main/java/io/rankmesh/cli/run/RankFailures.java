@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Reports which ranks of a program fail, in order, and determines the exit code of the run.
@@ -86,6 +87,14 @@ final class RankFailures {
     return first;
   }
 
+  synchronized boolean haveAllStarted() {
+    return Stream.of(joined.keySet(), completed, failures.keySet())
+            .flatMap(Set::stream)
+            .distinct()
+            .count()
+        == spec.shape().size();
+  }
+
   synchronized boolean wasRestarted(ProcId proc) {
     return restarted.contains(proc);
   }
@@ -127,7 +136,7 @@ final class RankFailures {
                 .mapToInt(rank -> rank.proc().rank().value()));
     if (!killed.isEmpty()) {
       messages.say(
-          "%s[%s] did not exit in time and had to be killed; --grace sets that time"
+          "%s[%s] had not exited after SIGTERM, and got SIGKILL; see --grace"
               .formatted(spec.id(), killed));
     }
   }

@@ -53,7 +53,7 @@ final class Run {
   private final OutputPrinter printer;
   private final Messages messages;
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-  private Mesh mesh;
+  private volatile Mesh mesh;
   private Optional<StopRequest> stopRequest = Optional.empty();
   private Optional<Long> interruptedAtNanos = Optional.empty();
   private Optional<Integer> jobExitCode = Optional.empty();
@@ -74,6 +74,8 @@ final class Run {
   int execute(RunMesh where, Optional<Duration> timeLimit)
       throws IOException, InterruptedException {
     List<Runnable> restoreSignals = handleSignals();
+    Thread exitHook = new Thread(this::onJvmExit, "exit");
+    Runtime.getRuntime().addShutdownHook(exitHook);
     try (where;
         job) {
       job.launch(where.client());
@@ -89,10 +91,27 @@ final class Run {
         http.ifPresent(MeshHttp::close);
       }
     } finally {
-      closePrinter().completeOnTimeout(null, LAST_MESSAGES.toMillis(), MILLISECONDS).join();
+      Await.removeHook(exitHook);
+      printLastMessages();
       restoreSignals.forEach(Runnable::run);
     }
     return exitCode();
+  }
+
+  /** Runs on the thread of a shutdown hook. The mesh keeps working until it returns. */
+  private void onJvmExit() {
+    messages.say(
+        "a local proc has called System.exit, which ends the mesh in this JVM; stopping the job");
+    job.terminate(mesh);
+    long graceMillis = worlds.gracePeriod().toMillis();
+    job.driver()
+        .ifPresent(it -> it.onExit().completeOnTimeout(it, graceMillis, MILLISECONDS).join());
+    job.close();
+    printLastMessages();
+  }
+
+  private void printLastMessages() {
+    closePrinter().completeOnTimeout(null, LAST_MESSAGES.toMillis(), MILLISECONDS).join();
   }
 
   private void supervise(OutputSubscription output, Optional<Duration> timeLimit)
@@ -127,8 +146,8 @@ final class Run {
         on("HUP", () -> stop(StopRequest.HANGUP)),
         on("TERM", () -> stop(StopRequest.TERMINATION)),
         Signals.handle("INT", () -> onInterruptLater(System.nanoTime())),
-        on("USR1", () -> forward(Signal.USR1)),
-        on("USR2", () -> forward(Signal.USR2)),
+        on("USR1", () -> warn(Signal.USR1)),
+        on("USR2", () -> warn(Signal.USR2)),
         on("TSTP", this::suspend),
         on("CONT", this::resume));
   }
@@ -191,6 +210,13 @@ final class Run {
     messages.say("exiting before all ranks have exited and all their output has been written");
     isOutputMissing = true;
     isOver = true;
+  }
+
+  private void warn(Signal signal) {
+    if (!job.hasStarted()) {
+      messages.say("SIG" + signal + " does not reach the ranks that have not started yet");
+    }
+    forward(signal);
   }
 
   private CompletableFuture<Done> forward(Signal signal) {

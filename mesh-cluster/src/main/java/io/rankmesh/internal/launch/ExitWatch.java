@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Handles the exit of a proc's JVM. If an actor or thread has called System.exit, prints to stderr
- * which one: the host reports that text with the exit code, which alone does not identify the
- * actor. If a signal terminates the JVM, stops the actors first.
+ * Handles the exit of a JVM that runs procs. If an actor or thread has called System.exit, prints
+ * to stderr which one: the host reports that text with the exit code, which alone does not identify
+ * the actor. If a signal terminates a proc's JVM, stops the actors first.
  */
 final class ExitWatch {
   private ExitWatch() {}
@@ -26,7 +26,7 @@ final class ExitWatch {
     Thread hook =
         new Thread(
             () -> {
-              List<String> callers = callers(procs, proc);
+              List<String> callers = callers(procs, Optional.of(proc));
               callers.forEach(System.err::println);
               if (callers.isEmpty()) {
                 stopActors.run();
@@ -36,16 +36,40 @@ final class ExitWatch {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  private static List<String> callers(LocalProcs procs, ProcId proc) {
+  /** Names an actor of a LOCAL proc that exits the JVM of its host. */
+  static void startForHost(ActorSystem<?> system) {
+    LocalProcs procs = LocalProcs.get(system);
+    Thread hook =
+        new Thread(
+            () -> callers(procs, Optional.empty()).forEach(System.err::println), "exit-watch");
+    Runtime.getRuntime().addShutdownHook(hook);
+    system.getWhenTerminated().thenRun(() -> removeHook(hook));
+  }
+
+  private static void removeHook(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // The JVM is already exiting.
+    }
+  }
+
+  /**
+   * @param owner the proc that all threads belong to; if empty, only actors are named
+   */
+  private static List<String> callers(LocalProcs procs, Optional<ProcId> owner) {
     List<String> callers = new ArrayList<>();
     for (Map.Entry<Thread, StackTraceElement[]> each : Thread.getAllStackTraces().entrySet()) {
       Thread thread = each.getKey();
       Optional<StackTraceElement> call = callOf(each.getValue());
-      if (call.isPresent()) {
-        String other = "proc " + proc + ": thread " + thread.getName();
-        String who = procs.actorOn(thread).map(ActorId::toString).orElse(other);
+      Optional<String> who =
+          procs
+              .actorOn(thread)
+              .map(ActorId::toString)
+              .or(() -> owner.map(proc -> "proc " + proc + ": thread " + thread.getName()));
+      if (call.isPresent() && who.isPresent()) {
         String at = call.get().getClassName() + "." + call.get().getMethodName();
-        callers.add(who + " called System.exit, at " + at + ":" + call.get().getLineNumber());
+        callers.add(who.get() + " called System.exit, at " + at + ":" + call.get().getLineNumber());
       }
     }
     return callers;

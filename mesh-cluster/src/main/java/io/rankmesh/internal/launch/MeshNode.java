@@ -100,6 +100,7 @@ public final class MeshNode implements Extension {
         Receptionist.create(controlPlane), NodeActors.RECEPTIONIST, ProcSettings.AGENT_DISPATCHER);
     system.systemActorOf(linkNotifier(), "mesh-link-notifier", ProcSettings.AGENT_DISPATCHER);
     if (self.hasRole(MeshRoles.HOST)) {
+      ExitWatch.startForHost(system);
       startHost();
     }
   }
