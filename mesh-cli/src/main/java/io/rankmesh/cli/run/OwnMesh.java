@@ -47,6 +47,7 @@ final class OwnMesh implements RunMesh {
       Config settings,
       TlsOptions tls,
       Consumer<String> messages) {
+    tls.applyTo(NodeConfig.detached()); // rejects bad keys before a driver is started
     this.hosts = hosts;
     this.settings =
         settings.withFallback(DEFAULTS).withFallback(ConfigFactory.defaultApplication());
