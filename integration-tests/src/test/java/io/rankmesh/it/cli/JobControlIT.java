@@ -87,6 +87,59 @@ class JobControlIT {
     }
   }
 
+  @Test
+  @DisplayName("RU-3: SIGCONT cancels a suspension that is still under way")
+  void resumesBeforeItsHostHasReplied() throws IOException {
+    try (Program run = run(Where.RUNNING_MESH, application())) {
+      run.stdout().awaitLine("ready");
+      long driver = run.awaitChild(".args " + SavingProgram.class.getName()).pid();
+      running.host().send(Signal.STOP);
+      try {
+        run.send(Signal.TSTP);
+        Waiting.until("the suspension of the driver", () -> isStopped(driver));
+
+        run.send(Signal.CONT);
+      } finally {
+        running.host().send(Signal.CONT);
+      }
+
+      Waiting.until("the resumption of the driver", () -> !isStopped(driver));
+      run.send(Signal.TERM);
+      assertThat(run.awaitExit()).isEqualTo(Signal.TERM.exitCode());
+    }
+  }
+
+  @Test
+  @DisplayName("RU-2: Ctrl-C also ends the script that runs the command")
+  void abortsAScript() {
+    List<String> script = List.of("bash", "-c", "\"$@\"; echo next", "bash");
+    try (Program run = Program.meshThrough(script, "run", "--port=0", "--", "sh", "-c", LOOP)) {
+      awaitRank(run, 0);
+
+      run.pressCtrlC();
+
+      assertThat(run.awaitExit()).isEqualTo(Signal.INT.exitCode());
+      assertThat(run.stdout().lines()).doesNotContain("next");
+    }
+  }
+
+  @Test
+  @DisplayName("HA-10: input arrives completely from a non-blocking pipe that runs empty")
+  void readsNonBlockingInput() {
+    String nonBlocking =
+        "import os, sys; os.set_blocking(0, False); os.execvp(sys.argv[1], sys.argv[1:])";
+    List<String> python = List.of("python3", "-c", nonBlocking);
+    try (Program run = Program.meshThrough(python, "run", "--port=0", "--stdin", "--", "cat")) {
+      run.type("first\n");
+      run.stdout().awaitLine("first");
+      run.type("second\n");
+      run.closeInput();
+
+      assertThat(run.awaitExit()).isZero();
+      assertThat(run.stdout().lines()).containsExactly("cat[0] | first", "cat[0] | second");
+    }
+  }
+
   private static boolean isStopped(long pid) {
     try {
       return Files.readString(Path.of("/proc/" + pid + "/status")).contains("State:\tT");

@@ -64,6 +64,16 @@ public final class Signals {
     return () -> install(name, previous);
   }
 
+  /** Lets a signal kill this JVM, without shutdown hooks. */
+  public static void dieOf(String name) throws IOException {
+    try {
+      install(name, type(HANDLER).getField("SIG_DFL").get(null));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("this JVM can't reset SIG" + name, e);
+    }
+    send(List.of(ProcessHandle.current().pid()), name);
+  }
+
   private static Object install(String name, Object handler) {
     try {
       Class<?> signal = type("sun.misc.Signal");

@@ -88,7 +88,7 @@ final class ProgramJob implements Job {
       failures.first().thenRun(() -> mesh.stop(spec.id()));
     }
     if (hasInput()) {
-      new RankInput(mesh, spec.id().proc(0), failures.exitCode(), messages).start();
+      new RankInput(mesh, spec.id().proc(0), failures.exitCode()).start();
     }
     warnAboutUnreadInput();
   }

@@ -5,22 +5,26 @@ import io.rankmesh.MeshException;
 import io.rankmesh.ProcInput;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.topology.ProcId;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ReadableByteChannel;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Forwards this command's standard input to a program, until end of file or the program's exit.
  *
- * @param run completes when the run is over
+ * @param run completes when the run is over; this class fails it if the input can't be read, so
+ *     that the program does not mistake a part for the whole
  */
-record RankInput(Mesh mesh, ProcId proc, Future<?> run, Messages messages) {
+record RankInput(Mesh mesh, ProcId proc, CompletableFuture<?> run) {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final Executor RETRY_DELAY =
-      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
   /** Starts reading on a daemon thread, which may block until this JVM exits. */
   void start() {
@@ -41,25 +45,34 @@ record RankInput(Mesh mesh, ProcId proc, Future<?> run, Messages messages) {
   }
 
   private void copyTo(ProcInput input) {
-    byte[] buffer = new byte[BUFFER_BYTES];
+    ReadableByteChannel stdin = new FileInputStream(FileDescriptor.in).getChannel();
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     try {
-      for (int count = read(buffer); count >= 0; count = read(buffer)) {
-        Await.value(input.write(Arrays.copyOf(buffer, count)));
+      while (read(stdin, buffer.clear())) {
+        Await.value(input.write(Arrays.copyOf(buffer.array(), buffer.position())));
       }
+      input.close();
     } catch (MeshException e) {
-      return; // the program has closed its input
+      // The program has closed its input.
     } catch (IOException e) {
-      messages.say("can't read standard input: " + e.getMessage());
+      run.completeExceptionally(new MeshException("can't read standard input: " + e.getMessage()));
     }
-    input.close();
   }
 
-  /** A background job leaves the terminal to the shell until it is in the foreground. */
-  private static int read(byte[] buffer) throws IOException {
-    while (StandardInput.isInBackground()) {
+  /**
+   * Reads at least one byte, also from a non-blocking descriptor. A background job leaves the
+   * terminal to the shell until it is in the foreground.
+   *
+   * @return false at the end of the input
+   */
+  private static boolean read(ReadableByteChannel stdin, ByteBuffer buffer) throws IOException {
+    while (true) {
+      int count = StandardInput.isInBackground() ? 0 : stdin.read(buffer);
+      if (count != 0) {
+        return count > 0;
+      }
       pause();
     }
-    return System.in.read(buffer);
   }
 
   private static void pause() {

@@ -58,6 +58,7 @@ final class Run {
   private Optional<Long> interruptedAtNanos = Optional.empty();
   private Optional<Integer> jobExitCode = Optional.empty();
   private boolean isSignaled;
+  private volatile boolean isSuspensionRequested;
   private Optional<CompletableFuture<Done>> suspension = Optional.empty();
   private boolean mayHaveProcesses = true;
   private boolean isOutputMissing;
@@ -95,7 +96,11 @@ final class Run {
       printLastMessages();
       restoreSignals.forEach(Runnable::run);
     }
-    return exitCode();
+    int code = exitCode();
+    if (interruptedAtNanos.isPresent() && code == StopRequest.INTERRUPT.exitCode()) {
+      Signals.dieOf("INT"); // a shell aborts its script only if the command has died of the signal
+    }
+    return code;
   }
 
   /** Runs on the thread of a shutdown hook. The mesh keeps working until it returns. */
@@ -148,8 +153,8 @@ final class Run {
         Signals.handle("INT", () -> onInterruptLater(System.nanoTime())),
         on("USR1", () -> warn(Signal.USR1)),
         on("USR2", () -> warn(Signal.USR2)),
-        on("TSTP", this::suspend),
-        on("CONT", this::resume));
+        Signals.handle("TSTP", () -> onJobControl(true)),
+        Signals.handle("CONT", () -> onJobControl(false)));
   }
 
   private Runnable on(String signal, Runnable task) {
@@ -232,11 +237,19 @@ final class Run {
     }
   }
 
+  /** Runs on the thread of a signal, so that SIGCONT cancels a suspension that is under way. */
+  private void onJobControl(boolean isStop) {
+    isSuspensionRequested = isStop;
+    tasks.add(isStop ? this::suspend : this::resume);
+  }
+
   private void suspend() {
     CompletableFuture<Done> sent = forward(Signal.STOP);
     suspension = Optional.of(sent);
     sent.copy().completeOnTimeout(null, SUSPEND_TIMEOUT.toMillis(), MILLISECONDS).join();
-    send(Signal.STOP, ProcessHandle.current());
+    if (isSuspensionRequested) {
+      send(Signal.STOP, ProcessHandle.current());
+    }
   }
 
   /** SIGCONT must not overtake a SIGSTOP that is still on its way to a host. */
