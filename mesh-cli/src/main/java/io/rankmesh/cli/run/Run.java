@@ -189,8 +189,9 @@ final class Run {
     if (stopRequest.isEmpty()) {
       stopRequest = Optional.of(request);
       String grace = Words.time(worlds.gracePeriod());
-      String stopping = "; stopping the job, which has " + grace + " to exit (Ctrl-C kills it)";
-      request.reason().ifPresent(reason -> messages.say(reason + stopping));
+      String stopping = "; stopping the job, which has " + grace + " to exit";
+      String hint = request.isSignal() ? " (Ctrl-C kills it)" : "";
+      request.reason().ifPresent(reason -> messages.say(reason + stopping + hint));
       job.terminate(mesh);
       if (job.driver().isPresent()) { // hosts enforce the grace period of ranks
         String overdue = "the grace period of " + grace + " is over (see --grace)";
