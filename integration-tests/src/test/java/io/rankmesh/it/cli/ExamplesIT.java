@@ -31,7 +31,7 @@ class ExamplesIT {
     try (Program program = run(command)) {
       assertThat(output(program)).last().asString().matches(result);
       assertThat(program.stderr().lines())
-          .allMatch(line -> line.matches("mesh run: starting .*|.* is live"));
+          .allMatch(line -> line.matches("mesh run: other commands find .*|.* is live"));
     }
   }
 
