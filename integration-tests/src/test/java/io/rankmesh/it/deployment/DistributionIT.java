@@ -112,8 +112,8 @@ class DistributionIT {
     assertThat(files(home)).isEqualTo(files);
     // "top" is the created archive; the base is the JDK's own.
     assertThat(classLoadingLogs())
-        .as("the command, the control plane, two hosts and two procs")
-        .hasSizeGreaterThanOrEqualTo(6)
+        .as("the command, the driver and two procs")
+        .hasSize(4)
         .allSatisfy(log -> assertThat(log).content().contains("shared objects file (top)"));
   }
 
