@@ -76,13 +76,9 @@ public final class ControlPlaneMembers {
                     && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress()));
   }
 
-  /**
-   * Records an attempt that found no majority. A node that needs no other is merely slow, or
-   * reports its disk itself.
-   */
+  /** Records an attempt that found no majority. */
   public void missed() {
-    boolean needsOthers = quorum() > 1 || !awaited.isEmpty();
-    if (needsOthers && AwakeClock.nanos() - nextWarningNanos >= 0) {
+    if (AwakeClock.nanos() - nextWarningNanos >= 0) {
       nextWarningNanos = AwakeClock.nanos() + interval.toNanos();
       Set<Member> unreachable = cluster.state().getUnreachable();
       List<Member> all = controlPlane();
