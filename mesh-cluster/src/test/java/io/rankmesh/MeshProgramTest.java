@@ -35,6 +35,11 @@ class MeshProgramTest {
   /** Programs block, and the common pool may have a single thread. */
   private static final Executor NEW_THREAD = task -> new Thread(task).start();
 
+  /** Hosts need it too: while no node is up, the one with the lowest address is the leader. */
+  private static final Config TWO_HOSTS =
+      ConfigFactory.parseString("akka.cluster.role.mesh-host.min-nr-of-members = 2")
+          .withFallback(ConfigFactory.defaultApplication());
+
   private final int port = ReservedPorts.next();
 
   /** A cluster that admits no node as long as it has a single host. */
@@ -42,11 +47,7 @@ class MeshProgramTest {
       ActorSystem.create(
           Behaviors.empty(),
           NodeConfig.SYSTEM_NAME,
-          NodeConfig.withRoles(MeshRoles.SYSTEM)
-              .address("127.0.0.1", 0)
-              .over(
-                  ConfigFactory.parseString("akka.cluster.role.mesh-host.min-nr-of-members = 2")
-                      .withFallback(ConfigFactory.defaultApplication())));
+          NodeConfig.withRoles(MeshRoles.SYSTEM).address("127.0.0.1", 0).over(TWO_HOSTS));
 
   @AfterEach
   void stop() {
@@ -108,7 +109,7 @@ class MeshProgramTest {
         NodeConfig.withRoles(MeshRoles.HOST)
             .address("127.0.0.1", 0)
             .seeds(List.of(Cluster.get(cluster).selfMember().address().toString()))
-            .load();
+            .over(TWO_HOSTS);
     return CompletableFuture.supplyAsync(
         () -> MeshProgram.run("host", host, starts::add), NEW_THREAD);
   }
