@@ -1,0 +1,48 @@
+package io.rankmesh.protocol.system;
+
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.util.Optional;
+
+/**
+ * An edit of the desired state. Once the control plane has accepted it, it completes or fails
+ * without the client, also across a takeover.
+ *
+ * <p>A {@code node} is the address of a host, such as {@code akka://mesh@10.0.0.1:25520} or {@code
+ * 10.0.0.1:25520}.
+ */
+public sealed interface Change {
+  /**
+   * Restarts ranks on their hosts. A world that restarts jointly restarts all its ranks.
+   *
+   * @param ranks empty for all ranks
+   */
+  record Restart(WorldId world, RankSet ranks) implements Change {}
+
+  /**
+   * Restarts ranks on other hosts.
+   *
+   * @param ranks empty for all ranks
+   * @param node the destination; empty if the control plane selects one
+   */
+  record Move(WorldId world, RankSet ranks, Optional<String> node) implements Change {}
+
+  /**
+   * Adds or removes the last ranks of a world. If the new ranks fail or make no progress, the world
+   * is rolled back to its previous size.
+   *
+   * @param dimension must be the outermost one
+   * @param size the new size of the dimension, at least 1
+   */
+  record Resize(WorldId world, String dimension, int size) implements Change {}
+
+  /**
+   * Moves the ranks of a host to other hosts, then shuts the host down.
+   *
+   * @param isForced whether ranks that cannot move are stopped; otherwise, the drain is refused
+   */
+  record Drain(String node, boolean isForced) implements Change {}
+
+  /** Lets a draining host receive ranks again. Those that have moved stay where they are. */
+  record CancelDrain(String node) implements Change {}
+}
