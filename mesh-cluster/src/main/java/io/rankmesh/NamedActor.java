@@ -64,7 +64,8 @@ public final class NamedActor {
                         Slice.all(world.shape()),
                         type,
                         world.controlPlaneClient().codec().encodeJson(params),
-                        Optional.empty()))
+                        Optional.empty(),
+                        false))
         .thenApply(started -> started.stream().map(GspawnResult.Success::actorId).toList());
   }
 

@@ -149,6 +149,7 @@ class OwnedMeshTest {
                 world.slice(),
                 Echo.TYPE.name(),
                 world.client().controlPlaneClient().codec().encode(new Echo.Params(-1)),
-                Optional.of(lease)));
+                Optional.of(lease),
+                false));
   }
 }

@@ -64,6 +64,17 @@ public sealed interface UndeliverableReason {
     }
   }
 
+  /**
+   * The actor was stopped for a planned change, such as a move or a drain, and is restarted
+   * afterwards.
+   */
+  record Restarting(ActorId actor) implements UndeliverableReason {
+    @Override
+    public String toString() {
+      return actor + " is restarting";
+    }
+  }
+
   /** The sender's ActorSystem terminated before it had sent the message. */
   record SenderTerminated() implements UndeliverableReason {
     @Override

@@ -556,6 +556,7 @@ class OrdinaryValuesTest {
             Optional.empty(),
             Labels.of("trace-id", "7"),
             Optional.empty(),
+            false,
             Application.someone());
 
     assertThat(sent(spawn)).isEqualTo(spawn);

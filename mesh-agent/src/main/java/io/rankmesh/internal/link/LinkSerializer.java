@@ -8,6 +8,7 @@ import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
@@ -80,6 +81,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int TOO_LARGE = 3;
   private static final int CHANNEL_CLOSED = 4;
   private static final int PROC_LOST = 5;
+  private static final int RESTARTING = 6;
 
   /** Maximum total length of the errors in an ack, so that the ack fits into a frame. */
   private static final int ERROR_CHARACTERS = 32 * 1024;
@@ -372,6 +374,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.octet(PROC_LOST);
       out.text(lost.proc().toString());
       out.text(cut(lost.cause(), errorMax));
+    } else if (reason instanceof Restarting restarting) {
+      out.octet(RESTARTING);
+      out.text(restarting.actor().toString());
     } else {
       throw new IllegalArgumentException("receivers do not report this reason: " + reason);
     }
@@ -396,6 +401,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     }
     if (kind == PROC_LOST) {
       return new ProcLost(ProcId.parse(in.text()), in.text());
+    }
+    if (kind == RESTARTING) {
+      return new Restarting(ActorId.parse(in.text()));
     }
     throw new IllegalArgumentException("unsupported reason kind: " + kind);
   }

@@ -8,6 +8,7 @@ import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
@@ -124,6 +125,7 @@ class LinkSerializerTest {
             new Reject(9, 5, new StaleIncarnation(new Incarnation(Long.MAX_VALUE, Long.MIN_VALUE))),
             new Reject(Integer.MAX_VALUE, 4, new TooLarge(1L << 31, 1L << 30)),
             new Reject(9, 6, new CannotDeserialize("")),
+            new Reject(9, 8, new Restarting(TARGET.port().owner())),
             new Reject(9, 8, new ChannelClosed(TARGET.port().owner(), "has failed", true)),
             new Reject(9, 7, new CannotDeserialize("expected a caf\u00e9")));
     List<Progress> progress =

@@ -62,13 +62,15 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
    *
    * @param members all ranks of the actor mesh
    * @param expiresAfter lease of the actor; empty if it runs until it is stopped
+   * @param isRestartable whether the owner restarts the actor after a planned stop of its proc
    */
   public CompletableFuture<List<GspawnResult.Success>> spawn(
       Recipients agents,
       Slice members,
       String type,
       Payload params,
-      Optional<Duration> expiresAfter) {
+      Optional<Duration> expiresAfter,
+      boolean isRestartable) {
     AskMessages<ProcMessage, GspawnResult> spawn =
         new AskMessages.OfAll<>(
             GspawnResult.class,
@@ -82,6 +84,7 @@ public record ActorCalls(WorldClient world, String name, Optional<String> owner)
                     expiresAfter,
                     CurrentHeaders.get(),
                     owner,
+                    isRestartable,
                     replyTo));
     return ask(agents.inLaneOf(name), spawn, world.settings().spawnTimeout())
         .thenCompose(this::allOrNone);

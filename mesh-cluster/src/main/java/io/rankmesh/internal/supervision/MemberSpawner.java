@@ -3,6 +3,7 @@ package io.rankmesh.internal.supervision;
 import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.FailurePolicy;
 import io.rankmesh.Ownership;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.cast.Caster;
@@ -97,7 +98,8 @@ public record MemberSpawner(
                 slice,
                 type,
                 params,
-                Optional.of(firstLease));
+                Optional.of(firstLease),
+                ownership.policy() == FailurePolicy.REPLACE_RANK);
     renewUntil(spawned, chosen, firstLease);
     return spawned.thenApply(
         started ->

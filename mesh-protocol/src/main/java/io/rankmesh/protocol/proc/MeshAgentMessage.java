@@ -62,6 +62,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    *     stopped.
    * @param headers headers that the actor starts with
    * @param owner token of the owner; empty if the actor has no owner
+   * @param isRestartable whether the owner restarts the actor after a planned stop of its proc
    */
   record Gspawn(
       String actorType,
@@ -72,6 +73,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       Optional<Duration> expiresAfter,
       Labels headers,
       Optional<String> owner,
+      boolean isRestartable,
       ActorRef<GspawnResult> replyTo)
       implements MeshAgentMessage {
     public Gspawn {
@@ -96,6 +98,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
           expiresAfter,
           CurrentHeaders.get(),
           owner,
+          false,
           replyTo);
     }
   }

@@ -48,7 +48,8 @@ record ActorRequests(
   void onGspawn(Gspawn spawn) {
     Instant startedAt = setup.now();
     String type = ActorTypes.simpleName(spawn.actorType());
-    Origin origin = new Origin(type, spawn.owner(), configuration.rank(), false);
+    Origin origin =
+        new Origin(type, spawn.owner(), configuration.rank(), false, spawn.isRestartable());
     Slice members = spawn.members().orElseGet(() -> Slice.all(spawn.shape()));
     CurrentHeaders.with(
             spawn.headers(),

@@ -58,8 +58,19 @@ public final class ActorLedger {
    * @param owner token of the actor's owner; empty if the actor has none
    * @param rank rank that the creator assigned to the proc
    * @param isResource whether the name remains in use after the actor has terminated
+   * @param isRestartable whether the owner restarts the actor after a planned stop of the proc
    */
-  public record Origin(String actorType, Optional<String> owner, Rank rank, boolean isResource) {}
+  public record Origin(
+      String actorType,
+      Optional<String> owner,
+      Rank rank,
+      boolean isResource,
+      boolean isRestartable) {
+    /** Creates the origin of an actor that nobody restarts. */
+    public Origin(String actorType, Optional<String> owner, Rank rank, boolean isResource) {
+      this(actorType, owner, rank, isResource, false);
+    }
+  }
 
   private static final class Entry {
     final ActorId actor;
@@ -269,6 +280,14 @@ public final class ActorLedger {
   /** Returns the running actors, ordered by name. */
   public List<ActorId> running() {
     return List.copyOf(running.keySet());
+  }
+
+  /** Returns the running actors that their owners restart after a planned stop, ordered by name. */
+  public List<ActorId> restartable() {
+    return running.values().stream()
+        .filter(entry -> entry.origin.isRestartable() && !entry.isStopping())
+        .map(entry -> entry.actor)
+        .toList();
   }
 
   /** Refuses new actors. Actors that terminate from now on count as stopped. */
