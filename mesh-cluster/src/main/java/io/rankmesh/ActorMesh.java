@@ -464,8 +464,9 @@ public final class ActorMesh<M> {
 
   /**
    * Returns the failures of the members that have not been restarted. After {@link
-   * WorldSlice#whenRunning}, they include each member whose proc was replaced. The listeners of
-   * {@link #onFailure} are called before the future completes.
+   * WorldSlice#whenRunning}, they include each member whose proc was replaced after a failure, and
+   * those that restart after a planned change are running. The listeners of {@link #onFailure} and
+   * {@link #onReplaced} are called before the future completes.
    *
    * @return empty if the actor mesh has terminated; see {@link #whenFailed}
    * @throws IllegalStateException if another node or application spawned the actor mesh
@@ -475,9 +476,9 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Calls the listener each time a failed member has been restarted ({@link
-   * FailurePolicy#REPLACE_RANK}). Earlier replacements are not reported. By then, casts and asks
-   * reach the new member.
+   * Calls the listener each time a member has been restarted, after a failure or a planned change
+   * ({@link FailurePolicy#REPLACE_RANK}). Earlier replacements are not reported. By then, casts and
+   * asks reach the new member.
    *
    * @param listener called on an actor's thread; must not block. The listener may cast state that
    *     the new member needs.

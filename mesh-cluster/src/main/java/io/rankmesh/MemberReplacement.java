@@ -1,17 +1,18 @@
 package io.rankmesh;
 
 import io.rankmesh.topology.ActorId;
+import java.util.Optional;
 
 /**
- * The restart of a failed member of an actor mesh. The new member has the same name and parameters,
- * but none of its predecessor's state.
+ * The restart of a member of an actor mesh. The new member has the same name and parameters, but
+ * none of its predecessor's state.
  *
  * @param actor the new actor; includes its world, proc and rank
- * @param failure the failure that caused the restart
- * @param restarts number of restarts on this rank within the window of {@link Restarts}, including
- *     this one
+ * @param failure the failure that caused the restart; empty if a restart, move or drain was
+ *     requested
+ * @param restarts number of failures on this rank within the window of {@link Restarts}
  */
-public record MemberReplacement(ActorId actor, MemberFailure failure, int restarts) {
+public record MemberReplacement(ActorId actor, Optional<MemberFailure> failure, int restarts) {
   /** Returns the rank of the member in its world. */
   public int rank() {
     return actor.owner().rank().value();
@@ -23,6 +24,8 @@ public record MemberReplacement(ActorId actor, MemberFailure failure, int restar
    */
   @Override
   public String toString() {
-    return actor + " was restarted (" + restarts + "): " + failure.cause();
+    return actor
+        + " was restarted "
+        + failure.map(why -> "(" + restarts + "): " + why.cause()).orElse("on request");
   }
 }

@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Gathered;
 import io.rankmesh.MemberFailure;
+import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Reply;
@@ -58,7 +59,7 @@ final class Job {
 
   private record MemberLost(MemberFailure failure) implements Command {}
 
-  private record MemberRestarted(int rank) implements Command {}
+  private record MemberRestarted(MemberReplacement replacement) implements Command {}
 
   private record GraceExpired(int attempt) implements Command {}
 
@@ -122,7 +123,7 @@ final class Job {
   private Behavior<Command> start() {
     ActorRef<Command> self = context.getSelf();
     // In this order, because past failures are reported, but past restarts are not.
-    members.onReplaced(replacement -> self.tell(new MemberRestarted(replacement.rank())));
+    members.onReplaced(replacement -> self.tell(new MemberRestarted(replacement)));
     members.onFailure(failure -> self.tell(new MemberLost(failure)));
     context.watchWith(members.lifecycleRef(), new MembersTerminated());
     result.whenComplete(
@@ -138,7 +139,7 @@ final class Job {
         .onMessage(Replied.class, this::onReplied)
         .onMessage(Committed.class, committed -> onCommitted())
         .onMessage(MemberLost.class, lost -> onMemberLost(lost.failure()))
-        .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.rank()))
+        .onMessage(MemberRestarted.class, restarted -> onMemberRestarted(restarted.replacement()))
         .onMessage(GraceExpired.class, expired -> onGraceExpired(expired.attempt()))
         .onMessage(CheckProcs.class, check -> checkProcs())
         .onMessage(ProcsRunning.class, running -> onProcsRunning())
@@ -212,9 +213,18 @@ final class Job {
     return advance();
   }
 
-  private Behavior<Command> onMemberRestarted(int rank) {
-    state.onMemberRestarted(members.slice().rankOf(rank));
-    return state.hasAllMembers() ? checkProcs() : Behaviors.same();
+  /** A member that was stopped on request has not been reported as lost, but its function is. */
+  private Behavior<Command> onMemberRestarted(MemberReplacement replacement) {
+    int index = members.slice().rankOf(replacement.rank());
+    if (replacement.failure().isEmpty()) {
+      ProcId proc = replacement.actor().owner();
+      state.onMemberLost(index, Fault.lost(proc, "proc " + proc + " was stopped on request"));
+    }
+    state.onMemberRestarted(index);
+    if (state.hasAllMembers()) {
+      checkProcs();
+    }
+    return advance();
   }
 
   /**

@@ -89,8 +89,9 @@ final class MeshSupervision {
     private MeshMember latest;
     private MemberStage stage = MemberStage.RUNNING;
     private long incarnation; // newest known incarnation of the proc
-    private Optional<ProcHealth> lost = Optional.empty(); // while the member is restarting
-    private Optional<FailedActor> failed = Optional.empty(); // while the member is restarting
+    private Optional<MemberFailure> failure = Optional.empty(); // since its latest start
+    private Optional<String> startError = Optional.empty(); // while it is backing off
+    private final List<WorldEvent.Change> deferred = new ArrayList<>(); // while it is starting
 
     Member(MeshMember first) {
       this.latest = first;
@@ -145,17 +146,29 @@ final class MeshSupervision {
     List<MemberFailure> news = new ArrayList<>();
     for (WorldEvent.Change change : changes) {
       if (change instanceof WorldEvent.ActorFailed actor) {
-        member(actor.failed().actor().owner()).ifPresent(m -> failed(m, actor.failed(), news));
+        member(actor.failed().actor().owner()).ifPresent(member -> apply(member, change, news));
       } else if (change instanceof WorldEvent.ProcLost proc
           && proc.health() instanceof ProcHealth.Removed) {
         remove(proc.proc());
       } else if (change instanceof WorldEvent.ProcLost proc) {
-        member(proc.proc()).ifPresent(member -> lost(member, proc.health(), news));
+        member(proc.proc()).ifPresent(member -> apply(member, change, news));
       } else if (change instanceof WorldEvent.ProcJoined proc) {
-        member(proc.proc()).ifPresent(m -> placed(m, proc.incarnation().start(), news));
+        member(proc.proc()).ifPresent(member -> apply(member, change, news));
       }
     }
     return news;
+  }
+
+  private void apply(Member member, WorldEvent.Change change, List<MemberFailure> news) {
+    if (member.stage == MemberStage.STARTING) {
+      member.deferred.add(change);
+    } else if (change instanceof WorldEvent.ActorFailed actor) {
+      failed(member, actor.failed(), news);
+    } else if (change instanceof WorldEvent.ProcLost proc) {
+      lost(member, proc.health(), news);
+    } else if (change instanceof WorldEvent.ProcJoined proc) {
+      placed(member, proc.incarnation().start(), news);
+    }
   }
 
   /** Removes the member of a proc that is no longer part of the world. This is not a failure. */
@@ -173,26 +186,28 @@ final class MeshSupervision {
 
   /** Records a failed actor on the proc of a member. The actor may belong to another mesh. */
   private void failed(Member member, FailedActor failed, List<MemberFailure> news) {
-    if (!member.latest.actor().equals(failed.actor())) {
-      return;
-    }
-    if (member.stage == MemberStage.STARTING) {
-      member.failed = Optional.of(failed);
-    } else if (member.stage == MemberStage.RUNNING
+    if (member.stage == MemberStage.RUNNING
+        && member.latest.actor().equals(failed.actor())
         && !failed.at().isBefore(member.latest.startedAt())) {
+      enter(member, MemberStage.DUE);
       fail(member, "failed: " + failed.cause(), Optional.empty(), failed.at(), news);
     }
   }
 
+  /** A member that restarts has not failed if its proc was stopped on request. */
   private void lost(Member member, ProcHealth health, List<MemberFailure> news) {
-    if (member.stage == MemberStage.RUNNING) {
+    boolean isPlanned = policy == FailurePolicy.REPLACE_RANK && health.isStoppedOnRequest();
+    if (!isPlanned && (member.failure.isEmpty() || member.stage == MemberStage.BACKING_OFF)) {
       String cause = "proc " + member.latest.actor().owner() + " " + health;
       fail(member, cause, Optional.of(health), at(health), news);
-    } else if (member.stage == MemberStage.STARTING) {
-      member.lost = Optional.of(health);
-    } else {
-      member.stage = MemberStage.WAITING;
     }
+    enter(member, MemberStage.WAITING);
+  }
+
+  private void enter(Member member, MemberStage next) {
+    running +=
+        (next == MemberStage.RUNNING ? 1 : 0) - (member.stage == MemberStage.RUNNING ? 1 : 0);
+    member.stage = next;
   }
 
   /**
@@ -207,10 +222,7 @@ final class MeshSupervision {
       lost(member, SUPERSEDED, news);
     }
     member.incarnation = incarnation;
-    member.lost = Optional.empty();
-    if (member.stage != MemberStage.STARTING) {
-      member.stage = MemberStage.DUE;
-    }
+    enter(member, MemberStage.DUE);
   }
 
   /** Returns when a proc exited, or the time of the last failure if that is unknown. */
@@ -224,6 +236,7 @@ final class MeshSupervision {
     return failures.isEmpty() ? Instant.EPOCH : failures.get(failures.size() - 1).at();
   }
 
+  /** Counts a failure, and gives up on the first member that exceeds the restart limit. */
   private void fail(
       Member member,
       String cause,
@@ -231,23 +244,19 @@ final class MeshSupervision {
       Instant at,
       List<MemberFailure> news) {
     MemberFailure failure = new MemberFailure(member.latest.actor(), cause, proc, at);
-    member.stage = proc.isPresent() ? MemberStage.WAITING : MemberStage.DUE;
-    running--;
+    member.failure = Optional.of(failure);
     news.add(failure);
-    count(member, failure);
-  }
-
-  /** Counts a failure, and gives up on the first member that exceeds the restart limit. */
-  private void count(Member member, MemberFailure failure) {
     failures.add(failure);
     long now = nanoTime.getAsLong();
     member.deaths.add(new Death(now, failure));
-    while (now - member.deaths.getFirst().at() > limit.window().toNanos()) {
-      member.deaths.removeFirst();
-    }
+    forgetOldDeaths(member, now);
     if (member.deaths.size() > limit.max() && givenUp.isEmpty()) {
       givenUp = Optional.of(member);
     }
+  }
+
+  private void forgetOldDeaths(Member member, long now) {
+    member.deaths.removeIf(death -> now - death.at() > limit.window().toNanos());
   }
 
   /** Returns the procs whose members must be restarted now. Each is returned once. */
@@ -271,52 +280,73 @@ final class MeshSupervision {
   /** Records that a member has restarted. Returns its failures since then. */
   List<MemberFailure> restarted(MeshMember started) {
     Member member = members.get(started.actor().owner());
-    Optional<ProcHealth> lost = member.lost;
-    Optional<FailedActor> failed = member.failed;
-    long newest = member.incarnation;
     member.latest = started;
-    member.stage = MemberStage.RUNNING;
     member.incarnation = started.incarnation();
-    member.lost = Optional.empty();
-    member.failed = Optional.empty();
-    running++;
+    member.failure = Optional.empty();
+    enter(member, MemberStage.RUNNING);
     failures.removeIf(failure -> failure.actor().equals(started.actor()));
+    for (int i = member.deferred.size() - 1; i >= 0; i--) {
+      if (member.deferred.get(i) instanceof WorldEvent.ProcJoined joined
+          && joined.incarnation().start() <= started.incarnation()) {
+        member.deferred.subList(0, i).clear(); // they concern earlier incarnations
+        break;
+      }
+    }
+    return applyDeferred(member);
+  }
+
+  /**
+   * Records that a member could not be restarted. Whether this is a failure is known only after the
+   * backoff, because the proc may have been stopped on request.
+   *
+   * @param error empty if the proc is stopping, so that its loss will be reported
+   */
+  List<MemberFailure> restartFailed(ProcId proc, Optional<String> error) {
+    Member member = members.get(proc);
+    member.startError = error;
+    enter(member, MemberStage.BACKING_OFF);
+    return applyDeferred(member);
+  }
+
+  private List<MemberFailure> applyDeferred(Member member) {
     List<MemberFailure> news = new ArrayList<>();
-    placed(member, newest, news);
-    lost.ifPresent(health -> lost(member, health, news));
-    failed.ifPresent(actor -> failed(member, actor, news));
+    member.deferred.forEach(change -> apply(member, change, news));
+    member.deferred.clear();
     return news;
   }
 
-  /** Records that a member could not be restarted, which counts as another failure. */
-  List<MemberFailure> restartFailed(ProcId proc, String why) {
+  /** Counts the failed start of a member whose proc still runs, and makes it due for another. */
+  List<MemberFailure> backoffElapsed(ProcId proc) {
+    List<MemberFailure> news = new ArrayList<>();
     Member member = members.get(proc);
-    member.stage = member.lost.isPresent() ? MemberStage.WAITING : MemberStage.BACKING_OFF;
-    member.lost = Optional.empty();
-    member.failed = Optional.empty();
-    MemberFailure failure =
-        new MemberFailure(
-            member.latest.actor(),
-            "could not be restarted: " + why,
-            Optional.empty(),
-            lastFailureAt());
-    count(member, failure);
-    return List.of(failure);
+    if (member != null && member.stage == MemberStage.BACKING_OFF) {
+      enter(member, MemberStage.DUE);
+      member.startError.ifPresent(
+          why ->
+              fail(
+                  member,
+                  "could not be restarted: " + why,
+                  Optional.empty(),
+                  lastFailureAt(),
+                  news));
+    }
+    return news;
   }
 
-  /** Makes the member of a proc due for another start, after a failed start and its backoff. */
-  void backoffElapsed(ProcId proc) {
-    member(proc)
-        .filter(member -> member.stage == MemberStage.BACKING_OFF)
-        .ifPresent(member -> member.stage = MemberStage.DUE);
+  /** Returns the notification for the member of a proc, before it is {@link #restarted}. */
+  MemberReplacement replacement(ProcId proc) {
+    Member member = members.get(proc);
+    forgetOldDeaths(member, nanoTime.getAsLong());
+    return new MemberReplacement(member.latest.actor(), member.failure, member.deaths.size());
   }
 
-  /** Returns the notification for the replaced member of a proc. */
-  Optional<MemberReplacement> replacement(ProcId proc) {
-    Deque<Death> deaths = members.get(proc).deaths;
-    return Optional.ofNullable(deaths.peekLast())
-        .map(Death::failure)
-        .map(last -> new MemberReplacement(last.actor(), last, deaths.size()));
+  /** Returns whether a member that was stopped on request is being restarted on its new proc. */
+  boolean isReplacingOnRequest() {
+    return stage == Stage.RUNNING
+        && running < members.size()
+        && members.values().stream()
+            .filter(member -> member.failure.isEmpty())
+            .anyMatch(m -> m.stage != MemberStage.RUNNING && m.stage != MemberStage.WAITING);
   }
 
   /**
@@ -329,7 +359,7 @@ final class MeshSupervision {
       stage = Stage.STOPPING_GRACEFULLY;
     } else if (stage == Stage.RUNNING) {
       members.values().stream()
-          .filter(member -> member.stage == MemberStage.RUNNING)
+          .filter(member -> member.failure.isEmpty())
           .map(member -> member.latest.actor())
           .map(
               actor ->

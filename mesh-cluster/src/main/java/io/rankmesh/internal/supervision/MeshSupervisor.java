@@ -18,6 +18,7 @@ import io.rankmesh.Restarts;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.time.Timers;
@@ -56,6 +57,7 @@ public final class MeshSupervisor {
   private final List<Consumer<MemberFailure>> failureListeners = new ArrayList<>();
   private final List<Consumer<MemberReplacement>> replacementListeners = new ArrayList<>();
   private final Map<ProcId, CompletableFuture<MeshMember>> restarts = new HashMap<>();
+  private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
   private Settings settings;
   private boolean hasStopped;
 
@@ -227,7 +229,7 @@ public final class MeshSupervisor {
         .onMessage(Renew.class, renew -> onRenew())
         .onMessage(Changed.class, changed -> onFailures(mesh.changed(changed.news().changes())))
         .onMessage(Restarted.class, this::onRestarted)
-        .onMessage(BackoffElapsed.class, elapsed -> onBackoffElapsed(elapsed.proc()))
+        .onMessage(BackoffElapsed.class, elapsed -> onFailures(mesh.backoffElapsed(elapsed.proc())))
         .onMessage(ListenToFailures.class, listen -> onListen(listen.listener()))
         .onMessage(ListenToReplacements.class, listen -> onListenToReplacements(listen.listener()))
         .onMessage(GetFailures.class, this::onGetFailures)
@@ -273,6 +275,7 @@ public final class MeshSupervisor {
       failures.forEach(failure -> log.error("{}", failure));
     }
     mesh.takeDue().forEach(this::restart);
+    answerQueries();
     return then(next);
   }
 
@@ -299,20 +302,15 @@ public final class MeshSupervisor {
     }
     if (restarted.failure() != null) {
       timers.startSingleTimer(new BackoffElapsed(restarted.proc()), settings.retry());
-      return onFailures(mesh.restartFailed(restarted.proc(), reason(restarted.failure())));
+      Optional<String> error =
+          Optional.of(reason(restarted.failure()))
+              .filter(why -> !why.contains(ActorLedger.STOPPING));
+      return onFailures(mesh.restartFailed(restarted.proc(), error));
     }
-    mesh.replacement(restarted.proc())
-        .ifPresent(
-            replacement -> {
-              log.info("{}", replacement);
-              replacementListeners.forEach(listener -> call(listener, replacement));
-            });
+    MemberReplacement replacement = mesh.replacement(restarted.proc());
+    log.info("{}", replacement);
+    replacementListeners.forEach(listener -> call(listener, replacement));
     return onFailures(mesh.restarted(restarted.member()));
-  }
-
-  private Behavior<Command> onBackoffElapsed(ProcId proc) {
-    mesh.backoffElapsed(proc);
-    return onFailures(List.of());
   }
 
   private static String reason(Throwable failure) {
@@ -332,8 +330,16 @@ public final class MeshSupervisor {
   }
 
   private Behavior<Command> onGetFailures(GetFailures get) {
-    get.result().complete(mesh.failures());
+    queries.add(get.result());
+    answerQueries();
     return Behaviors.same();
+  }
+
+  private void answerQueries() {
+    if (!queries.isEmpty() && !mesh.isReplacingOnRequest()) {
+      queries.forEach(query -> query.complete(mesh.failures()));
+      queries.clear();
+    }
   }
 
   private Behavior<Command> onResize(Resize resize) {

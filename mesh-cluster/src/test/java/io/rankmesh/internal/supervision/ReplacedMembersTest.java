@@ -12,7 +12,9 @@ import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshException;
 import io.rankmesh.Ownership;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import java.time.Duration;
@@ -59,7 +61,7 @@ class ReplacedMembersTest {
     mesh.starts.expectNoMessage(Duration.ZERO);
     mesh.place(2, 2);
     mesh.expectStart(2).complete(member(2, 2));
-    assertThat(mesh.replaced.receiveMessage().failure().proc()).isPresent();
+    assertThat(mesh.replaced.receiveMessage().failure().orElseThrow().proc()).isPresent();
 
     mesh.lose(2);
     mesh.place(2, 3);
@@ -100,15 +102,18 @@ class ReplacedMembersTest {
   @Test
   @DisplayName("AM-7: a failed restart is retried after a pause and counts towards the limit")
   void aFailedRestartIsRetried() {
-    mesh.replace(Ownership.restartOnFailure(2, Duration.ofMinutes(1)));
+    var supervisor = mesh.replace(Ownership.restartOnFailure(2, Duration.ofMinutes(1)));
     mesh.fail(1);
     mesh.expectStart(1).completeExceptionally(new MeshException("no room"));
     mesh.reported.receiveMessage();
-    assertThat(mesh.reported.receiveMessage())
-        .hasToString("train[1].a[0]: could not be restarted: no room");
+    mesh.settle(supervisor);
     mesh.starts.expectNoMessage(Duration.ZERO);
     TIME.timePasses(RETRY);
+    assertThat(mesh.reported.receiveMessage())
+        .hasToString("train[1].a[0]: could not be restarted: no room");
     mesh.expectStart(1).completeExceptionally(new MeshException("no air"));
+    mesh.settle(supervisor);
+    TIME.timePasses(RETRY);
     mesh.stops.expectMessage("stop");
   }
 
@@ -174,5 +179,42 @@ class ReplacedMembersTest {
     mesh.stops.expectMessage("stop");
     mesh.watch.expectTerminated(supervisor);
     assertThat(mesh.failure).isNotDone();
+  }
+
+  @Test
+  @DisplayName(
+      "SA-26: a planned stop is no failure, even if it interrupts the start of a successor")
+  void plannedStopsDoNotCount() {
+    var supervisor = mesh.replace(Ownership.restartOnFailure(1, Duration.ofMinutes(1)));
+    move(2);
+    mesh.expectStart(0).completeExceptionally(new MeshException("undeliverable"));
+    move(3);
+    CompletableFuture<MeshMember> start = mesh.expectStart(0);
+    move(4);
+    start.completeExceptionally(new MeshException("proc is lost"));
+    start = mesh.expectStart(0);
+    move(5);
+    start.complete(member(0, 4));
+    mesh.expectStart(0).complete(member(0, 5));
+
+    assertThat(mesh.replaced.receiveSeveralMessages(2))
+        .allMatch(again -> again.toString().equals("train[0].a[0] was restarted on request"));
+    mesh.reported.expectNoMessage(Duration.ZERO);
+    mesh.tell(Events.lost(0, new ProcHealth.Restarting()));
+    mesh.lose(0); // the new proc, before it has joined
+    assertThat(mesh.reported.receiveMessage().proc()).contains(Events.KILLED);
+    KIT.stop(supervisor);
+  }
+
+  @Test
+  @DisplayName("SA-26: a member that does not restart is reported when its proc is moved")
+  void aPlannedStopIsReportedWithoutRestarts() {
+    mesh.replace(Ownership.continueOnFailure());
+    move(2);
+    assertThat(mesh.reported.receiveMessage().cause()).contains("was stopped on request");
+  }
+
+  private void move(long life) {
+    mesh.tell(Events.lost(0, new ProcHealth.Restarting()), Events.joined(0, life));
   }
 }
