@@ -183,7 +183,12 @@ final class ChildLauncher {
     long pid = program.launched().join().pid();
     ActorRef<ProcMessage> agent = startAgent(proc, pid, epoch, code -> {});
     return new ProcessChild(
-        program.code(), program.launched(), program.exit(), program.blocking(), Optional.of(agent));
+        program.code(),
+        program.launched(),
+        program.exit(),
+        program.blocking(),
+        program.input(),
+        Optional.of(agent));
   }
 
   ProgramLauncher programs() {
@@ -217,9 +222,7 @@ final class ChildLauncher {
             Optional.ofNullable(spare.get()).ifPresent(unused -> blocking.execute(unused::kill));
           }
         });
-    if (launch.environment() instanceof Exec
-        && launch.shape().size() > 1
-        && localRank < MPI_SAMPLES) {
+    if (launch.isProgram() && launch.shape().size() > 1 && localRank < MPI_SAMPLES) {
       launched.thenAccept(process -> warnAboutMpi(proc, process));
     }
     CompletableFuture<ProcExit> exit = launched.thenCompose(process -> exitOf(proc, process));
@@ -236,7 +239,8 @@ final class ChildLauncher {
             failure == null
                 ? new ChildLaunched(proc, process.pid(), Optional.of(process))
                 : exited(proc, notStarted(failure)));
-    return new ProcessChild(code, launched, exit, blocking, Optional.empty());
+    return new ProcessChild(
+        code, launched, exit, blocking, new ProgramInput(launched), Optional.empty());
   }
 
   /** Sends a warning before the exit is reported, after which clients may stop listening. */
@@ -294,7 +298,7 @@ final class ChildLauncher {
    */
   private CompletableFuture<Void> acquirePermit(Launch launch) {
     boolean joinsInTime = !setup.settings().procStartTimeout().isZero();
-    if (!joinsInTime || launch.environment() instanceof Exec || launch.isDebugged()) {
+    if (!joinsInTime || launch.isProgram() || launch.isDebugged()) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> permit = starts.acquire(launch.proc());

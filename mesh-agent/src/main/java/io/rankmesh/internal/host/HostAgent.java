@@ -4,7 +4,9 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -13,6 +15,7 @@ import akka.remote.PriorityMessage;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.internal.host.core.ChildTable;
+import io.rankmesh.internal.host.core.HostLifecycle;
 import io.rankmesh.internal.host.core.RecordCopies;
 import io.rankmesh.internal.host.output.OutputStore;
 import io.rankmesh.internal.link.LinkTransport;
@@ -57,7 +60,11 @@ public final class HostAgent {
   private final ChildTable table;
   private final OutputStore output;
   private final ActorRef<Object> batcher;
+  private final HostLifecycle lifecycle;
   private final ChildSupervisor children;
+  private final HostStops stops;
+  private final HostStacks stacks;
+  private final ProcSignals signals;
   private final RendezvousPorts ports;
   private final RejoinCoordinator rejoins;
   private final EpochGuard epochs = new EpochGuard();
@@ -140,7 +147,15 @@ public final class HostAgent {
             ProcSettings.AGENT_DISPATCHER);
     this.rejoins = new RejoinCoordinator(timers, setup.procSettings());
     this.ports = new RendezvousPorts(setup.node(), setup.settings().ports());
-    this.children = new ChildSupervisor(context, timers, setup, table, output, batcher, rejoins);
+    this.lifecycle = new HostLifecycle(setup.node(), table);
+    this.children =
+        new ChildSupervisor(context, timers, setup, table, lifecycle, output, batcher, rejoins);
+    this.stops = new HostStops(context, setup, table, lifecycle, children, output, batcher);
+    ActorSystem<?> system = context.getSystem();
+    this.stacks = new HostStacks(table, children, rejoins, system, context.getExecutionContext());
+    this.signals =
+        new ProcSignals(
+            table, children, system.dispatchers().lookup(DispatcherSelector.blocking()));
     stopProcsFirst(CoordinatedShutdown.get(context.getSystem()), context.getSelf());
   }
 
@@ -166,11 +181,11 @@ public final class HostAgent {
           self.tell(new ShutDown(isHandled));
           // An agent that is stopping handles no message, and never ends if an actor is blocked.
           AwakeClock.after(actorStopTimeout).thenRun(() -> isHandled.complete(false));
-          children.whenShutDown().thenRun(() -> isHandled.complete(true));
+          stops.whenShutDown().thenRun(() -> isHandled.complete(true));
           return isHandled.thenCompose(
               handled ->
                   handled
-                      ? children.whenShutDown().thenCompose(exited -> output.whenRead())
+                      ? stops.whenShutDown().thenCompose(exited -> output.whenRead())
                       : CompletableFuture.completedFuture(Done.getInstance()));
         });
   }
@@ -187,28 +202,32 @@ public final class HostAgent {
 
   private Behavior<Command> running() {
     return Behaviors.receive(Command.class)
-        .onMessage(Received.class, received -> onReceived(received.message()))
-        .onMessage(ChildLaunched.class, children::onLaunched)
-        .onMessage(ChildExited.class, this::onChildExited)
-        .onMessage(ProgramReady.class, ready -> children.onProgramReady(ready.proc()))
-        .onMessage(AgentTerminated.class, exited -> children.onAgentTerminated(exited.proc()))
-        .onMessage(JoinTimeout.class, children::onJoinTimeout)
+        .onMessage(Received.class, then(received -> onReceived(received.message())))
+        .onMessage(ChildLaunched.class, then(children::onLaunched))
+        .onMessage(ChildExited.class, then(this::onChildExited))
+        .onMessage(ProgramReady.class, then(ready -> children.onProgramReady(ready.proc())))
+        .onMessage(AgentTerminated.class, then(this::onAgentTerminated))
+        .onMessage(JoinTimeout.class, then(children::onJoinTimeout))
         .onMessage(StopDue.class, then(children.stopper()::onStopDue))
         .onMessage(KillDue.class, then(children.stopper()::onKillDue))
-        .onMessage(OutputRead.class, read -> children.onOutputRead())
-        .onMessage(StopReplySent.class, children::onStopReplySent)
-        .onMessage(ShutDown.class, this::onShutDown)
-        .onMessage(CheckLease.class, check -> children.onCheckLease())
+        .onMessage(OutputRead.class, read -> onOutputRead())
+        .onMessage(StopReplySent.class, then(stops::onReplySent))
+        .onMessage(ShutDown.class, then(this::onShutDown))
+        .onMessage(CheckLease.class, then(check -> children.checkLease()))
         .onMessage(NextHeartbeat.class, then(beat -> children.monitor().beat()))
-        .onMessage(Heartbeat.class, this::onHeartbeat)
-        .onMessage(NotifyAgain.class, rejoins::onNotifyAgain)
+        .onMessage(Heartbeat.class, then(beat -> children.monitor().onHeartbeat(beat.proc())))
+        .onMessage(NotifyAgain.class, then(rejoins::onNotifyAgain))
         .onSignal(PostStop.class, signal -> onPostStop())
         .build();
   }
 
-  private Behavior<Command> onChildExited(ChildExited exited) {
+  private void onChildExited(ChildExited exited) {
     ports.onExited(exited.proc());
-    return children.onExited(exited);
+    stops.onExited(children.onExited(exited.proc(), exited.exit()));
+  }
+
+  private void onAgentTerminated(AgentTerminated agent) {
+    stops.onExited(children.onAgentTerminated(agent.proc()));
   }
 
   private static <M> Function<M, Behavior<Command>> then(Consumer<M> handler) {
@@ -218,31 +237,31 @@ public final class HostAgent {
     };
   }
 
-  private Behavior<Command> onShutDown(ShutDown shutDown) {
+  private void onShutDown(ShutDown shutDown) {
     shutDown.isHandled().complete(true);
-    return children.shutDown();
+    stops.shutDown();
   }
 
-  private Behavior<Command> onHeartbeat(Heartbeat heartbeat) {
-    children.monitor().onHeartbeat(heartbeat.proc());
-    return Behaviors.same();
+  private Behavior<Command> onOutputRead() {
+    setup.onTerminated().accept(lifecycle.requestedStop().orElseThrow());
+    return Behaviors.stopped();
   }
 
-  private Behavior<Command> onReceived(HostMessage message) {
+  private void onReceived(HostMessage message) {
     if (message instanceof OfEpoch command) {
       if (epochs.isStale(command.epoch())) {
-        return ignore(message, epochs.whyStale(command.epoch()));
+        ignore(message, epochs.whyStale(command.epoch()));
+        return;
       }
       context
           .getLog()
           .info("host on {}: received {}, epoch {}", setup.node(), kind(message), command.epoch());
       observe(command.epoch());
     }
-    Behavior<Command> next = handle(message);
+    handle(message);
     if (message instanceof HostMessage.ProcReady ready) {
       observe(ready.epoch()); // the proc may know a newer epoch than the host
     }
-    return next;
   }
 
   private void observe(Epoch epoch) {
@@ -253,10 +272,10 @@ public final class HostAgent {
     }
   }
 
-  private Behavior<Command> ignore(HostMessage message, String why) {
+  private void ignore(HostMessage message, String why) {
     if (message instanceof HostMessage.Announce again) {
       if (again.epoch().equals(lastIgnoredAnnounce)) { // resent until acknowledged, logged once
-        return Behaviors.same();
+        return;
       }
       lastIgnoredAnnounce = again.epoch();
     }
@@ -270,23 +289,20 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.Stop stop) {
       stop.replyTo().tell(HostStopResult.ignored(setup.node(), why));
     }
-    return Behaviors.same();
   }
 
   private static String kind(HostMessage message) {
     return message.getClass().getSimpleName();
   }
 
-  private Behavior<Command> handle(HostMessage message) {
+  private void handle(HostMessage message) {
     if (message instanceof HostMessage.StopWorld stop) {
       ports.onStopped(stop.world());
-      return children.stop(
-          Optional.of(stop.world()), Optional.of(stop.gracePeriod()), stop.replyTo());
-    }
-    if (message instanceof HostMessage.Stop stop) {
-      return children.stopHost(stop);
-    }
-    if (message instanceof HostMessage.SpawnProc spawn) {
+      stops.stop(Optional.of(stop.world()), Optional.of(stop.gracePeriod()), stop.replyTo());
+    } else if (message instanceof HostMessage.Stop stop) {
+      lifecycle.stopRequested(stop.extent());
+      stops.stop(Optional.empty(), stop.gracePeriod(), stop.replyTo());
+    } else if (message instanceof HostMessage.SpawnProc spawn) {
       ports.onSpawn(spawn);
       children.spawn(spawn);
     } else if (message instanceof HostMessage.AbandonOutput abandoned) {
@@ -329,13 +345,12 @@ public final class HostAgent {
     } else if (message instanceof HostMessage.ReadOutput read) {
       output.read(read);
     } else if (message instanceof HostMessage.ReadStacks read) {
-      children.readStacks(read);
+      stacks.read(read);
     } else if (message instanceof HostMessage.WriteInput write) {
       children.writeInput(write);
     } else if (message instanceof HostMessage.SignalProcs signal) {
-      children.signal(signal);
+      signals.send(signal);
     }
-    return Behaviors.same();
   }
 
   private HostMessage.KeptRecords keptRecords() {
@@ -365,6 +380,7 @@ public final class HostAgent {
     }
     output.onStopped();
     children.close();
+    stops.close();
     ports.close();
     return Behaviors.same();
   }

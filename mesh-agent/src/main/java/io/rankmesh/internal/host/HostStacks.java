@@ -6,9 +6,12 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.internal.host.core.Child;
+import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.link.LinkTransport;
 import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.proc.inspection.StackReader;
+import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;
 import io.rankmesh.protocol.proc.IntrospectMessage;
@@ -31,7 +34,12 @@ import org.slf4j.LoggerFactory;
  *
  * @param executor threads that user code cannot block
  */
-record HostStacks(ActorSystem<?> system, Executor executor) {
+record HostStacks(
+    ChildTable table,
+    ChildSupervisor children,
+    RejoinCoordinator rejoins,
+    ActorSystem<?> system,
+    Executor executor) {
   private static final Logger LOG = LoggerFactory.getLogger(HostStacks.class);
 
   /** Interval between two samples of a process's CPU time. */
@@ -46,11 +54,13 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
    * @param agent the agent of a JVM proc that has joined
    * @param output the output of a program
    */
-  record HostProcess(
+  private record HostProcess(
       int rank, long pid, Optional<ActorRef<ProcMessage>> agent, Optional<ProcessOutput> output) {}
 
   /** Replies when all processes have replied or the timeout has expired. */
-  void read(ReadStacks request, RankSet local, List<HostProcess> processes) {
+  void read(ReadStacks request) {
+    List<Child> procs = table.select(request.world(), request.ranks());
+    RankSet local = RankSet.of(procs.stream().filter(this::isLocal).map(Child::rank).toList());
     List<CompletableFuture<WorldStacks>> parts = new ArrayList<>();
     if (!local.isEmpty()) {
       parts.add(
@@ -58,7 +68,9 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
                   () -> StackReader.read(system, request.world(), local), executor)
               .exceptionally(failure -> unreadable(request, local, failure)));
     }
-    processes.forEach(process -> parts.add(read(request, process)));
+    procs.stream()
+        .filter(child -> !isLocal(child))
+        .forEach(child -> parts.add(read(request, process(child))));
     CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
         .thenRun(
             () -> {
@@ -67,6 +79,19 @@ record HostStacks(ActorSystem<?> system, Executor executor) {
               LinkTransport.get(system)
                   .send(request.replyTo(), StackAnalysis.withLatestAsks(merged));
             });
+  }
+
+  private boolean isLocal(Child child) {
+    return child.launch().isInsideHost() && rejoins.agent(child.proc()).isPresent();
+  }
+
+  private HostProcess process(Child child) {
+    boolean isProgram = child.launch().isProgram();
+    return new HostProcess(
+        child.rank(),
+        child.pid(),
+        rejoins.agent(child.proc()).filter(any -> !isProgram),
+        children.process(child.proc()).filter(any -> isProgram).map(ChildProcess::output));
   }
 
   private WorldStacks unreadable(ReadStacks request, RankSet ranks, Throwable failure) {

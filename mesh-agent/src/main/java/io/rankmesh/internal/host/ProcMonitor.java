@@ -29,7 +29,6 @@ final class ProcMonitor {
   private final Heartbeats heartbeats;
   private final Map<ProcStart, ChildProcess> procs = new HashMap<>();
   private final Set<ProcStart> killed = new HashSet<>();
-  private final Set<ProcStart> exempt = new HashSet<>();
 
   /**
    * @param kill kills a proc that stays unresponsive
@@ -50,19 +49,7 @@ final class ProcMonitor {
             (int) (detection.removedAfter().toNanos() / interval));
   }
 
-  /** Lets a proc be silent for any time, because a debugger may suspend it. */
-  void exempt(ProcStart proc) {
-    exempt.add(proc);
-  }
-
-  boolean isExempt(ProcStart proc) {
-    return exempt.contains(proc);
-  }
-
   void started(ProcStart proc, ChildProcess process) {
-    if (isExempt(proc)) {
-      return;
-    }
     procs.put(proc, process);
     process.requestHeartbeat();
     if (!timers.isTimerActive(NextHeartbeat.class)) {
@@ -114,9 +101,7 @@ final class ProcMonitor {
 
   /** Stops monitoring a proc. Returns its exit, with the reason if the proc was unresponsive. */
   ProcExit exited(ProcStart proc, ProcExit exit) {
-    procs.remove(proc);
-    exempt.remove(proc);
-    heartbeats.remove(proc);
+    stopping(proc);
     if (procs.isEmpty()) {
       timers.cancel(NextHeartbeat.class);
     }

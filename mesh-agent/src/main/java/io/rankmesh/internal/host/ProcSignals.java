@@ -1,6 +1,8 @@
 package io.rankmesh.internal.host;
 
 import io.rankmesh.admin.Signal;
+import io.rankmesh.internal.host.core.Child;
+import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.host.HostMessage.SignalProcs;
@@ -19,6 +21,8 @@ final class ProcSignals {
   /** Number of requests whose repetitions are recognized. */
   private static final int REMEMBERED = 1000;
 
+  private final ChildTable table;
+  private final ChildSupervisor children;
   private final Executor blocking;
   private final Set<String> seen = new LinkedHashSet<>();
   private CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
@@ -26,20 +30,33 @@ final class ProcSignals {
   /**
    * @param blocking executor for blocking calls
    */
-  ProcSignals(Executor blocking) {
+  ProcSignals(ChildTable table, ChildSupervisor children, Executor blocking) {
+    this.table = table;
+    this.children = children;
     this.blocking = blocking;
   }
 
-  /** Records a request. Returns false for a repetition. */
-  boolean isNew(SignalProcs request) {
+  /** Replies as soon as all signals so far have been sent. */
+  void send(SignalProcs request) {
     if (seen.size() > REMEMBERED) {
       seen.remove(seen.iterator().next());
     }
-    return seen.add(request.id());
+    if (seen.add(request.id())) {
+      table
+          .select(request.world(), request.ranks())
+          .forEach(child -> send(child, request.signal()));
+    }
+    sent.thenRun(() -> request.replyTo().tell(new Ack()));
   }
 
-  void send(ChildProcess process, Signal signal) {
-    sent = sent.thenRunAsync(() -> sendNow(process, signal), blocking);
+  private void send(Child child, Signal signal) {
+    if (signal == Signal.KILL) {
+      children.stopper().kill(child.proc());
+    } else if (child.accepts(signal)) {
+      children
+          .process(child.proc())
+          .ifPresent(process -> sent = sent.thenRunAsync(() -> sendNow(process, signal), blocking));
+    }
   }
 
   private static void sendNow(ChildProcess process, Signal signal) {
@@ -48,10 +65,5 @@ final class ProcSignals {
     } catch (IOException e) {
       LOG.warn("{}: SIG{} could not be sent: {}", process, signal, e.getMessage());
     }
-  }
-
-  /** Replies as soon as all signals so far have been sent. */
-  void acknowledge(SignalProcs request) {
-    sent.thenRun(() -> request.replyTo().tell(new Ack()));
   }
 }

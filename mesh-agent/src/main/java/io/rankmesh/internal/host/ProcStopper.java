@@ -1,7 +1,6 @@
 package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.HostAgent.Command;
@@ -9,7 +8,6 @@ import io.rankmesh.internal.host.HostAgent.KillDue;
 import io.rankmesh.internal.host.HostAgent.StopDue;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.core.ChildTable;
-import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.proc.agent.ProcAgent;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
@@ -38,7 +36,6 @@ final class ProcStopper {
   private final RejoinCoordinator rejoins;
   private final ProcMonitor monitor;
   private final Function<ProcStart, RunningChild> children;
-  private final Map<ProcStart, Launch> launches = new HashMap<>();
   private final Map<ProcStart, Stop> stops = new HashMap<>();
 
   /**
@@ -69,14 +66,10 @@ final class ProcStopper {
     this.children = children;
   }
 
-  void started(Launch launch) {
-    launches.put(launch.proc(), launch);
-  }
-
   /** Stops a proc within the grace period of its world. */
   void stop(ProcStart proc, String reason) {
-    if (launches.containsKey(proc) && !stops.containsKey(proc)) {
-      begin(proc, new Stop(launches.get(proc).gracePeriod(), false));
+    if (table.running(proc).isPresent() && !stops.containsKey(proc)) {
+      begin(proc, new Stop(table.launch(proc).gracePeriod(), false));
       notifyProc(proc, reason);
     }
   }
@@ -88,15 +81,15 @@ final class ProcStopper {
    * @param gracePeriod replaces the grace period of the world
    */
   void stopWithWorld(ProcStart proc, Optional<Duration> gracePeriod) {
-    if (!launches.containsKey(proc)) {
+    if (table.running(proc).isEmpty()) {
       return;
     }
     if (stops.containsKey(proc)) {
       gracePeriod.ifPresent(shorter -> killAfterGracePeriod(proc, shorter));
       return;
     }
-    begin(proc, new Stop(gracePeriod.orElse(launches.get(proc).gracePeriod()), true));
-    if (isProgram(proc) || !children.apply(proc).isLaunched()) {
+    begin(proc, new Stop(gracePeriod.orElse(table.launch(proc).gracePeriod()), true));
+    if (table.launch(proc).isProgram() || !children.apply(proc).isLaunched()) {
       onStopDue(new StopDue(proc));
     } else {
       timers.startSingleTimer(new StopDue(proc), exitTimeout);
@@ -117,7 +110,7 @@ final class ProcStopper {
   }
 
   private void killAfterGracePeriod(ProcStart proc, Duration gracePeriod) {
-    killAfter(proc, isProgram(proc) ? gracePeriod : gracePeriod.plus(exitTimeout));
+    killAfter(proc, table.launch(proc).isProgram() ? gracePeriod : gracePeriod.plus(exitTimeout));
   }
 
   private void killAfter(ProcStart proc, Duration time) {
@@ -136,7 +129,7 @@ final class ProcStopper {
     Optional<ActorRef<ProcMessage>> agent = child.agentInHost().or(() -> rejoins.agent(proc));
     Optional<Duration> timeout = Optional.of(stops.get(proc).gracePeriod);
     agent.ifPresent(its -> its.tell(new ResourceMessage.StopAll(reason, timeout)));
-    if (agent.isEmpty() || isProgram(proc)) {
+    if (agent.isEmpty() || table.launch(proc).isProgram()) {
       table.stoppingBy(proc, Step.TERMINATED);
       child.terminate();
     }
@@ -167,18 +160,13 @@ final class ProcStopper {
     boolean isPreempted =
         stop != null
             && !stop.isWithWorld
-            && isProgram(proc)
+            && table.launch(proc).isProgram()
             && exit.isClean()
             && exit.at().isEmpty();
-    launches.remove(proc);
     if (stop != null) {
       timers.cancel(new StopDue(proc));
       stop.deadlines.forEach(timers::cancel);
     }
     return isPreempted ? new ProcExit(new ProcExit.Outcome.Preempted(), exit.stderrTail()) : exit;
-  }
-
-  private boolean isProgram(ProcStart proc) {
-    return launches.get(proc).environment() instanceof Environment.Exec;
   }
 }

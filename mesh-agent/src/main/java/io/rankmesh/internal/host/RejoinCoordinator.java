@@ -1,8 +1,6 @@
 package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.HostAgent.NotifyAgain;
 import io.rankmesh.internal.proc.ProcSettings;
@@ -66,7 +64,7 @@ final class RejoinCoordinator {
     onNotifyAgain(new NotifyAgain(settings.joinInterval()));
   }
 
-  Behavior<Command> onNotifyAgain(NotifyAgain again) {
+  void onNotifyAgain(NotifyAgain again) {
     List<Joined> late =
         joined.values().stream().filter(proc -> proc.epoch().compareTo(newest) < 0).toList();
     late.forEach(proc -> proc.agent().tell(new ProcMessage.JoinAgain(newest)));
@@ -75,7 +73,6 @@ final class RejoinCoordinator {
     } else {
       notifyAfter(again.thenWait());
     }
-    return Behaviors.same();
   }
 
   private void notifyAfter(Duration wait) {

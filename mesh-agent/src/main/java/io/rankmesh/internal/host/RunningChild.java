@@ -23,10 +23,9 @@ sealed interface RunningChild {
   boolean isLaunched();
 
   /** Returns the proc's agent, if it runs in the host's JVM. */
-  Optional<ActorRef<ProcMessage>> agentInHost();
-
-  /** Returns the last lines that the proc has written to stderr, if it has its own stderr. */
-  List<String> stderrTail();
+  default Optional<ActorRef<ProcMessage>> agentInHost() {
+    return Optional.empty();
+  }
 
   /** A LOCAL proc that waits for the lease of its host. */
   record WaitingChild(CompletableFuture<?> admission) implements RunningChild {
@@ -43,16 +42,6 @@ sealed interface RunningChild {
     @Override
     public boolean isLaunched() {
       return false;
-    }
-
-    @Override
-    public Optional<ActorRef<ProcMessage>> agentInHost() {
-      return Optional.empty();
-    }
-
-    @Override
-    public List<String> stderrTail() {
-      return List.of();
     }
   }
 
@@ -84,11 +73,6 @@ sealed interface RunningChild {
     public Optional<ActorRef<ProcMessage>> agentInHost() {
       return Optional.of(agent);
     }
-
-    @Override
-    public List<String> stderrTail() {
-      return List.of();
-    }
   }
 
   /**
@@ -105,6 +89,7 @@ sealed interface RunningChild {
       CompletableFuture<ChildProcess> launched,
       CompletionStage<ProcExit> exit,
       Executor blocking,
+      ProgramInput input,
       Optional<ActorRef<ProcMessage>> agentInHost)
       implements RunningChild {
     @Override
@@ -126,11 +111,6 @@ sealed interface RunningChild {
 
     void cancelLaunch() {
       code.completeExceptionally(new IOException("it was stopped before its code had arrived"));
-    }
-
-    @Override
-    public List<String> stderrTail() {
-      return process().map(ChildProcess::stderrTail).orElse(List.of());
     }
 
     /** Returns the process, if it has been launched. */

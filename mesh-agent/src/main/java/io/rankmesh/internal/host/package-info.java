@@ -3,8 +3,10 @@
  * as processes, and monitors them until they exit.
  *
  * <p>{@link io.rankmesh.internal.host.HostAgent} receives the messages. {@link
- * io.rankmesh.internal.host.ChildSupervisor} starts, terminates and kills procs. The {@code core}
- * package holds their state and decides which procs to start. Reports reach the control plane
- * through {@link io.rankmesh.internal.host.ControlPlaneBatcher}, which only combines them.
+ * io.rankmesh.internal.host.ChildSupervisor} takes each proc from its start to its exit, and {@link
+ * io.rankmesh.internal.host.HostStops} stops whole worlds and the host. The {@code core} package
+ * holds their state and decides which procs start and when the host has shut down. Reports reach
+ * the control plane through {@link io.rankmesh.internal.host.ControlPlaneBatcher}, which only
+ * combines them.
  */
 package io.rankmesh.internal.host;

@@ -13,6 +13,8 @@ import io.rankmesh.admin.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.admin.Signal;
+import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,18 +36,17 @@ public final class Child {
    */
   private static final int MAX_EXIT_CHARS = 200;
 
-  private final ProcStart proc;
-  private final boolean insideHost;
+  private final Launch launch;
   private final int localRank;
   private final Instant began;
   private ChildState state = STARTING;
   private Step step = Step.STOPPED;
   private long pid;
+  private boolean hasJoined;
   private Optional<ProcExit> exit = Optional.empty();
 
-  Child(ProcStart proc, boolean insideHost, int localRank, Instant began) {
-    this.proc = proc;
-    this.insideHost = insideHost;
+  Child(Launch launch, int localRank, Instant began) {
+    this.launch = launch;
     this.localRank = localRank;
     this.began = began;
   }
@@ -63,7 +64,16 @@ public final class Child {
     if (state != STOPPING) {
       state = READY;
     }
+    hasJoined |= exit.isEmpty();
     return exit.isEmpty();
+  }
+
+  /**
+   * Returns whether a client's signal is passed on to the process. A JVM gets only user signals,
+   * and would die of them until it has installed its handlers, before it joins.
+   */
+  public boolean accepts(Signal signal) {
+    return launch.isProgram() || hasJoined && (signal == Signal.USR1 || signal == Signal.USR2);
   }
 
   /** Gives up on a running child that has not joined in time. Returns false in any other state. */
@@ -99,7 +109,7 @@ public final class Child {
       return STOPPED;
     }
     boolean isStoppedByHost =
-        step != Step.STOPPED && (outcome instanceof Outcome.Signaled || insideHost);
+        step != Step.STOPPED && (outcome instanceof Outcome.Signaled || launch.isInsideHost());
     return isStoppedByHost
             || outcome instanceof Outcome.Preempted
             || outcome instanceof Outcome.Abandoned
@@ -109,12 +119,15 @@ public final class Child {
   }
 
   public ProcStart proc() {
-    return proc;
+    return launch.proc();
   }
 
-  /** Returns whether the child is a LOCAL proc, which runs in the host's own JVM. */
-  public boolean isInsideHost() {
-    return insideHost;
+  public int rank() {
+    return proc().proc().rank().value();
+  }
+
+  public Launch launch() {
+    return launch;
   }
 
   /** Returns the local rank, which no other running proc of the world has on this host. */
@@ -148,7 +161,7 @@ public final class Child {
     Duration age = Duration.between(began, now);
     String end = exit.map(how -> how.outcome().toString()).orElse("");
     return new HostProc(
-        proc,
+        proc(),
         state,
         pid,
         age.isNegative() ? Duration.ZERO : age,

@@ -6,8 +6,10 @@ import io.rankmesh.admin.HostProcs.HostProc;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ProcTermination.Step;
+import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -67,15 +69,14 @@ public final class ChildTable {
   /**
    * Registers a proc that can start now. Returns false if the proc is still running, or if this or
    * a newer start of it has begun before.
-   *
-   * @param insideHost whether the proc runs in the host's own JVM
    */
-  public boolean begin(ProcStart proc, boolean insideHost, Instant now) {
+  public boolean begin(Launch launch, Instant now) {
+    ProcStart proc = launch.proc();
     if (children.containsKey(proc.proc()) || hasBegun(proc)) {
       return false;
     }
     int localRank = history(proc.proc().world()).begin(proc);
-    children.put(proc.proc(), new Child(proc, insideHost, localRank, now));
+    children.put(proc.proc(), new Child(launch, localRank, now));
     return true;
   }
 
@@ -213,6 +214,23 @@ public final class ChildTable {
     return children.values().stream().map(Child::proc).toList();
   }
 
+  /** Returns the given procs of a world that have not exited, in order. */
+  public List<Child> select(WorldId world, RankSet ranks) {
+    return children.values().stream()
+        .filter(child -> child.proc().proc().world().equals(world))
+        .filter(child -> ranks.contains(child.rank()))
+        .toList();
+  }
+
+  /** Returns the launch of a proc that has not exited. */
+  public Launch launch(ProcStart proc) {
+    return running(proc).orElseThrow().launch();
+  }
+
+  public boolean isEmpty() {
+    return children.isEmpty();
+  }
+
   /**
    * Returns the procs that have not exited, in order, followed by the exited procs, latest first.
    */
@@ -223,7 +241,8 @@ public final class ChildTable {
     return procs.subList(0, Math.min(procs.size(), HostProcs.MAX_PROCS));
   }
 
-  private Optional<Child> running(ProcStart proc) {
+  /** Returns this start of the proc, unless it has exited. */
+  public Optional<Child> running(ProcStart proc) {
     return running(proc.proc()).filter(child -> child.proc().equals(proc));
   }
 

@@ -55,6 +55,10 @@ public final class SpawnPlanner {
       return environment instanceof Environment.Local;
     }
 
+    public boolean isProgram() {
+      return environment instanceof Environment.Exec;
+    }
+
     /** Returns whether a debugger may suspend the proc. */
     public boolean isDebugged() {
       return environment.debuggedRank().equals(Optional.of(proc.proc().rank().value()));
@@ -97,10 +101,10 @@ public final class SpawnPlanner {
   private void spawn(Launch launch, Plan plan, Instant now) {
     ProcStart proc = launch.proc();
     Launch next = waiting.get(proc.proc());
-    if (table.begin(proc, launch.isInsideHost(), now)) {
+    if (table.begin(launch, now)) {
       plan.start().add(launch);
     } else if (table.hasBegun(proc)) {
-      reportAgain(launch, plan);
+      reportAgain(proc, plan);
     } else if (next == null) {
       waiting.put(proc.proc(), launch);
       table.running(proc.proc()).ifPresent(older -> plan.replace().add(older.proc()));
@@ -112,33 +116,43 @@ public final class SpawnPlanner {
     }
   }
 
-  private void reportAgain(Launch launch, Plan plan) {
-    Optional<Child> child = table.find(launch.proc());
-    if (child.isEmpty()) {
-      plan.exited().add(notRunning(launch, new Outcome.Forgotten()));
-    } else if (child.get().exit().isPresent()) {
-      plan.exited().add(new Exited(launch.proc(), child.get().exit().get()));
-    } else if (child.get().pid() > 0) {
-      plan.running().add(new Running(launch.proc(), child.get().pid()));
-    }
+  private void reportAgain(ProcStart proc, Plan plan) {
+    exitOf(proc).ifPresent(plan.exited()::add);
+    table
+        .running(proc)
+        .filter(child -> child.exit().isEmpty() && child.pid() > 0)
+        .ifPresent(child -> plan.running().add(new Running(proc, child.pid())));
   }
 
   /** Begins the start, if any, that waited for the exit of this proc, and returns it. */
   public Optional<Launch> exited(ProcId proc, Instant now) {
     Optional<Launch> next =
-        Optional.ofNullable(waiting.get(proc))
-            .filter(launch -> table.begin(launch.proc(), launch.isInsideHost(), now));
+        Optional.ofNullable(waiting.get(proc)).filter(launch -> table.begin(launch, now));
     next.ifPresent(launch -> waiting.remove(proc));
     return next;
   }
 
-  /** Cancels this start if it is waiting for an older one to exit. */
+  /**
+   * Cancels a start. Returns the exit to report for it, or empty if it is running and must be
+   * stopped.
+   */
   public Optional<Exited> cancel(ProcStart proc) {
-    Optional<Launch> cancelled =
-        Optional.ofNullable(waiting.get(proc.proc())).filter(next -> next.proc().equals(proc));
-    cancelled.ifPresent(next -> waiting.remove(proc.proc()));
-    String why = "it was stopped before its previous start had exited";
-    return cancelled.map(next -> notRunning(next, new Outcome.NotStarted(why)));
+    Launch next = waiting.get(proc.proc());
+    if (next != null && next.proc().equals(proc)) {
+      waiting.remove(proc.proc());
+      String why = "it was stopped before its previous start had exited";
+      return Optional.of(notRunning(next, new Outcome.NotStarted(why)));
+    }
+    return exitOf(proc);
+  }
+
+  private Optional<Exited> exitOf(ProcStart proc) {
+    ProcExit forgotten = new ProcExit(new Outcome.Forgotten(), List.of());
+    return table
+        .find(proc)
+        .map(Child::exit)
+        .orElse(Optional.of(forgotten))
+        .map(exit -> new Exited(proc, exit));
   }
 
   /** Cancels the waiting starts of the world, or all waiting starts if {@code world} is empty. */

@@ -71,7 +71,7 @@ class ChildEndsTest {
           case "given up" -> new Outcome.Abandoned();
           default -> new Exited(how.charAt(5) - '0');
         };
-    table.begin(TRAIN0, insideHost, NOW);
+    table.begin(Launches.of(TRAIN0, insideHost), NOW);
     table.launched(TRAIN0, 4711);
     table.joined(TRAIN0);
     if (step != null) {
@@ -125,12 +125,12 @@ class ChildEndsTest {
   void showsRunningProcsInOrderThenTheLatestEnds() {
     begin(table, TRAIN1);
     begin(table, TRAIN0);
-    table.begin(SERVE0, false, NOW.plusSeconds(2));
+    table.begin(Launches.of(SERVE0, false), NOW.plusSeconds(2));
     table.launched(TRAIN1, 11);
     table.launched(TRAIN0, 10);
     table.exited(TRAIN1, CLEAN);
     table.exited(TRAIN0, TERM);
-    table.begin(new ProcStart(TRAIN1.proc(), 6), false, NOW.plusSeconds(3));
+    table.begin(Launches.of(new ProcStart(TRAIN1.proc(), 6), false), NOW.plusSeconds(3));
 
     assertThat(table.show(NOW.plusSeconds(5)))
         .containsExactly(
@@ -159,6 +159,6 @@ class ChildEndsTest {
   }
 
   private static void begin(ChildTable table, ProcStart proc) {
-    table.begin(proc, false, NOW);
+    table.begin(Launches.of(proc, false), NOW);
   }
 }

@@ -260,7 +260,7 @@ class ChildTableTest {
   }
 
   private static List<ProcStart> begin(ChildTable table, ProcStart... procs) {
-    return Stream.of(procs).filter(proc -> table.begin(proc, false, NOW)).toList();
+    return Stream.of(procs).filter(proc -> table.begin(Launches.of(proc, false), NOW)).toList();
   }
 
   private List<StopDone> end(ProcStart proc, ProcExit exit) {

@@ -35,7 +35,8 @@ class ChildTest {
           """)
   void eventsLeadToTheExpectedState(String events, ChildState state) {
     Child child =
-        new Child(new ProcStart(new WorldId("train").proc(0), 5), false, 0, Instant.EPOCH);
+        new Child(
+            Launches.of(new ProcStart(new WorldId("train").proc(0), 5), false), 0, Instant.EPOCH);
     for (String event : events.split(" ")) {
       switch (event) {
         case "launched" -> child.launched(4711);

@@ -2,7 +2,6 @@ package io.rankmesh.internal.host.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination.Step;
@@ -11,7 +10,6 @@ import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
 import io.rankmesh.internal.host.core.SpawnPlanner.Plan;
 import io.rankmesh.internal.host.core.SpawnPlanner.Running;
 import io.rankmesh.topology.ProcStart;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -211,14 +209,6 @@ class SpawnPlannerTest {
   }
 
   private static Launch launch(WorldId world, int rank, long start) {
-    Environment sleep = new Environment.Exec("sleep", List.of("600"));
-    return new Launch(
-        new ProcStart(world.proc(rank), start),
-        sleep,
-        Shape.of(1000),
-        Optional.empty(),
-        false,
-        Duration.ZERO,
-        Optional.empty());
+    return Launches.of(new ProcStart(world.proc(rank), start), false);
   }
 }

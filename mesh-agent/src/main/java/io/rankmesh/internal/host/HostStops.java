@@ -1,0 +1,130 @@
+package io.rankmesh.internal.host;
+
+import akka.Done;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import io.rankmesh.internal.host.HostAgent.Command;
+import io.rankmesh.internal.host.HostAgent.OutputRead;
+import io.rankmesh.internal.host.HostAgent.StopReplySent;
+import io.rankmesh.internal.host.core.ChildTable;
+import io.rankmesh.internal.host.core.ChildTable.StopDone;
+import io.rankmesh.internal.host.core.HostLifecycle;
+import io.rankmesh.internal.host.output.OutputStore;
+import io.rankmesh.internal.link.LinkTransport;
+import io.rankmesh.protocol.ControlTransport;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Stops all procs of a world or of the host, and notifies those who wait for that: the control
+ * plane, or the shutdown of the host's process.
+ */
+final class HostStops {
+  private final ActorContext<Command> context;
+  private final HostSetup setup;
+  private final ChildTable table;
+  private final HostLifecycle lifecycle;
+  private final ChildSupervisor children;
+  private final OutputStore output;
+  private final ActorRef<Object> controlPlane;
+  private final Map<Long, ActorRef<HostStopResult>> callers = new HashMap<>();
+  private final CompletableFuture<Done> shutDown = new CompletableFuture<>();
+
+  /**
+   * @param controlPlane the {@link ControlPlaneBatcher}
+   */
+  HostStops(
+      ActorContext<Command> context,
+      HostSetup setup,
+      ChildTable table,
+      HostLifecycle lifecycle,
+      ChildSupervisor children,
+      OutputStore output,
+      ActorRef<Object> controlPlane) {
+    this.context = context;
+    this.setup = setup;
+    this.table = table;
+    this.lifecycle = lifecycle;
+    this.children = children;
+    this.output = output;
+    this.controlPlane = controlPlane;
+  }
+
+  /** Stops the procs of the world, or all procs if {@code world} is empty. */
+  void stop(
+      Optional<WorldId> world, Optional<Duration> gracePeriod, ActorRef<HostStopResult> caller) {
+    world.ifPresent(output::stopped);
+    children.cancelWaiting(world);
+    long stop = table.stop(world);
+    callers.put(stop, caller);
+    table.awaited(stop).forEach(proc -> children.stopper().stopWithWorld(proc, gracePeriod));
+    table.complete().forEach(this::reply);
+  }
+
+  /** Stops all procs because the host's own process exits. */
+  void shutDown() {
+    lifecycle.processExiting();
+    if (!table.isEmpty()) {
+      String text = "shutting down; waiting for its procs to stop within their grace periods";
+      context.getLog().info("host on {}: {}", setup.node(), text);
+    }
+    table.procs().forEach(proc -> children.stopper().stop(proc, "its host is shutting down"));
+    completeShutdown();
+  }
+
+  /** Completes when no proc is left after {@link #shutDown}, or when the agent has stopped. */
+  CompletionStage<Done> whenShutDown() {
+    return shutDown;
+  }
+
+  /** Takes the stops that the exit of a proc has completed. */
+  void onExited(List<StopDone> completed) {
+    completed.forEach(this::reply);
+    completeShutdown();
+  }
+
+  /** Replies after the control plane has been notified of the stopped procs. */
+  private void reply(StopDone done) {
+    HostStopResult result = HostStopResult.of(setup.node(), done.exited());
+    ActorRef<HostStopResult> caller = callers.get(done.stop());
+    ActorRef<Command> self = context.getSelf();
+    ControlTransport transport = LinkTransport.get(context.getSystem());
+    controlPlane.tell(
+        new ControlPlaneBatcher.AfterReports(
+            () ->
+                transport
+                    .send(caller, result)
+                    .whenComplete((sent, failure) -> self.tell(new StopReplySent(done.stop())))));
+  }
+
+  /** Ends the host if its stop was requested and no other stop is in progress. */
+  void onReplySent(StopReplySent sent) {
+    callers.remove(sent.stop());
+    if (lifecycle.requestedStop().isPresent() && callers.isEmpty()) {
+      context.pipeToSelf(output.whenRead(), (read, failure) -> new OutputRead());
+    }
+  }
+
+  private void completeShutdown() {
+    if (lifecycle.isShutDown() && !shutDown.isDone()) {
+      if (lifecycle.mayReleaseLease()) {
+        setup.lease().release();
+      }
+      shutDown.complete(Done.getInstance());
+    }
+  }
+
+  /** Called when the host's agent has stopped. */
+  void close() {
+    lifecycle.stopped();
+    completeShutdown();
+    shutDown.complete(Done.getInstance());
+  }
+}

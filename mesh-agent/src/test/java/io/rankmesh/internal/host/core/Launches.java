@@ -1,0 +1,27 @@
+package io.rankmesh.internal.host.core;
+
+import io.rankmesh.admin.Environment;
+import io.rankmesh.internal.host.core.SpawnPlanner.Launch;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.Shape;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+final class Launches {
+  private Launches() {}
+
+  /** Returns the launch of a LOCAL proc or of a program. */
+  static Launch of(ProcStart proc, boolean insideHost) {
+    Environment environment =
+        insideHost ? new Environment.Local() : new Environment.Exec("sleep", List.of("600"));
+    return new Launch(
+        proc,
+        environment,
+        Shape.of(1000),
+        Optional.empty(),
+        false,
+        Duration.ZERO,
+        Optional.empty());
+  }
+}
