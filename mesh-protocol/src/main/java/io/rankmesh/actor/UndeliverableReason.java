@@ -6,6 +6,7 @@ import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /** The reason why a message was returned to its sender. {@code toString} returns readable text. */
 public sealed interface UndeliverableReason {
@@ -15,6 +16,14 @@ public sealed interface UndeliverableReason {
    */
   default boolean isCertain() {
     return true;
+  }
+
+  /**
+   * Returns what this reason means for a message to the inbox of an actor: {@link Restarting} if it
+   * is the planned stop of the actor's proc, and the actor has a successor.
+   */
+  default UndeliverableReason forActor(ActorId actor) {
+    return this;
   }
 
   /**
@@ -56,8 +65,25 @@ public sealed interface UndeliverableReason {
    * The proc of the destination has terminated, or was lost with its host.
    *
    * @param cause one line that continues a sentence about the proc: {@code was killed by signal 9}
+   * @param restarting names of the actors that have successors, if the proc was stopped on request
    */
-  record ProcLost(ProcId proc, String cause) implements UndeliverableReason {
+  record ProcLost(ProcId proc, String cause, Set<String> restarting)
+      implements UndeliverableReason {
+    public ProcLost {
+      restarting = Set.copyOf(restarting);
+    }
+
+    /** Creates the reason for a proc whose actors have no successors. */
+    public ProcLost(ProcId proc, String cause) {
+      this(proc, cause, Set.of());
+    }
+
+    @Override
+    public UndeliverableReason forActor(ActorId actor) {
+      boolean hasSuccessor = actor.owner().equals(proc) && restarting.contains(actor.name());
+      return hasSuccessor ? new Restarting(actor) : this;
+    }
+
     @Override
     public String toString() {
       return "proc " + proc + " " + cause;

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * How the process of a proc exited.
@@ -11,10 +12,19 @@ import java.util.Optional;
  * @param stderrTail the last lines of standard error, oldest first
  * @param at when the process exited on its own, on its host's clock; empty if the host terminated
  *     it or there was no process
+ * @param restartableActors names of the actors that their owners start again in the next start of
+ *     the rank; empty unless the proc was stopped on request
  */
-public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instant> at) {
+public record ProcExit(
+    Outcome outcome, List<String> stderrTail, Optional<Instant> at, Set<String> restartableActors) {
   public ProcExit {
     stderrTail = List.copyOf(stderrTail);
+    restartableActors = Set.copyOf(restartableActors);
+  }
+
+  /** Creates an exit without restartable actors. */
+  public ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instant> at) {
+    this(outcome, stderrTail, at, Set.of());
   }
 
   /** Creates an exit without a time. */
@@ -24,7 +34,12 @@ public record ProcExit(Outcome outcome, List<String> stderrTail, Optional<Instan
 
   /** Returns the exit without its time, to compare it with others. */
   public ProcExit untimed() {
-    return new ProcExit(outcome, stderrTail, Optional.empty());
+    return new ProcExit(outcome, stderrTail, Optional.empty(), restartableActors);
+  }
+
+  /** Returns the same exit with these restartable actors. */
+  public ProcExit with(Set<String> actors) {
+    return new ProcExit(outcome, stderrTail, at, actors);
   }
 
   /** Returns true if the process exited with code 0. */

@@ -1,6 +1,9 @@
 package io.rankmesh.admin;
 
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.topology.ProcId;
+import java.util.Set;
 
 /**
  * The health of a proc as known to the control plane. The text form continues a sentence that
@@ -10,6 +13,12 @@ public sealed interface ProcHealth {
   /** Returns whether the proc was stopped by a restart, move or resize, which is not a failure. */
   default boolean isStoppedOnRequest() {
     return this instanceof Restarting || this instanceof Removed;
+  }
+
+  /** Returns why messages to a proc that has terminated with this health are undeliverable. */
+  default ProcLost loss(ProcId proc) {
+    return new ProcLost(
+        proc, summary(), this instanceof Restarting restarting ? restarting.actors() : Set.of());
   }
 
   /** Returns the text form without the standard error of an exited process. */
@@ -75,8 +84,21 @@ public sealed interface ProcHealth {
     }
   }
 
-  /** The proc was stopped on request and is being restarted, on this host or another one. */
-  record Restarting() implements ProcHealth {
+  /**
+   * The proc was stopped on request and is being restarted, on this host or another one.
+   *
+   * @param actors names of the actors that their owners start again. Messages to them are held.
+   */
+  record Restarting(Set<String> actors) implements ProcHealth {
+    public Restarting {
+      actors = Set.copyOf(actors);
+    }
+
+    /** Creates the health of a proc without restartable actors. */
+    public Restarting() {
+      this(Set.of());
+    }
+
     @Override
     public String toString() {
       return "was stopped on request and is restarting";

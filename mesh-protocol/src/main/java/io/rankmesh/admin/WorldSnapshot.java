@@ -11,6 +11,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The state of one world at the time of the query.
@@ -135,9 +136,16 @@ public record WorldSnapshot(
    * @param first the lowest rank
    * @param count number of ranks, at least 1
    * @param activity the phase, as text
+   * @param restarting as in {@link ProcHealth.Restarting}, if the ranks were stopped on request
    */
-  public record PendingRanks(ProcId first, int count, String activity) {
+  public record PendingRanks(ProcId first, int count, String activity, Set<String> restarting) {
+    /** Creates ranks without restartable actors. */
+    public PendingRanks(ProcId first, int count, String activity) {
+      this(first, count, activity, Set.of());
+    }
+
     public PendingRanks {
+      restarting = Set.copyOf(restarting);
       if (count < 1) {
         throw new IllegalArgumentException("count at " + first + " must be >= 1, was " + count);
       }

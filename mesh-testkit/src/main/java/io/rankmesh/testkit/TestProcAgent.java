@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -84,6 +85,7 @@ public final class TestProcAgent {
             ProcessHandle.current().pid(),
             HostSettings.from(config).labels(),
             types,
+            Set.of(),
             Optional.of(host.ref()),
             controlPlane.ref(),
             settings,

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Scanner;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -84,6 +85,7 @@ final class TrialNode {
             ProcessHandle.current().pid(),
             Labels.none(),
             ActorTypes.of(List.of()),
+            Set.of(),
             Optional.empty(),
             nobody,
             ProcSettings.from(system.settings().config()),

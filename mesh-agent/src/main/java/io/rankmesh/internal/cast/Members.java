@@ -1,8 +1,6 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
-import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.Links;
@@ -90,14 +88,9 @@ record Members(
   }
 
   UndeliverableReason missing(int index) {
-    ProcId proc = world.proc(ranks[index]);
-    LinkedProc here = links.local(proc);
-    if (here == null) {
-      return new NoSuchName(proc);
-    }
-    return here.incarnation().start() != incarnations.get(ranks[index]).orElseThrow()
-        ? new StaleIncarnation(here.incarnation())
-        : here.missing(proc.actor(actor, 0).inbox());
+    int rank = ranks[index];
+    return links.missing(
+        world.proc(rank).actor(actor, 0).inbox(), incarnations.get(rank).orElseThrow());
   }
 
   /** The members of the latest casts to different members of this node. Thread-safe. */

@@ -56,6 +56,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -125,12 +126,17 @@ final class ChildLauncher {
    *
    * @param epoch the epoch of the newest known control plane; the proc ignores older ones
    */
-  LocalChild startLocal(ProcStart proc, Epoch epoch) {
+  LocalChild startLocal(Launch launch, Epoch epoch) {
+    ProcStart proc = launch.proc();
     ActorRef<Command> host = context.getSelf();
     host.tell(new ChildLaunched(proc, setup.pid(), Optional.empty()));
     ActorRef<ProcMessage> agent =
         startAgent(
-            proc, setup.pid(), epoch, code -> host.tell(exited(proc, new Outcome.Exited(code))));
+            proc,
+            setup.pid(),
+            launch.expected(),
+            epoch,
+            code -> host.tell(exited(proc, new Outcome.Exited(code))));
     return new LocalChild(
         agent,
         () -> {
@@ -146,7 +152,7 @@ final class ChildLauncher {
    * @param onTerminated called with the exit code when the agent has terminated
    */
   private ActorRef<ProcMessage> startAgent(
-      ProcStart proc, long pid, Epoch epoch, IntConsumer onTerminated) {
+      ProcStart proc, long pid, Set<String> expected, Epoch epoch, IntConsumer onTerminated) {
     ActorRef<Command> host = context.getSelf();
     ProcSetup procSetup =
         new ProcSetup(
@@ -158,6 +164,7 @@ final class ChildLauncher {
             pid,
             setup.settings().labels(),
             setup.actorTypes(),
+            expected,
             Optional.of(host.unsafeUpcast()),
             controlPlane,
             setup.procSettings(),
@@ -181,7 +188,7 @@ final class ChildLauncher {
    */
   ProcessChild startAgent(ProcStart proc, ProcessChild program, Epoch epoch) {
     long pid = program.launched().join().pid();
-    ActorRef<ProcMessage> agent = startAgent(proc, pid, epoch, code -> {});
+    ActorRef<ProcMessage> agent = startAgent(proc, pid, Set.of(), epoch, code -> {});
     return new ProcessChild(
         program.code(),
         program.launched(),
@@ -413,7 +420,12 @@ final class ChildLauncher {
 
   private Map<String, String> identity(Launch launch, int localRank) {
     return new ProcEnvironment(
-            launch.proc().proc(), launch.proc().start(), host(), launch.shape(), localRank)
+            launch.proc().proc(),
+            launch.proc().start(),
+            host(),
+            launch.shape(),
+            localRank,
+            launch.expected())
         .variables();
   }
 

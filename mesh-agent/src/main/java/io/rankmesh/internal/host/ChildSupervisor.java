@@ -138,9 +138,9 @@ final class ChildSupervisor {
     if (launch.isInsideHost()) {
       output.beginInHost(launch);
       if (launch.isLeased()) {
-        startLocalUnderLease(proc);
+        startLocalUnderLease(launch);
       } else {
-        startLocal(proc);
+        startLocal(launch);
       }
     } else {
       int localRank = table.find(proc.proc()).orElseThrow().localRank();
@@ -148,21 +148,23 @@ final class ChildSupervisor {
     }
   }
 
-  private void startLocal(ProcStart proc) {
-    LocalChild child = launcher.startLocal(proc, rejoins.newest());
+  private void startLocal(Launch launch) {
+    ProcStart proc = launch.proc();
+    LocalChild child = launcher.startLocal(launch, rejoins.newest());
     rejoins.onJoined(proc, child.agent(), rejoins.newest());
     running.put(proc, child);
     lifecycle.agentStarted(proc);
   }
 
   /** Only this actor completes or cancels the admission, so the callback may access its state. */
-  private void startLocalUnderLease(ProcStart proc) {
+  private void startLocalUnderLease(Launch launch) {
+    ProcStart proc = launch.proc();
     CompletableFuture<LeaseTerm> admission = leased.admit(proc);
     running.put(proc, new WaitingChild(admission));
     admission.whenComplete(
         (term, cancelled) -> {
           if (cancelled == null) {
-            startLocal(proc);
+            startLocal(launch);
           } else {
             ProcExit exit = new ProcExit(LeasedProcs.STOPPED_WAITING, List.of());
             context.getSelf().tell(new ChildExited(proc, exit));

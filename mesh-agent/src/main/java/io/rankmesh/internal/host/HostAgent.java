@@ -322,6 +322,8 @@ public final class HostAgent {
                   batcher.narrow()));
     } else if (message instanceof HostMessage.ProcReady ready) {
       children.onReady(ready);
+    } else if (message instanceof HostMessage.HandingOver handover) {
+      children.stopper().onHandingOver(handover);
     } else if (message instanceof HostMessage.SpareReady) {
       children.onSpareReady();
     } else if (message instanceof HostMessage.Announce announce) {

@@ -9,6 +9,8 @@ import io.rankmesh.internal.host.HostAgent.StopDue;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.protocol.Ack;
+import io.rankmesh.protocol.host.HostMessage.HandingOver;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.time.Timers;
@@ -37,6 +39,7 @@ final class ProcStopper {
   private final ProcMonitor monitor;
   private final Function<ProcStart, RunningChild> children;
   private final Map<ProcStart, Stop> stops = new HashMap<>();
+  private final Map<ProcStart, Set<String>> restartable = new HashMap<>();
 
   /**
    * @param isWithWorld whether the proc stops because its world does
@@ -154,7 +157,17 @@ final class ProcStopper {
     children.apply(deadline.proc()).kill();
   }
 
-  /** Forgets a proc. Returns its exit, which is not clean for a program that was preempted. */
+  void onHandingOver(HandingOver handover) {
+    if (table.running(handover.proc()).isPresent()) {
+      restartable.put(handover.proc(), handover.actors());
+    }
+    handover.replyTo().tell(new Ack());
+  }
+
+  /**
+   * Forgets a proc. Returns its exit, which is not clean for a program that was preempted. A proc
+   * that was stopped before it could name its restartable actors passes on those that it expected.
+   */
   ProcExit exited(ProcStart proc, ProcExit exit) {
     Stop stop = stops.remove(proc);
     boolean isPreempted =
@@ -163,10 +176,14 @@ final class ProcStopper {
             && table.launch(proc).isProgram()
             && exit.isClean()
             && exit.at().isEmpty();
+    Set<String> named = restartable.remove(proc);
     if (stop != null) {
       timers.cancel(new StopDue(proc));
       stop.deadlines.forEach(timers::cancel);
     }
-    return isPreempted ? new ProcExit(new ProcExit.Outcome.Preempted(), exit.stderrTail()) : exit;
+    if (isPreempted) {
+      return new ProcExit(new ProcExit.Outcome.Preempted(), exit.stderrTail());
+    }
+    return stop == null ? exit : exit.with(named == null ? table.launch(proc).expected() : named);
   }
 }

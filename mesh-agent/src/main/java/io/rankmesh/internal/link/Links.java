@@ -14,6 +14,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.admin.LinkStats;
@@ -37,6 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,6 +72,7 @@ public final class Links implements Extension {
   private final long uid;
   private final String self;
   private final Map<ProcId, LinkedProc> procs = new ConcurrentHashMap<>();
+  private final Map<ProcId, HandedOver> handedOver = new ConcurrentHashMap<>();
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final AtomicLong lost = new AtomicLong();
   private final AtomicLong made = new AtomicLong();
@@ -78,6 +81,18 @@ public final class Links implements Extension {
   private final PendingOutcomes outcomes;
   private final ReplyPort replies;
   private final ActorRef<LinkEndpoint.Command> endpoint;
+
+  /**
+   * The restartable actors of the last start of a proc that has stopped on this node as planned.
+   */
+  private record HandedOver(long start, Set<String> actors) {
+    boolean covers(PortId port, long wanted) {
+      return wanted != Target.ANY_INCARNATION
+          && wanted <= start
+          && port.index() == PortId.INBOX
+          && actors.contains(port.owner().name());
+    }
+  }
 
   private Links(ActorSystem<?> system) {
     this.system = system;
@@ -126,6 +141,40 @@ public final class Links implements Extension {
   /** Unregisters a proc. It receives no further messages. */
   public void remove(LinkedProc proc) {
     procs.remove(proc.id(), proc);
+  }
+
+  /**
+   * Records that these actors of a proc have successors, for the senders that still address this
+   * incarnation when it is gone.
+   */
+  public void handOver(ProcId proc, long start, Set<String> actors) {
+    HandedOver last = new HandedOver(start, actors);
+    handedOver.put(proc, last);
+    system
+        .scheduler()
+        .scheduleOnce(FORGET_AFTER, () -> handedOver.remove(proc, last), system.executionContext());
+  }
+
+  /**
+   * Returns why a port is not on this node.
+   *
+   * @param start the intended incarnation of its proc, or {@link Target#ANY_INCARNATION}
+   */
+  public UndeliverableReason missing(PortId port, long start) {
+    ProcId id = port.owner().owner();
+    LinkedProc proc = procs.get(id);
+    if (isIncarnation(proc, start)) {
+      return proc.missing(port);
+    }
+    HandedOver last = handedOver.get(id);
+    if (last != null && last.covers(port, start)) {
+      return new UndeliverableReason.Restarting(port.owner());
+    }
+    return proc == null ? new NoSuchName(id) : new StaleIncarnation(proc.incarnation());
+  }
+
+  private static boolean isIncarnation(LinkedProc proc, long start) {
+    return proc != null && (start == Target.ANY_INCARNATION || start == proc.incarnation().start());
   }
 
   /** Returns the proc if it runs on this node, otherwise null. */
@@ -360,12 +409,8 @@ public final class Links implements Extension {
     }
     PortId port = target.port();
     LinkedProc proc = procs.get(port.owner().owner());
-    if (proc == null) {
-      return InboundPort.missing(new NoSuchName(port.owner().owner()));
-    }
-    long wanted = target.incarnation();
-    if (wanted != Target.ANY_INCARNATION && wanted != proc.incarnation().start()) {
-      return InboundPort.missing(new StaleIncarnation(proc.incarnation()));
+    if (!isIncarnation(proc, target.incarnation())) {
+      return InboundPort.missing(missing(port, target.incarnation()));
     }
     return target
         .channel()

@@ -10,6 +10,7 @@ import io.rankmesh.topology.ProcId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
@@ -20,6 +21,7 @@ import java.util.function.IntConsumer;
  * @param member the cluster member that the proc depends on: its own node or, if that is not a
  *     member, the node of its host
  * @param pid operating system process that contains the proc
+ * @param expected names of the actors of the previous start that their owners start again
  * @param host agent of the host that started the proc, which is notified when the proc has joined;
  *     empty if no host started the proc
  * @param controlPlane the control plane, wherever it runs
@@ -37,6 +39,7 @@ public record ProcSetup(
     long pid,
     Labels labels,
     ActorTypes actorTypes,
+    Set<String> expected,
     Optional<ActorRef<HostMessage>> host,
     ActorRef<SystemMessage> controlPlane,
     ProcSettings settings,

@@ -27,6 +27,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** A proc on a {@link TestNode}. */
@@ -60,6 +61,7 @@ final class NodeProc {
             ProcessHandle.current().pid(),
             Labels.none(),
             ActorTypes.of(List.of()),
+            Set.of(),
             Optional.empty(),
             system.getRef(),
             ProcSettings.from(node.kit.system().settings().config()),

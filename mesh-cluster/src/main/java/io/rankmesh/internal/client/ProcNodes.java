@@ -46,7 +46,7 @@ final class ProcNodes {
     } else if (change instanceof WorldEvent.ProcLost lost && isFinal(lost.health())) {
       ProcJoined last = running.remove(lost.proc());
       if (last != null) {
-        NodeLost node = nodeLost(last, lost.health().summary(), lost.health().hasExited());
+        NodeLost node = nodeLost(last, lost.health().loss(last.proc()), lost.health().hasExited());
         casts.nodeLost(node, relays.apply(last.node()));
       }
     }
@@ -80,7 +80,10 @@ final class ProcNodes {
   }
 
   private static NodeLost nodeLost(ProcJoined last, String cause, boolean hasExited) {
-    return new NodeLost(
-        last.node(), last.incarnation().nodeUid(), new ProcLost(last.proc(), cause), hasExited);
+    return nodeLost(last, new ProcLost(last.proc(), cause), hasExited);
+  }
+
+  private static NodeLost nodeLost(ProcJoined last, ProcLost why, boolean hasExited) {
+    return new NodeLost(last.node(), last.incarnation().nodeUid(), why, hasExited);
   }
 }

@@ -139,6 +139,7 @@ final class ProcNode {
             pid,
             HostSettings.from(config).labels(),
             MeshNode.actorTypes(system),
+            environment.expected(),
             Optional.of(NodeActors.hostAgent(system, environment.host().address())),
             NodeActors.receptionist(system, environment.host().address()),
             settings,

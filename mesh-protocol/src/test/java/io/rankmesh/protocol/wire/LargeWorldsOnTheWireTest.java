@@ -21,6 +21,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -65,6 +66,7 @@ class LargeWorldsOnTheWireTest {
             true,
             Duration.ofSeconds(30),
             Optional.empty(),
+            Map.of(),
             someone.unsafeUpcast()));
   }
 

@@ -162,6 +162,7 @@ final class EffectRunner {
                 spawn.isLeased(),
                 spawn.gracePeriod(),
                 spawn.outputReader(),
+                spawn.expected(),
                 reply),
         reply -> new SpawnReplied(spawn, reply));
   }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -33,7 +34,8 @@ public final class SpawnPlanner {
       Optional<ProcessGroup> group,
       boolean isLeased,
       Duration gracePeriod,
-      Optional<String> outputReader) {
+      Optional<String> outputReader,
+      Set<String> expected) {
     /** Returns one launch per proc, in the order of ranks. */
     public static List<Launch> of(SpawnProc spawn) {
       return spawn.procs().stream()
@@ -46,7 +48,8 @@ public final class SpawnPlanner {
                       spawn.group(),
                       spawn.isLeased(),
                       spawn.gracePeriod(),
-                      spawn.outputReader()))
+                      spawn.outputReader(),
+                      spawn.expectedBy(proc)))
           .toList();
     }
 

@@ -77,6 +77,7 @@ public final class ProcAgent {
   private final SupervisionEvents events = new SupervisionEvents();
   private final Introspection introspection;
   private final Supervisor supervisor;
+  private final RestartableActors restartable;
   private final ProcStop stop;
   private final LocalProc handle;
   private Optional<ActorRef<?>> joining = Optional.empty();
@@ -114,6 +115,7 @@ public final class ProcAgent {
         new Introspection(
             setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
     supervisor = new Supervisor(context, timers, setup, events);
+    restartable = new RestartableActors(context.getSystem(), timers, setup, ledger, messaging);
     stop = new ProcStop(context, timers, setup, ledger, actors, epochs, new ArrayList<>());
     handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
   }
@@ -273,6 +275,7 @@ public final class ProcAgent {
     newestJoin = reply.epoch();
     if (!supervisor.hasJoined()) {
       messaging.router().configure(setup.controlPlane(), Map.of());
+      restartable.onJoined();
     }
     messaging.channels().resolveAgain();
     supervisor.joined();

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
@@ -52,6 +53,7 @@ public final class ProcMessaging implements LinkedProc {
   private final Map<PortId, LocalPort<?>> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
+  private final Set<ActorId> expected = ConcurrentHashMap.newKeySet();
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
   private final Channels channels;
@@ -72,6 +74,7 @@ public final class ProcMessaging implements LinkedProc {
     owners.add(name);
     // The agent also receives casts, which start an actor on all ranks of a world.
     open(name.inbox(), ProcMessage.class, agent);
+    setup.expected().forEach(actor -> expect(setup.proc().actor(actor, 0)));
     links.add(this);
   }
 
@@ -100,10 +103,26 @@ public final class ProcMessaging implements LinkedProc {
     channels.on(message); // after the router, which reopens the link to a new node
   }
 
+  /** Returns messages to an actor as {@link Restarting} until its inbox opens or it terminates. */
+  public void expect(ActorId actor) {
+    expected.add(actor);
+  }
+
+  /** Stops expecting an actor that will not come. */
+  public void forget(ActorId actor) {
+    expected.remove(actor);
+  }
+
+  /** Returns the actors that are expected. */
+  public Set<ActorId> expected() {
+    return Set.copyOf(expected);
+  }
+
   /** Opens the port on which an actor receives the messages of its type. */
   public void openInbox(ActorId actor, Class<?> messages, ActorRef<?> child) {
     owners.add(actor);
     open(new LocalPort<>(actor.inbox(), messages, child, true, this));
+    expected.remove(actor);
   }
 
   <M> void open(PortId port, Class<M> messages, ActorRef<M> receiver) {
@@ -138,6 +157,7 @@ public final class ProcMessaging implements LinkedProc {
    * @param failure how the actor has terminated, if that was unexpected
    */
   public void closeAll(ActorId owner, Optional<String> failure) {
+    expected.remove(owner);
     owners.remove(owner);
     listeners.remove(owner);
     ports.keySet().stream()
@@ -176,7 +196,16 @@ public final class ProcMessaging implements LinkedProc {
 
   @Override
   public UndeliverableReason missing(PortId port) {
-    return new NoSuchName(owners.contains(port.owner()) ? port : port.owner());
+    ActorId actor = port.owner();
+    // In this order, because the inbox may have opened since the caller looked for it.
+    if (port.index() == PortId.INBOX && (expected.contains(actor) || isOpenSuccessor(port))) {
+      return new Restarting(actor);
+    }
+    return new NoSuchName(owners.contains(actor) ? port : actor);
+  }
+
+  private boolean isOpenSuccessor(PortId inbox) {
+    return setup.expected().contains(inbox.owner().name()) && ports.containsKey(inbox);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 final class Launches {
   private Launches() {}
@@ -22,6 +23,7 @@ final class Launches {
         Optional.empty(),
         false,
         Duration.ZERO,
-        Optional.empty());
+        Optional.empty(),
+        Set.of());
   }
 }

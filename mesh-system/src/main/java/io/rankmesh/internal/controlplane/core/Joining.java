@@ -54,6 +54,7 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
       return;
     }
     state.ledger().start(request);
+    world.restarts().handedOver(request.proc().rank().value(), Optional.empty());
     Optional<ProcSlot> known = world.slot(request.proc());
     ProcSlot joined = request.slot(known);
     world.put(joined);

@@ -94,6 +94,19 @@ record Supervision(
             ? new ProcHealth.Completed()
             : new ProcHealth.Exited(exit);
     slot(proc, start)
+        .filter(slot -> !slot.isStopped())
+        .ifPresent(
+            slot -> {
+              WorldState world = state.world(proc.world()).orElseThrow();
+              world
+                  .restarts()
+                  .handedOver(
+                      proc.rank().value(),
+                      Optional.of(new ProcHealth.Restarting(exit.restartableActors()))
+                          .filter(
+                              its -> world.restarts().isRequested(slot) && world.hasRankOf(slot)));
+            });
+    slot(proc, start)
         .ifPresentOrElse(
             slot -> lost(slot, health, now), () -> exitedBeforeRestart(proc, start, exit, now));
   }
@@ -290,7 +303,14 @@ record Supervision(
       }
       if (world.hasRankOf(slot)) {
         restarts.stopped(world, slot);
-        state.publish(world, new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Restarting()));
+        state.publish(
+            world,
+            new WorldEvent.ProcLost(
+                slot.proc(),
+                world
+                    .restarts()
+                    .handedOver(slot.proc().rank().value())
+                    .orElseGet(ProcHealth.Restarting::new)));
       } else {
         restarts.removed(world, slot);
       }

@@ -16,6 +16,7 @@ import io.rankmesh.topology.Labels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Creates snapshots of the worlds for users and tools. */
 public record Snapshots(MeshState state) {
@@ -101,11 +102,15 @@ public record Snapshots(MeshState state) {
       return;
     }
     int last = runs.size() - 1;
-    if (last >= 0 && continues(runs.get(last), first, doing)) {
+    Set<String> restarting =
+        world.restarts().handedOver(first).map(ProcHealth.Restarting::actors).orElse(Set.of());
+    if (last >= 0
+        && continues(runs.get(last), first, doing)
+        && runs.get(last).restarting().equals(restarting)) {
       PendingRanks run = runs.get(last);
-      runs.set(last, new PendingRanks(run.first(), run.count() + count, doing));
+      runs.set(last, new PendingRanks(run.first(), run.count() + count, doing, restarting));
     } else {
-      runs.add(new PendingRanks(world.id().proc(first), count, doing));
+      runs.add(new PendingRanks(world.id().proc(first), count, doing, restarting));
     }
   }
 

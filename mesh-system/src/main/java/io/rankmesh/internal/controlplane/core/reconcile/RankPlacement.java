@@ -257,7 +257,8 @@ public record RankPlacement(MeshState state, Evictions evictions) {
               world.rendezvous().map(at -> group(world, at)),
               world.respawns(),
               request.gracePeriod(),
-              OfReader.nameIn(request.labels())));
+              OfReader.nameIn(request.labels()),
+              world.restarts().expected(starts.ranks())));
     }
   }
 

@@ -79,6 +79,7 @@ public record RankRestarts(MeshState state, RankPlacement placement) {
     state.ledger().remove(slot.proc());
     state.addresses().unbind(slot.proc());
     world.remove(slot);
+    world.restarts().handedOver(rank, Optional.empty());
     release(world, before);
     destination.ifPresent(hostRank -> release(world, hostRank));
     state.changed(world);

@@ -30,6 +30,14 @@ public record Routing(MeshState state) {
    */
   public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
     Optional<JoinRequest> known = state.addresses().find(proc);
+    Optional<ProcLost> restarting = restarting(proc);
+    if (restarting.isPresent()) {
+      if (isSubscriber(asker)) {
+        state.addresses().subscribe(asker, proc);
+      }
+      send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, proc, restarting));
+      return;
+    }
     if (known.isEmpty() || state.ledger().isGone(proc)) {
       send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, missing(proc), loss(proc)));
       return;
@@ -86,20 +94,23 @@ public record Routing(MeshState state) {
     Set<Long> removed =
         nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired lost && lost.isPermanent());
     Optional<ProcLost> loss =
-        gone.stream().filter(last -> last.proc().equals(prefix)).findAny().map(Routing::loss);
+        gone.stream().filter(last -> last.proc().equals(prefix)).findAny().map(this::loss);
     send(addresses(subscribers), new Unbind(state.epoch(), prefix, ended, removed, loss));
   }
 
   private Optional<ProcLost> loss(ProcId proc) {
-    return state
-        .ledger()
-        .state(proc)
-        .filter(last -> state.ledger().isGone(proc))
-        .map(Routing::loss);
+    return state.ledger().state(proc).filter(last -> state.ledger().isGone(proc)).map(this::loss);
   }
 
-  private static ProcLost loss(ProcSupervisionState last) {
-    return new ProcLost(last.proc(), last.health().summary());
+  private ProcLost loss(ProcSupervisionState last) {
+    return restarting(last.proc()).orElseGet(() -> last.health().loss(last.proc()));
+  }
+
+  private Optional<ProcLost> restarting(ProcId proc) {
+    return state
+        .world(proc.world())
+        .flatMap(world -> world.restarts().handedOver(proc.rank().value()))
+        .map(health -> health.loss(proc));
   }
 
   private static Set<Long> nodes(

@@ -14,10 +14,12 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -32,7 +34,8 @@ public sealed interface Effect {
       Optional<ProcessGroup> group,
       boolean isLeased,
       Duration gracePeriod,
-      Optional<String> outputReader)
+      Optional<String> outputReader,
+      Map<String, RankSet> expected)
       implements Effect {}
 
   /** Asks the host for a free port for the programs of this world. */

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.protocol.system.Recovery.Respawn;
 import io.rankmesh.protocol.system.WorldRecord.Death;
@@ -33,6 +34,7 @@ public final class WorldRestarts {
   private final SortedMap<Integer, Requested> requested = new TreeMap<>();
   private final SortedSet<Integer> stopped = new TreeSet<>();
   private final SortedSet<Integer> starting = new TreeSet<>();
+  private final Map<Integer, ProcHealth.Restarting> handedOver = new HashMap<>();
   private boolean isHeld;
 
   /**
@@ -120,6 +122,36 @@ public final class WorldRestarts {
   /** Returns whether no rank was lost, so that all restarts are requested ones. */
   public boolean isOnlyRequested() {
     return stopped.containsAll(waiting) && !isInProgress();
+  }
+
+  /** Keeps the restartable actors of a rank until its next start has joined or is lost. */
+  public void handedOver(int rank, Optional<ProcHealth.Restarting> health) {
+    handedOver.compute(rank, (its, before) -> health.orElse(null));
+  }
+
+  /** Returns the health of a rank between a requested stop and its next join. */
+  public Optional<ProcHealth.Restarting> handedOver(int rank) {
+    return Optional.ofNullable(handedOver.get(rank));
+  }
+
+  /** Returns, by name, the ranks on which an actor has a successor. */
+  public Map<String, RankSet> expected(RankSet ranks) {
+    Map<String, List<Integer>> byName = new HashMap<>();
+    ranks.stream()
+        .forEach(
+            rank ->
+                handedOver(rank)
+                    .ifPresent(
+                        health ->
+                            health
+                                .actors()
+                                .forEach(
+                                    name ->
+                                        byName
+                                            .computeIfAbsent(name, n -> new ArrayList<>())
+                                            .add(rank))));
+    return byName.keySet().stream()
+        .collect(Collectors.toMap(name -> name, name -> RankSet.of(byName.get(name))));
   }
 
   // Lost ranks
