@@ -13,17 +13,15 @@ import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.internal.client.Attachment;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.ControlPlaneClient;
-import io.rankmesh.internal.client.HostDrain;
-import io.rankmesh.internal.client.RankRestart;
 import io.rankmesh.internal.client.RankSignal;
+import io.rankmesh.internal.client.Rollout;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.client.WorldResize;
 import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.output.OutputFeed;
+import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -147,16 +145,19 @@ public final class MeshAdmin {
   }
 
   /**
-   * Restarts ranks, including those that have exited. Each has its grace period to stop. Manual
-   * restarts do not count toward the restart limit and never evict the world. A world that restarts
-   * jointly ({@link WorldSpec#restartAll}) restarts all of its ranks.
+   * Restarts ranks, including those that have exited. Each has its grace period to stop. This is
+   * not a failure: it counts toward no restart limit and never evicts the world. A world that
+   * restarts jointly ({@link WorldSpec#restartAll}) restarts all of its ranks.
    *
-   * @return the new procs, once all have joined; fails with {@link MeshException} if the world or a
-   *     rank does not exist, a rank has not started yet, the world stops, or there is no progress
-   *     for {@code mesh.client.create-world-timeout} plus the grace period
+   * <p>Like a move, resize or drain, the restart continues if this application exits or stops
+   * waiting, and across a takeover of the control plane.
+   *
+   * @return the new procs, once all have joined; fails with {@link MeshException} if the restart is
+   *     refused, a rank does not return, the world stops, or there is no progress for {@code
+   *     mesh.client.create-world-timeout} plus the grace period
    */
   public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
-    return RankRestart.start(client, ranks, Optional.empty());
+    return Rollout.restart(client, ranks, some -> new Change.Restart(ranks.world(), some));
   }
 
   /**
@@ -169,7 +170,7 @@ public final class MeshAdmin {
    *     WorldSpec#procsPerHost} ranks of a world.
    */
   public CompletableFuture<List<ProcInfo>> move(SliceName ranks, Optional<String> node) {
-    return RankRestart.start(client, ranks, Optional.of(new Move(node)));
+    return Rollout.restart(client, ranks, some -> new Change.Move(ranks.world(), some, node));
   }
 
   /**
@@ -189,7 +190,7 @@ public final class MeshAdmin {
    * @return the world with its new shape
    */
   public CompletableFuture<World> resize(WorldId world, String dimension, int size) {
-    return WorldResize.start(client, world, dimension, size)
+    return Rollout.resize(client, new Change.Resize(world, dimension, size))
         .thenApply(resized -> new World(new WorldClient(client, resized)));
   }
 
@@ -207,12 +208,12 @@ public final class MeshAdmin {
    *     mesh.client.create-world-timeout} plus the longest grace period.
    */
   public CompletableFuture<Done> drain(String node) {
-    return HostDrain.start(client, node, false);
+    return Rollout.drain(client, new Change.Drain(node, false));
   }
 
   /** Drains a host like {@link #drain}, but stops the ranks that cannot move. */
   public CompletableFuture<Done> forceDrain(String node) {
-    return HostDrain.start(client, node, true);
+    return Rollout.drain(client, new Change.Drain(node, true));
   }
 
   /**
@@ -222,7 +223,7 @@ public final class MeshAdmin {
    * @return fails with {@link MeshException} if the host does not exist or is already shutting down
    */
   public CompletableFuture<Done> cancelDrain(String node) {
-    return HostDrain.cancel(client, node);
+    return Rollout.cancelDrain(client, node);
   }
 
   /**

@@ -5,8 +5,9 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.ProgramExits;
+import io.rankmesh.internal.client.Rollout;
 import io.rankmesh.internal.client.WorldClient;
-import io.rankmesh.internal.client.WorldResize;
+import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
@@ -55,8 +56,8 @@ public final class World extends WorldSlice {
    * an actor mesh. In a world that restarts jointly ({@link WorldSpec#restartAll}), all ranks
    * restart with the new size.
    *
-   * <p>If the new ranks do not start, because hosts are missing or a rank fails, the world is
-   * rolled back to its previous size.
+   * <p>If the new ranks do not start, because hosts are missing or a rank fails, the control plane
+   * rolls the world back to its previous size, even if this application has exited.
    *
    * @param dimension name of the outermost dimension
    * @param size its new size, at least 1
@@ -67,7 +68,7 @@ public final class World extends WorldSlice {
    */
   public CompletableFuture<World> resize(String dimension, int size) {
     ControlPlaneClient controlPlane = client().controlPlaneClient();
-    return WorldResize.start(controlPlane, id(), dimension, size)
+    return Rollout.resize(controlPlane, new Change.Resize(id(), dimension, size))
         .thenApply(resized -> new World(new WorldClient(controlPlane, resized)));
   }
 

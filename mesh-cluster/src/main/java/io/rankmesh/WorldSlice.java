@@ -5,13 +5,14 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.ActorMesh.Owned;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.internal.client.RankRestart;
 import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.client.Rollout;
 import io.rankmesh.internal.client.RunningRanks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * A subset of a world's ranks on which actors can be spawned. Thread-safe.
@@ -172,22 +174,22 @@ public sealed class WorldSlice permits World {
    * @return the new procs, once all have joined
    */
   public CompletableFuture<List<ProcInfo>> restart() {
-    return restart(Optional.empty());
+    return restart(ranks -> new Change.Restart(client.id(), ranks));
   }
 
   /** Moves the ranks of this slice to other hosts, as {@link MeshAdmin#move} does. */
   public CompletableFuture<List<ProcInfo>> move() {
-    return restart(Optional.of(new Move(Optional.empty())));
+    return restart(ranks -> new Change.Move(client.id(), ranks, Optional.empty()));
   }
 
   /** Moves the ranks of this slice to the host at this address, as {@link MeshAdmin#move} does. */
   public CompletableFuture<List<ProcInfo>> moveTo(String node) {
-    return restart(Optional.of(new Move(Optional.of(node))));
+    return restart(ranks -> new Change.Move(client.id(), ranks, Optional.of(node)));
   }
 
-  private CompletableFuture<List<ProcInfo>> restart(Optional<Move> move) {
+  private CompletableFuture<List<ProcInfo>> restart(Function<RankSet, Change> change) {
     Ranks ranks = new Ranks(slice.baseRanks().boxed().toList());
-    return RankRestart.start(client.controlPlaneClient(), client.id(), found -> ranks, move);
+    return Rollout.restart(client.controlPlaneClient(), client.id(), found -> ranks, change);
   }
 
   /**

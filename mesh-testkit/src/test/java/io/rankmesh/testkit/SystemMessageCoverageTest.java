@@ -3,14 +3,15 @@ package io.rankmesh.testkit;
 import static io.rankmesh.testkit.TestPlane.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.UnhandledMessage;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -20,7 +21,6 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -29,8 +29,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that SystemActor handles each message of its protocol. Add each new message here. */
 class SystemMessageCoverageTest {
@@ -51,9 +49,8 @@ class SystemMessageCoverageTest {
         TestPlane.upsert(TRAIN, 1, Labels.none()).apply(anyone()),
         new SystemMessage.Snapshot(SnapshotFilter.all(), anyone()),
         new SystemMessage.Stop(TestPlane.worlds(TRAIN), Optional.of(Duration.ZERO), true, anyone()),
-        new SystemMessage.RestartRanks(TRAIN, RankSet.range(0, 1), 1, Optional.empty(), anyone()),
-        new SystemMessage.DrainHost("h", SystemMessage.DrainHost.Step.BEGIN, anyone()),
-        new SystemMessage.ResizeWorld(TRAIN, Shape.of(1), 2, anyone()),
+        new SystemMessage.ApplyChange("id", new Change.Restart(TRAIN, RankSet.none()), anyone()),
+        new SystemMessage.GetProgress(new Generation(TRAIN, 1), anyone()),
         new SystemMessage.Subscribe(SnapshotFilter.all(), anyone()),
         new SystemMessage.Unsubscribe(anyone()),
         new SystemMessage.JoinLocal(
@@ -94,15 +91,18 @@ class SystemMessageCoverageTest {
         .containsExactlyInAnyOrderElementsOf(variants(SystemMessage.class).toList());
   }
 
-  @ParameterizedTest
-  @MethodSource("handled")
-  @DisplayName("SA-20: each listed message is handled, in any state")
-  void eachListedMessageIsHandled(SystemMessage message) {
-    TestProbe<UnhandledMessage> unhandled = KIT.createUnhandledMessageProbe();
-    PLANE.system.tell(message);
-
-    PLANE.expectNoMessage(unhandled);
-    unhandled.stop();
+  @Test
+  @DisplayName("SA-20: each listed message is handled, and none fails the actor")
+  void eachListedMessageIsHandled() {
+    LoggingTestKit.empty()
+        .withCause(RuntimeException.class)
+        .withOccurrences(0)
+        .expect(
+            KIT.system(),
+            () -> {
+              handled().forEach(PLANE.system::tell);
+              return PLANE.snapshot();
+            });
   }
 
   private static <T> ActorRef<T> anyone() {

@@ -17,22 +17,19 @@ import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.RetriedRequest.Request;
 import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.system.DrainReply;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeReply;
+import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.protocol.system.ResizeReply;
-import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.SystemMessage.DrainHost;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ProcAddress;
-import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -297,32 +294,23 @@ public final class ControlPlaneClient {
     return stop(new StopScope.Worlds(List.of(world)));
   }
 
-  CompletableFuture<RestartReply> restart(
-      WorldId world, RankSet ranks, long newestStart, Optional<Move> move) {
+  CompletableFuture<ChangeReply> apply(Change change) {
+    String id = newId();
     return request(
         new Request<>(
-            "the request to restart ranks",
-            RestartReply.class,
+            "the request",
+            ChangeReply.class,
             settings.controlPlaneTimeout(),
-            replyTo -> new SystemMessage.RestartRanks(world, ranks, newestStart, move, replyTo)));
+            replyTo -> new SystemMessage.ApplyChange(id, change, replyTo)));
   }
 
-  CompletableFuture<ResizeReply> resize(WorldId world, Shape before, int size) {
+  CompletableFuture<Progress> progress(Generation generation) {
     return request(
         new Request<>(
-            "the request to resize a world",
-            ResizeReply.class,
+            "the request for its progress",
+            Progress.class,
             settings.controlPlaneTimeout(),
-            replyTo -> new SystemMessage.ResizeWorld(world, before, size, replyTo)));
-  }
-
-  CompletableFuture<DrainReply> drain(String node, DrainHost.Step step) {
-    return request(
-        new Request<>(
-            "the request to drain a host",
-            DrainReply.class,
-            settings.controlPlaneTimeout(),
-            replyTo -> new DrainHost(node, step, replyTo)));
+            replyTo -> new SystemMessage.GetProgress(generation, replyTo)));
   }
 
   private <T> CompletableFuture<T> request(Request<T> request) {

@@ -17,19 +17,29 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.SynchronousKits;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeReply;
+import io.rankmesh.protocol.system.Generation;
+import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
+import io.rankmesh.protocol.system.SystemMessage.ApplyChange;
+import io.rankmesh.protocol.system.SystemMessage.GetProgress;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -146,23 +156,81 @@ class RepeatedRequestsTest {
     stopped.cancel(false);
   }
 
-  @Test
-  @DisplayName(
-      "SA-26: if the control plane stays silent, the error says that the result is unknown")
-  void theResultOfARestartIsUnknown() {
-    var restarted = RankRestart.start(calls, SliceName.parse("train[0]"), Optional.empty());
+  private CompletableFuture<List<ProcInfo>> restart() {
+    var restarted =
+        Rollout.restart(
+            calls, SliceName.parse("train[0]"), ranks -> new Change.Restart(TRAIN, ranks));
     var world = Events.world(List.of(Events.proc(0, 1, Events.ALIVE)));
     system
         .expectMessageClass(SystemMessage.Snapshot.class)
         .replyTo()
         .tell(new SystemSnapshot(List.of(world), List.of(), "run", 1));
+    return restarted;
+  }
+
+  private void accept() {
+    system
+        .expectMessageClass(ApplyChange.class)
+        .replyTo()
+        .tell(new ChangeReply.Accepted(new Generation(TRAIN, 7)));
+  }
+
+  @Test
+  @DisplayName(
+      "SA-26: a change is repeated with its id; if nobody replies, it may have been accepted")
+  void anUnansweredChange() {
+    var restarted = restart();
+    var first = system.expectMessageClass(ApplyChange.class);
+    passRetryInterval();
+    system.expectMessage(first);
 
     ManualTime.get(kit.system()).timePasses(calls.settings().controlPlaneTimeout());
 
     assertThatThrownBy(() -> get(restarted))
         .isInstanceOf(MeshException.class)
-        .hasMessageStartingWith("train[0]: it is unknown whether the restart is complete")
-        .hasMessageEndingWith("`mesh ps train`");
+        .hasMessageStartingWith(
+            "train[0]: it is unknown whether the restart was accepted; check `mesh world show train`"
+                + " before you try again\n  system: the control plane did not reply");
+  }
+
+  @Test
+  @DisplayName("SA-26: if the control plane falls silent, the error says that the change continues")
+  void anAcceptedChangeContinues() {
+    var restarted = restart();
+    accept();
+    assertThat(system.expectMessageClass(GetProgress.class).generation())
+        .isEqualTo(new Generation(TRAIN, 7));
+
+    ManualTime.get(kit.system()).timePasses(calls.settings().controlPlaneTimeout());
+
+    assertThatThrownBy(() -> get(restarted))
+        .hasMessageStartingWith(
+            "train[0]: the restart continues, but its progress is unknown; watch it with `mesh world"
+                + " show train`\n  system: the control plane did not reply");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-26: a client waits as long as a change progresses, then gives up without undoing it")
+  void aStalledChangeContinues() {
+    var restarted = restart();
+    accept();
+
+    Set<Object> answered = new HashSet<>();
+    for (String line : "stops stops stops waits waits waits waits".split(" ")) {
+      assertThat(restarted).isNotDone();
+      GetProgress poll;
+      do {
+        poll = system.expectMessageClass(GetProgress.class);
+      } while (!answered.add(poll)); // skips repetitions
+      poll.replyTo().tell(new Progress.Pending(List.of("train[0]: " + line)));
+      ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(25));
+    }
+
+    assertThatThrownBy(() -> get(restarted))
+        .hasMessage(
+            "train[0]: the restart continues, but has made no progress for 60000 ms; watch it with"
+                + " `mesh world show train`\n  train[0]: waits");
   }
 
   @Test

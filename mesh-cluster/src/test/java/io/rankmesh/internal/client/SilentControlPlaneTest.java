@@ -17,13 +17,14 @@ import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.output.OutputFeed;
+import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -130,8 +131,11 @@ class SilentControlPlaneTest {
 
   private CompletableFuture<List<ProcInfo>> restart(String world) {
     Waiting.get(LOCAL.mesh().createWorld(WorldSpec.named(world).shape("slot=2")));
-    last = message -> message instanceof SystemMessage.RestartRanks;
-    return RankRestart.start(client(), SliceName.parse(world + "[1]"), Optional.empty());
+    last = message -> message instanceof SystemMessage.ApplyChange;
+    return Rollout.restart(
+        client(),
+        SliceName.parse(world + "[1]"),
+        ranks -> new Change.Restart(new WorldId(world), ranks));
   }
 
   @Test

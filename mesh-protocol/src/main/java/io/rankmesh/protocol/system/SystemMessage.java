@@ -16,8 +16,6 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
-import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -29,21 +27,18 @@ import java.util.Optional;
  * ReplyReturned}.
  */
 public sealed interface SystemMessage extends MeshSerializable
-    permits SystemMessage.Join,
+    permits SystemMessage.Request,
+        SystemMessage.Join,
         SystemMessage.JoinLocal,
-        SystemMessage.UpsertWorld,
-        SystemMessage.Snapshot,
-        SystemMessage.Stop,
-        SystemMessage.RestartRanks,
-        SystemMessage.DrainHost,
-        SystemMessage.ResizeWorld,
-        SystemMessage.Subscribe,
-        SystemMessage.Unsubscribe,
-        SystemMessage.Resolve,
         SystemMessage.ReportUnreachable,
         SystemMessage.ReportSupervision,
-        SystemMessage.QuerySupervision,
         HostReport {
+
+  /**
+   * A message that needs the complete state. After a takeover, it waits until hosts and procs have
+   * reported. All other messages are these reports.
+   */
+  sealed interface Request extends SystemMessage {}
 
   /**
    * Registers a proc with the control plane. The proc's agent sends this message and repeats it
@@ -117,15 +112,13 @@ public sealed interface SystemMessage extends MeshSerializable
    * message and repeats it until it receives an {@link UpsertWorldReply}. A request for a world
    * that already exists is refused.
    */
-  record UpsertWorld(WorldRequest request, ActorRef<UpsertWorldReply> replyTo)
-      implements SystemMessage {}
+  record UpsertWorld(WorldRequest request, ActorRef<UpsertWorldReply> replyTo) implements Request {}
 
   /**
    * Requests the state of the matching worlds. Clients send this message and repeat it until they
    * receive a reply. The reply is a {@link SystemSnapshot}.
    */
-  record Snapshot(SnapshotFilter filter, ActorRef<SystemSnapshot> replyTo)
-      implements SystemMessage {}
+  record Snapshot(SnapshotFilter filter, ActorRef<SystemSnapshot> replyTo) implements Request {}
 
   /**
    * Stops some worlds, or the whole system. Clients send this message and repeat it until they
@@ -140,74 +133,42 @@ public sealed interface SystemMessage extends MeshSerializable
       Optional<Duration> gracePeriod,
       boolean awaitOutcome,
       ActorRef<StopReply> replyTo)
-      implements SystemMessage {
+      implements Request {
     public Stop {
       gracePeriod.ifPresent(Timeouts::check);
     }
   }
 
   /**
-   * Restarts ranks, on their hosts or on other ones. Clients send this message and repeat it until
-   * they receive a {@link RestartReply}. Their subscription shows when the ranks have rejoined. A
-   * repetition changes nothing, because of {@code newestStart}.
+   * Edits the desired state. A client sends this message and repeats it until it receives a {@link
+   * ChangeReply}. A repetition changes nothing and gets the same generation, even after a takeover.
    *
-   * @param ranks the ranks to restart; all ranks of a world that restarts jointly are restarted
-   * @param newestStart newest start number that the client knows. Ranks with a larger one have been
-   *     restarted since.
-   * @param move the target of a move; empty if they stay on their hosts
+   * @param id unique, and shared by all repetitions
    */
-  record RestartRanks(
-      WorldId world,
-      RankSet ranks,
-      long newestStart,
-      Optional<Move> move,
-      ActorRef<RestartReply> replyTo)
-      implements SystemMessage {
-    /**
-     * The destination of ranks that move.
-     *
-     * @param node address of the host; empty if the control plane selects one
-     */
-    public record Move(Optional<String> node) {}
-  }
+  record ApplyChange(String id, Change change, ActorRef<ChangeReply> replyTo) implements Request {}
 
   /**
-   * Begins, observes or cancels the drain of a host: its ranks move to other hosts, then the host
-   * shuts down. Clients send this message and repeat it until they receive a {@link DrainReply}. A
-   * repetition changes nothing.
-   *
-   * @param node address of the host, such as {@code akka://mesh@10.0.0.1:25520} or {@code
-   *     10.0.0.1:25520}
+   * Requests the {@link Progress} of an accepted change. A client polls with this message. It
+   * changes nothing, and each repetition gets a reply.
    */
-  record DrainHost(String node, Step step, ActorRef<DrainReply> replyTo) implements SystemMessage {
+  record GetProgress(Generation generation, ActorRef<Progress> replyTo) implements Request {}
+
+  /** No longer a message. */
+  interface RestartRanks {
+    /** The destination of ranks that move. */
+    record Move(Optional<String> node) {}
+  }
+
+  /** No longer a message. */
+  interface DrainHost {
     /** What to do with the drain. */
-    public enum Step {
-      /** Begins the drain. It is refused if a rank cannot move. */
+    enum Step {
       BEGIN,
-      /** Begins the drain, or continues it, and stops ranks that cannot move. */
       FORCE,
-      /** Returns the progress. */
       OBSERVE,
-      /**
-       * Cancels the drain. The host receives ranks again; those that have moved stay where they
-       * are.
-       */
       CANCEL
     }
   }
-
-  /**
-   * Changes the size of a world's outermost dimension. The last ranks are added or removed. Clients
-   * send this message, and repeat it until they receive a {@link ResizeReply}. A repetition changes
-   * nothing. To observe the progress, they send it again with the new shape as {@code before}, so
-   * that a change by another client is not undone.
-   *
-   * @param before the shape that the client knows; refused if the world has neither this shape nor
-   *     the requested one
-   * @param size the new size, at least 1
-   */
-  record ResizeWorld(WorldId world, Shape before, int size, ActorRef<ResizeReply> replyTo)
-      implements SystemMessage {}
 
   /**
    * Subscribes to the events of the matching worlds. The first event is the current state.
@@ -220,14 +181,13 @@ public sealed interface SystemMessage extends MeshSerializable
    * <p>An event that can't be delivered ends the subscription. The next repetition then starts a
    * new one, whose state includes everything that the subscriber has missed.
    */
-  record Subscribe(SnapshotFilter filter, ActorRef<WorldEvent> subscriber)
-      implements SystemMessage {}
+  record Subscribe(SnapshotFilter filter, ActorRef<WorldEvent> subscriber) implements Request {}
 
   /**
    * Ends the events of a subscription. A client sends this message once, when the subscriber has
    * stopped. There is no reply. If it is lost, the subscription expires.
    */
-  record Unsubscribe(ActorRef<WorldEvent> subscriber) implements SystemMessage {}
+  record Unsubscribe(ActorRef<WorldEvent> subscriber) implements Request {}
 
   /**
    * Requests the address of a proc. A proc sends this message when it has an envelope for a proc
@@ -237,8 +197,7 @@ public sealed interface SystemMessage extends MeshSerializable
    *
    * @param asker the proc that is notified when the address changes, unless it is in {@code user}
    */
-  record Resolve(ProcId asker, ProcId proc, ActorRef<ProcMessage> replyTo)
-      implements SystemMessage {}
+  record Resolve(ProcId asker, ProcId proc, ActorRef<ProcMessage> replyTo) implements Request {}
 
   /**
    * Reports that an envelope was returned because the proc was unreachable. Each proc that loses
@@ -260,5 +219,5 @@ public sealed interface SystemMessage extends MeshSerializable
    * repetition gets a reply.
    */
   record QuerySupervision(WorldId world, ActorRef<WorldSupervisionReply> replyTo)
-      implements SystemMessage {}
+      implements Request {}
 }

@@ -5,14 +5,8 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.util.Timeout;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.controlplane.Command.DeadlineExpired;
-import io.rankmesh.internal.controlplane.Command.HostStopped;
-import io.rankmesh.internal.controlplane.Command.PortReplied;
-import io.rankmesh.internal.controlplane.Command.ProcStopped;
-import io.rankmesh.internal.controlplane.Command.SpawnReplied;
-import io.rankmesh.internal.controlplane.Command.StopTimedOut;
-import io.rankmesh.internal.controlplane.Command.TerminateAcknowledged;
-import io.rankmesh.internal.controlplane.Command.TerminateTimedOut;
+import io.rankmesh.internal.controlplane.Command.Outcome;
+import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
@@ -27,12 +21,14 @@ import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import scala.reflect.ClassTag;
 
-/** Runs the effects that the core has decided on, and passes the replies to {@link SystemActor}. */
+/** Runs the effects that the core has decided on, and returns each {@link Outcome} to it. */
 final class EffectRunner {
   private static final String REASON = "requested by the control plane";
 
@@ -46,6 +42,11 @@ final class EffectRunner {
   private final Subscriptions subscriptions;
   private final ActorRefResolver resolver;
   private boolean hasTerminated;
+
+  /** Passes the reply of a host to the core. */
+  private interface OnReply<R> {
+    void accept(Worlds worlds, R reply, Instant now);
+  }
 
   EffectRunner(
       ActorContext<Command> context,
@@ -116,6 +117,7 @@ final class EffectRunner {
           stop.host(),
           Optional.of(stop.world()),
           stop.gracePeriod(),
+          worlds -> worlds.stopTimedOut(stop),
           reply ->
               new HostMessage.StopWorld(epoch, stop.world(), stop.gracePeriod(), REASON, reply));
     } else if (effect instanceof Effect.StopHost stop) {
@@ -124,10 +126,13 @@ final class EffectRunner {
           stop.host(),
           Optional.empty(),
           stop.longest(),
+          worlds -> worlds.stopTimedOut(stop),
           reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply));
     } else if (effect instanceof Effect.StartDeadline start) {
       timers.startSingleTimer(
-          start.deadline(), new DeadlineExpired(start.deadline()), start.after());
+          start.deadline(),
+          new Outcome((worlds, now) -> worlds.deadlineExpired(start.deadline(), now)),
+          start.after());
     } else if (effect instanceof Effect.CancelDeadline cancel) {
       timers.cancel(cancel.deadline());
     } else if (effect instanceof Effect.AwaitOwner owner) {
@@ -164,7 +169,12 @@ final class EffectRunner {
                 spawn.outputReader(),
                 spawn.expected(),
                 reply),
-        reply -> new SpawnReplied(spawn, reply));
+        (worlds, reply, now) -> {
+          if (reply instanceof SpawnProcReply.Refused refused) {
+            worlds.spawnRefused(spawn, refused.refusal(), now);
+          }
+        },
+        worlds -> worlds.spawnTimedOut(spawn));
   }
 
   /** A proc outside the cluster is reached through its host, which has a connection to it. */
@@ -180,7 +190,9 @@ final class EffectRunner {
               stop.incarnation(),
               stop.timeout(),
               REASON,
-              context.messageAdapter(ProcStopResult.class, ProcStopped::new)));
+              context.messageAdapter(
+                  ProcStopResult.class,
+                  result -> new Outcome((worlds, now) -> worlds.procStopped(result)))));
     }
   }
 
@@ -190,7 +202,8 @@ final class EffectRunner {
         host(end.host().agent()),
         setup.settings().spawnReplyTimeout(),
         (ActorRef<Ack> reply) -> new HostMessage.TerminateProcs(epoch, end.procs(), reply),
-        reply -> reply.isPresent() ? new TerminateAcknowledged() : new TerminateTimedOut(end));
+        (worlds, ack, now) -> {}, // the host reports each exit
+        worlds -> worlds.terminateTimedOut(end));
   }
 
   private void findPort(Effect.FindPort find) {
@@ -199,7 +212,8 @@ final class EffectRunner {
         host(find.host().agent()),
         setup.settings().spawnReplyTimeout(),
         (ActorRef<FindPortReply> reply) -> new HostMessage.FindPort(epoch, find.world(), reply),
-        reply -> new PortReplied(find, reply));
+        (worlds, reply, now) -> worlds.portReplied(find, reply, now),
+        worlds -> worlds.portTimedOut(find));
   }
 
   /**
@@ -211,33 +225,41 @@ final class EffectRunner {
       HostNode host,
       Optional<WorldId> world,
       Duration gracePeriod,
+      Consumer<Worlds> onTimeout,
       Function<ActorRef<HostStopResult>, HostMessage> request) {
     ask(
         HostStopResult.class,
         host(host.agent()),
         setup.settings().limits().stopTimeout(gracePeriod),
         request,
-        result ->
-            result.isPresent() ? new HostStopped(world, result.get()) : new StopTimedOut(stop));
+        (worlds, result, now) -> worlds.hostStopped(world, result, now),
+        worlds -> {
+          context.getLog().warn("system: no reply to {}", stop);
+          onTimeout.accept(worlds);
+        });
   }
 
   /**
-   * Asks a host. The reply is empty after the timeout. Akka's Java API would pass the reply through
-   * the JVM's common pool, where later messages and timers can overtake it.
+   * Asks a host. Akka's Java API would pass the reply through the JVM's common pool, where later
+   * messages and timers can overtake it.
    */
   private <R> void ask(
       Class<R> type,
       ActorRef<HostMessage> host,
       Duration timeout,
       Function<ActorRef<R>, HostMessage> request,
-      Function<Optional<R>, Command> toMessage) {
+      OnReply<R> onReply,
+      Consumer<Worlds> onTimeout) {
     context
         .asScala()
         .<HostMessage, R>ask(
             host,
             request::apply,
             reply ->
-                toMessage.apply(reply.isSuccess() ? Optional.of(reply.get()) : Optional.empty()),
+                new Outcome(
+                    reply.isSuccess()
+                        ? (worlds, now) -> onReply.accept(worlds, reply.get(), now)
+                        : (worlds, now) -> onTimeout.accept(worlds)),
             Timeout.create(timeout),
             ClassTag.apply(type));
   }

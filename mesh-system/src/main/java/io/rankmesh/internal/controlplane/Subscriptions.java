@@ -17,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The subscribers to world events. Each one holds a lease: death watch is not an option because
@@ -30,6 +32,7 @@ final class Subscriptions {
   private static final int MAX_INTERRUPTED = 1000;
 
   private static final int MAX_MISSED = 16;
+  private static final Logger LOG = LoggerFactory.getLogger(SystemActor.class);
 
   private final ActorRef<Command> self;
   private final Timers<Command> timers;
@@ -89,8 +92,18 @@ final class Subscriptions {
     interrupted.remove(subscriber);
   }
 
+  void onReturned(EventReturned returned) {
+    if (interrupt(returned.subscriber())) {
+      LOG.warn(
+          "system: an event did not reach a subscriber on {}: {}. It receives the current"
+              + " state when it renews its subscription",
+          returned.subscriber().path().address(),
+          returned.why().getMessage());
+    }
+  }
+
   /** Ends the events until the subscriber renews. Returns false if they had already ended. */
-  boolean interrupt(ActorRef<WorldEvent> subscriber) {
+  private boolean interrupt(ActorRef<WorldEvent> subscriber) {
     SnapshotFilter filter = filters.remove(subscriber);
     if (filter == null) {
       return false;

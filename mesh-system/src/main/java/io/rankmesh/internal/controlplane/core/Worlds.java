@@ -27,9 +27,13 @@ import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.DrainReply;
+import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.ResizeReply;
 import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.StopScope;
@@ -338,6 +342,18 @@ public final class Worlds {
   /** Begins, observes or cancels the drain of a host. */
   public DrainReply drain(String node, Step step, Instant now) {
     return drains.request(node, step, now);
+  }
+
+  private final InterimChanges changes = new InterimChanges(this);
+
+  /** Checks a change and, if it is admitted, edits the desired state. */
+  public ChangeReply apply(String id, Change change, Instant now) {
+    return changes.apply(id, change, now);
+  }
+
+  /** Returns the progress towards a generation. */
+  public Progress progress(Generation generation) {
+    return changes.progress(generation);
   }
 
   // Messages
