@@ -10,6 +10,7 @@ import io.rankmesh.internal.client.Rollout;
 import io.rankmesh.internal.client.RunningRanks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.supervision.MemberSpawner;
+import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.RankSet;
@@ -147,7 +148,7 @@ public sealed class WorldSlice permits World {
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
-    Optional<String> owner = Optional.of(UUID.randomUUID().toString());
+    Optional<Owner> owner = Optional.of(Owner.first(UUID.randomUUID().toString()));
     MemberSpawner spawner =
         new MemberSpawner(client, slice, name, type.qualifiedName(), payload, ownership, owner);
     return spawner

@@ -37,6 +37,22 @@ public sealed interface UndeliverableReason {
     }
   }
 
+  /** The actor was stopped, because its owner had not renewed its lease of this length. */
+  record LeaseExpired(ActorId actor, Duration lease) implements UndeliverableReason {
+    /** Returns text that continues a sentence about the actor. */
+    public String cause() {
+      String length = lease.toSeconds() > 0 ? lease.toSeconds() + " s" : lease.toMillis() + " ms";
+      return "was stopped because its lease of "
+          + length
+          + " expired without a renewal by its owner";
+    }
+
+    @Override
+    public String toString() {
+      return actor + " " + cause() + "; to keep it running, take it over with adoptOrSpawn";
+    }
+  }
+
   /** The message was addressed to an earlier incarnation of the proc. */
   record StaleIncarnation(Incarnation current) implements UndeliverableReason {
     @Override

@@ -6,6 +6,7 @@ import akka.serialization.SerializerWithStringManifest;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
+import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
@@ -37,6 +38,7 @@ import java.io.NotSerializableException;
 import java.nio.BufferOverflowException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -82,6 +84,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int CHANNEL_CLOSED = 4;
   private static final int PROC_LOST = 5;
   private static final int RESTARTING = 6;
+  private static final int LEASE_EXPIRED = 7;
 
   /** Maximum total length of the errors in an ack, so that the ack fits into a frame. */
   private static final int ERROR_CHARACTERS = 32 * 1024;
@@ -354,6 +357,10 @@ public final class LinkSerializer extends SerializerWithStringManifest
     if (reason instanceof NoSuchName missing) {
       out.octet(NO_SUCH_NAME);
       out.text(missing.name().toString());
+    } else if (reason instanceof LeaseExpired expired) {
+      out.octet(LEASE_EXPIRED);
+      out.text(expired.actor().toString());
+      out.number(expired.lease().toMillis());
     } else if (reason instanceof StaleIncarnation stale) {
       out.octet(STALE_INCARNATION);
       out.number(stale.current().start());
@@ -386,6 +393,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
     int kind = in.octet();
     if (kind == NO_SUCH_NAME) {
       return new NoSuchName(MeshName.parse(in.text()));
+    }
+    if (kind == LEASE_EXPIRED) {
+      return new LeaseExpired(ActorId.parse(in.text()), Duration.ofMillis(in.number()));
     }
     if (kind == STALE_INCARNATION) {
       return new StaleIncarnation(new Incarnation(in.number(), in.fixed()));

@@ -17,6 +17,7 @@ import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
+import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.StopActorResult;
 import io.rankmesh.protocol.routing.CurrentHeaders;
@@ -37,9 +38,9 @@ import java.util.stream.IntStream;
 /**
  * Spawns, stops and inspects all actors that have the same name, through the agents of a world.
  *
- * @param owner token of the owner whose actors are addressed; empty to address those of any owner
+ * @param owner the owner whose actors are addressed; empty to address those of any owner
  */
-public record ActorCalls(WorldClient world, String name, Optional<String> owner) {
+public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) {
   /** Addresses the actors of any owner. */
   public ActorCalls(WorldClient world, String name) {
     this(world, name, Optional.empty());

@@ -17,6 +17,7 @@ import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
+import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
@@ -44,7 +45,7 @@ public record MemberSpawner(
     String type,
     Payload params,
     Ownership ownership,
-    Optional<String> owner) {
+    Optional<Owner> owner) {
 
   /** Returns the same spawner for all ranks of another view of the world. */
   public MemberSpawner in(WorldClient view) {

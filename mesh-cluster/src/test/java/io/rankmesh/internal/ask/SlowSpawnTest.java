@@ -19,6 +19,7 @@ import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
+import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** A spawn on two ranks, one of which takes long to receive its parameters. */
 class SlowSpawnTest {
-  private static final Optional<String> OWNER = Optional.of("owner");
+  private static final Optional<Owner> OWNER = Optional.of(Owner.first("owner"));
 
   @AutoClose("shutdownTestKit")
   private final ActorTestKit kit =

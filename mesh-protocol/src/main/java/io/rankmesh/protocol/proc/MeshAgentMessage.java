@@ -18,9 +18,9 @@ import java.util.Optional;
 /**
  * Messages that configure a proc's agent, and start and stop actors by type name.
  *
- * <p>An actor can have an owner, identified by a token that the owner chooses. A request with an
- * owner does not affect a later actor of the same name that belongs to somebody else. A request
- * without an owner, such as that of a tool, applies to any actor of the name.
+ * <p>An actor can have an {@link Owner}. A request with an owner does not affect an actor of
+ * another mesh, and has no effect once a newer owner has claimed the name. A request without an
+ * owner, such as that of a tool, applies to any actor of the name.
  */
 public sealed interface MeshAgentMessage extends ProcMessage {
   /**
@@ -61,7 +61,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    *     receiver's clock from the start of the actor. Empty when the actor runs until it is
    *     stopped.
    * @param headers headers that the actor starts with
-   * @param owner token of the owner; empty if the actor has no owner
+   * @param owner empty if the actor has no owner
    * @param isRestartable whether the owner restarts the actor after a planned stop of its proc
    */
   record Gspawn(
@@ -72,7 +72,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       Optional<Slice> members,
       Optional<Duration> expiresAfter,
       Labels headers,
-      Optional<String> owner,
+      Optional<Owner> owner,
       boolean isRestartable,
       ActorRef<GspawnResult> replyTo)
       implements MeshAgentMessage {
@@ -87,7 +87,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
         Payload params,
         Shape shape,
         Optional<Duration> expiresAfter,
-        Optional<String> owner,
+        Optional<Owner> owner,
         ActorRef<GspawnResult> replyTo) {
       this(
           actorType,
@@ -111,9 +111,36 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * reply. The next message makes up for a lost one, and a repetition is harmless. The message has
    * no effect if the actor does not exist, belongs to another owner or has no limited lifetime.
    */
-  record KeepAlive(String actorName, Optional<String> owner, Duration expiresAfter)
+  record KeepAlive(String actorName, Optional<Owner> owner, Duration expiresAfter)
       implements MeshAgentMessage {
     public KeepAlive {
+      requireNotNegative(expiresAfter);
+    }
+  }
+
+  /** Requests the {@link MemberState} of a name. Sent by owners; changes nothing. */
+  record GetMember(String actorName, ActorRef<MemberState> replyTo) implements MeshAgentMessage {}
+
+  /**
+   * Takes over a name, whether or not its actor runs. Sent by an application that adopts an actor
+   * mesh, and by an owner that has resized its mesh. From its arrival, earlier owners are fenced.
+   * The reply is the {@link MemberState} afterwards, once an actor that is starting has begun. A
+   * repetition is harmless.
+   *
+   * @param members ranks of the actor mesh
+   * @param isNew whether the sender has found no mesh, and will spawn one
+   * @param expiresAfter new lease of the member
+   */
+  record Claim(
+      String actorName,
+      Owner owner,
+      Slice members,
+      boolean isNew,
+      boolean isRestartable,
+      Duration expiresAfter,
+      ActorRef<MemberState> replyTo)
+      implements MeshAgentMessage {
+    public Claim {
       requireNotNegative(expiresAfter);
     }
   }
@@ -128,7 +155,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    */
   record StopActor(
       ActorId actor,
-      Optional<String> owner,
+      Optional<Owner> owner,
       Duration timeout,
       String reason,
       ActorRef<StopActorResult> replyTo)

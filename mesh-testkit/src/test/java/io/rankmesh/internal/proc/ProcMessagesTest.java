@@ -12,6 +12,7 @@ import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
+import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceName;
@@ -76,11 +77,16 @@ class ProcMessagesTest {
             empty,
             TestProc.SHAPE,
             Optional.empty(),
-            Optional.of("owner"),
+            Optional.of(Owner.first("owner")),
             anyone()),
-        new MeshAgentMessage.KeepAlive("trainer", Optional.of("owner"), Duration.ofMinutes(1)),
+        new MeshAgentMessage.KeepAlive(
+            "trainer", Optional.of(Owner.first("owner")), Duration.ofMinutes(1)),
         new MeshAgentMessage.StopActor(
-            TestProc.actor("trainer"), Optional.of("owner"), Duration.ZERO, "a test", anyone()),
+            TestProc.actor("trainer"),
+            Optional.of(Owner.first("owner")),
+            Duration.ZERO,
+            "a test",
+            anyone()),
         new MeshAgentMessage.Configure(
             new Rank(3), address, Optional.empty(), Map.of(), true, anyone()),
         new MeshAgentMessage.Status(anyone()),

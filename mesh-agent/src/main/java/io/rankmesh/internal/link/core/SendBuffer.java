@@ -1,6 +1,7 @@
 package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
@@ -149,7 +150,9 @@ final class SendBuffer {
       return; // an earlier ack has reported it
     }
     UndeliverableReason why = reject.reason();
-    if (why instanceof NoSuchName || why instanceof StaleIncarnation) {
+    if (why instanceof NoSuchName
+        || why instanceof LeaseExpired
+        || why instanceof StaleIncarnation) {
       destination.retire();
     }
     outcomes.returnToSender(release(message), why);

@@ -9,12 +9,16 @@ import io.rankmesh.internal.proc.Command.SpawnLocally;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
+import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.StartRefusedException;
 import io.rankmesh.protocol.proc.GspawnResult;
+import io.rankmesh.protocol.proc.MeshAgentMessage.Claim;
+import io.rankmesh.protocol.proc.MeshAgentMessage.GetMember;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
+import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
 import io.rankmesh.protocol.proc.ResourceName;
@@ -31,14 +35,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Handles the requests to start, keep alive and describe actors. The requests name an actor by its
- * ID or as a resource. Both have the same effect, except that the name of a resource is never
- * reused.
+ * Handles the requests to start, keep alive, claim and describe actors. The requests name an actor
+ * by its ID or as a resource. Both have the same effect, except that the name of a resource is
+ * never reused.
  */
 record ActorRequests(
     ProcSetup setup,
     Configuration configuration,
     ActorLedger ledger,
+    ActorOwners owners,
     SupervisionEvents events,
     ActorLifecycle actors,
     ResourceWatchers watchers,
@@ -47,13 +52,7 @@ record ActorRequests(
   /** Starts an actor, and replies when the actor has started or has failed to start. */
   void onGspawn(Gspawn spawn) {
     Instant startedAt = setup.now();
-    String type = ActorTypes.simpleName(spawn.actorType());
-    Origin origin =
-        new Origin(type, spawn.owner(), configuration.rank(), false, spawn.isRestartable());
-    Slice members = spawn.members().orElseGet(() -> Slice.all(spawn.shape()));
-    CurrentHeaders.with(
-            spawn.headers(),
-            () -> start(spawn.actorName(), origin, spawn.actorType(), spawn.params(), members))
+    CurrentHeaders.with(spawn.headers(), () -> start(spawn))
         .whenComplete(
             (reference, failure) ->
                 spawn
@@ -64,9 +63,28 @@ record ActorRequests(
                             : new GspawnResult.Error(configuration.rank(), failure.getMessage())));
   }
 
+  private CompletableFuture<ActorRef<Object>> start(Gspawn spawn) {
+    String name = spawn.actorName();
+    Optional<ActorId> actor = named(name);
+    Optional<Owner> successor = actor.flatMap(id -> owners.successorOf(id, spawn.owner()));
+    if (successor.isPresent()) {
+      return actors.refused(name, "it was adopted by " + successor.get().claimant());
+    }
+    String type = ActorTypes.simpleName(spawn.actorType());
+    Optional<String> mesh = spawn.owner().map(Owner::mesh);
+    Origin origin = new Origin(type, mesh, configuration.rank(), false, spawn.isRestartable());
+    Slice members = spawn.members().orElseGet(() -> Slice.all(spawn.shape()));
+    CompletableFuture<ActorRef<Object>> begun =
+        start(name, origin, spawn.actorType(), spawn.params(), members);
+    if (!begun.isCompletedExceptionally()) {
+      spawn.owner().ifPresent(owner -> owners.enroll(actor.orElseThrow(), owner, type, members));
+    }
+    return begun;
+  }
+
   private GspawnResult began(Gspawn spawn, ActorRef<?> reference, Instant startedAt) {
     ActorId actor = setup.proc().actor(spawn.actorName(), 0);
-    spawn.expiresAfter().ifPresent(lease -> ledger.lease(actor, lease, setup.awakeTime()));
+    spawn.expiresAfter().ifPresent(lease -> owners.lease(actor, lease, setup.awakeTime()));
     return new GspawnResult.Success(configuration.rank(), actor, reference, startedAt);
   }
 
@@ -90,10 +108,40 @@ record ActorRequests(
   }
 
   void onKeepAlive(KeepAlive keep) {
-    if (ActorId.isActorName(keep.actorName())) {
-      ActorId actor = setup.proc().actor(keep.actorName(), 0);
-      ledger.renew(actor, keep.owner(), keep.expiresAfter(), setup.awakeTime());
+    named(keep.actorName())
+        .ifPresent(
+            actor -> owners.renew(actor, keep.owner(), keep.expiresAfter(), setup.awakeTime()));
+  }
+
+  void onGetMember(GetMember get) {
+    named(get.actorName()).ifPresent(actor -> get.replyTo().tell(owners.state(actor)));
+  }
+
+  void onClaim(Claim claim) {
+    named(claim.actorName())
+        .ifPresent(
+            actor -> {
+              owners.fence(actor, claim.owner());
+              actors.afterStart(actor, () -> grant(claim, actor));
+            });
+  }
+
+  private void grant(Claim claim, ActorId actor) {
+    if (owners.claim(
+        actor,
+        claim.owner(),
+        claim.members(),
+        claim.isNew(),
+        claim.expiresAfter(),
+        setup.awakeTime())) {
+      ledger.adopted(actor, claim.isRestartable());
     }
+    claim.replyTo().tell(owners.state(actor));
+  }
+
+  /** Returns the actor of a name from a request; empty if the name is invalid. */
+  private Optional<ActorId> named(String name) {
+    return Optional.of(name).filter(ActorId::isActorName).map(any -> setup.proc().actor(name, 0));
   }
 
   /** Handles all resource messages except StopAll, which concerns the whole proc. */
@@ -109,7 +157,7 @@ record ActorRequests(
     } else if (message instanceof ResourceMessage.GetState get) {
       get.replyTo().tell(ledger.state(get.name(), setup.now()));
     } else if (message instanceof ResourceMessage.KeepaliveGetState keep) {
-      ledger.lease(actor(keep.name()), keep.expiresAfter(), setup.awakeTime());
+      owners.lease(actor(keep.name()), keep.expiresAfter(), setup.awakeTime());
       keep.replyTo().tell(ledger.state(keep.name(), setup.now()));
     } else if (message instanceof ResourceMessage.StreamState stream) {
       watchers.subscribe(stream, ledger.state(stream.name(), setup.now()));

@@ -21,6 +21,7 @@ import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.internal.proc.core.Introspection;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.inspection.StackReader;
@@ -97,16 +98,18 @@ public final class ProcAgent {
     epochs = new EpochGuard(known);
     startedAt = setup.awakeTime();
     configuration = new Configuration(setup.proc(), setup.mode());
-    messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf());
     int retention = setup.settings().terminatedRetention();
+    ActorOwners owners = new ActorOwners(retention);
+    messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf(), owners);
     ledger = new ActorLedger(setup.proc(), retention, events);
-    actors = new ActorLifecycle(context, timers, setup, ledger, messaging, mayRun);
+    actors = new ActorLifecycle(context, timers, setup, ledger, owners, messaging, mayRun);
     watchers = new ResourceWatchers(context, ledger);
     requests =
         new ActorRequests(
             setup,
             configuration,
             ledger,
+            owners,
             events,
             actors,
             watchers,
@@ -189,6 +192,10 @@ public final class ProcAgent {
       requests.onGspawn(request);
     } else if (message instanceof MeshAgentMessage.StopActor request) {
       actors.stop(request);
+    } else if (message instanceof MeshAgentMessage.GetMember request) {
+      requests.onGetMember(request);
+    } else if (message instanceof MeshAgentMessage.Claim request) {
+      requests.onClaim(request);
     } else if (message instanceof MeshAgentMessage.KeepAlive request) {
       requests.onKeepAlive(request);
     } else if (message instanceof Configure request) {

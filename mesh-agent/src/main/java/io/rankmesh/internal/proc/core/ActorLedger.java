@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The actors of one proc: the state and the lease of each running actor, and the last state of each
- * terminated actor.
+ * The actors of one proc: the state of each running actor, and the last state of each terminated
+ * actor. {@link ActorOwners} has their owners and leases.
  *
  * <p>A name is in use until its actor has terminated. The name of a resource remains in use
  * afterwards, because a resource is created only once and its state remains available. Of the other
@@ -58,7 +58,7 @@ public final class ActorLedger {
   /**
    * The request that has started an actor.
    *
-   * @param owner token of the actor's owner; empty if the actor has none
+   * @param owner token of the actor's mesh; empty if the actor has no owner
    * @param rank rank that the creator assigned to the proc
    * @param isResource whether the name remains in use after the actor has terminated
    * @param isRestartable whether the owner restarts the actor after a planned stop of the proc
@@ -83,23 +83,20 @@ public final class ActorLedger {
     boolean hasBegun;
     Optional<String> failure = Optional.empty();
     String stopReason = "stopped by itself";
-    Optional<Instant> expiry = Optional.empty();
+    boolean isRestartable;
     long generation;
     Instant changedAt;
 
     Entry(ActorId actor, Origin origin, Instant now) {
       this.actor = actor;
       this.origin = origin;
+      this.isRestartable = origin.isRestartable();
       this.startedAt = now;
       this.changedAt = now;
     }
 
     boolean isStopping() {
       return status instanceof Status.Stopping || status instanceof Status.Timeout;
-    }
-
-    boolean isOrphan(Instant now) {
-      return !isStopping() && expiry.filter(now::isAfter).isPresent();
     }
   }
 
@@ -188,33 +185,9 @@ public final class ActorLedger {
     }
   }
 
-  /**
-   * Sets the lease of a running actor, which expires unless it is renewed.
-   *
-   * @param now monotonic time, as for {@link #renew} and {@link #orphans}. All other methods take
-   *     the time of day.
-   */
-  public void lease(ActorId actor, Duration expiresAfter, Instant now) {
-    Entry entry = running.get(actor);
-    if (entry != null) {
-      boolean isUnlimited = expiresAfter.compareTo(Duration.between(now, Instant.MAX)) >= 0;
-      entry.expiry = Optional.of(isUnlimited ? Instant.MAX : now.plus(expiresAfter));
-    }
-  }
-
-  /** Renews the lease of this owner's actor. Has no effect if the actor has no lease. */
-  public void renew(ActorId actor, Optional<String> owner, Duration expiresAfter, Instant now) {
-    if (isRunning(actor, owner) && running.get(actor).expiry.isPresent()) {
-      lease(actor, expiresAfter, now);
-    }
-  }
-
-  /** Returns the actors whose lease has expired and that are not stopping yet. */
-  public List<ActorId> orphans(Instant now) {
-    return running.values().stream()
-        .filter(entry -> entry.isOrphan(now))
-        .map(entry -> entry.actor)
-        .toList();
+  /** Records whether the new owner of a running actor restarts it after a planned stop. */
+  public void adopted(ActorId actor, boolean isRestartable) {
+    running.get(actor).isRestartable = isRestartable;
   }
 
   /** Marks a running actor as stopping, and one that has failed as stopped. */
@@ -288,7 +261,7 @@ public final class ActorLedger {
   /** Returns the running actors that their owners restart after a planned stop, ordered by name. */
   public List<ActorId> restartable() {
     return running.values().stream()
-        .filter(entry -> entry.origin.isRestartable() && !entry.isStopping())
+        .filter(entry -> entry.isRestartable && !entry.isStopping())
         .map(entry -> entry.actor)
         .toList();
   }

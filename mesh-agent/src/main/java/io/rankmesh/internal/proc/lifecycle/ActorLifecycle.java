@@ -9,18 +9,21 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.Ports;
+import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
+import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
+import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.StopActorResult;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ActorId;
@@ -54,6 +57,7 @@ public final class ActorLifecycle {
   private final Timers<Command> timers;
   private final ProcSetup setup;
   private final ActorLedger ledger;
+  private final ActorOwners owners;
   private final ProcMessaging messaging;
   private final BooleanSupplier mayRun;
   private final Map<ActorId, Child> children = new ConcurrentHashMap<>(); // read by other threads
@@ -114,12 +118,14 @@ public final class ActorLifecycle {
       Timers<Command> timers,
       ProcSetup setup,
       ActorLedger ledger,
+      ActorOwners owners,
       ProcMessaging messaging,
       BooleanSupplier mayRun) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.ledger = ledger;
+    this.owners = owners;
     this.messaging = messaging;
     this.mayRun = mayRun;
     if (LoggerFactory.getILoggerFactory().getClass().getName().equals(LOGBACK)) {
@@ -150,6 +156,7 @@ public final class ActorLifecycle {
     }
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
+    owners.started(actor, setup.now());
     ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
     GuardedRuntime runtime = new GuardedRuntime(actor, mayRun, context.getSystem());
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
@@ -170,6 +177,16 @@ public final class ActorLifecycle {
     Resume onTimeout = new Resume(() -> onStartTimeout(actor, child));
     timers.startSingleTimer(actor, onTimeout, setup.settings().startActorTimeout());
     return begun;
+  }
+
+  /** Runs a task in the agent as soon as the actor is not starting. */
+  public void afterStart(ActorId actor, Runnable task) {
+    Child child = children.get(actor);
+    if (child == null || child.begun().isDone()) {
+      task.run();
+    } else {
+      child.begun().whenComplete((ref, failure) -> context.getSelf().tell(new Resume(task)));
+    }
   }
 
   /** Returns the result of a start that is refused. The message begins with the actor's name. */
@@ -228,10 +245,21 @@ public final class ActorLifecycle {
    */
   public void stop(StopActor stop) {
     ActorId actor = stop.actor();
-    if (!ledger.isRunning(actor, stop.owner())) {
-      stop.replyTo().tell(new StopActorResult.NotFound(actor));
+    Optional<Owner> successor = owners.successorOf(actor, stop.owner());
+    if (successor.isPresent()) {
+      stop.replyTo().tell(new StopActorResult.Superseded(actor, successor.get()));
       return;
     }
+    owners.stopRequested(actor, stop.owner());
+    if (ledger.isRunning(actor, stop.owner().map(Owner::mesh))) {
+      beginStop(stop);
+    } else {
+      stop.replyTo().tell(new StopActorResult.NotFound(actor));
+    }
+  }
+
+  private void beginStop(StopActor stop) {
+    ActorId actor = stop.actor();
     context.getLog().debug("{}: stopping: {}", actor, stop.reason());
     Child child = children.get(actor);
     StopRequest request = new StopRequest(stopRequests++, stop);
@@ -244,13 +272,12 @@ public final class ActorLifecycle {
 
   /** Stops an actor for a reason of the agent itself, with the default timeout. */
   public void stop(ActorId actor, String reason) {
-    stop(
-        new StopActor(
-            actor,
-            Optional.empty(),
-            setup.settings().stopActorTimeout(),
-            reason,
-            context.getSystem().ignoreRef()));
+    stop(ownRequest(actor, reason));
+  }
+
+  private StopActor ownRequest(ActorId actor, String reason) {
+    Duration timeout = setup.settings().stopActorTimeout();
+    return new StopActor(actor, Optional.empty(), timeout, reason, context.getSystem().ignoreRef());
   }
 
   /**
@@ -276,9 +303,13 @@ public final class ActorLifecycle {
 
   /** Stops the actors whose lease has expired. The check needs no network. */
   private void stopOrphans() {
-    for (ActorId orphan : ledger.orphans(setup.awakeTime())) {
+    if (ledger.isStopping()) {
+      return;
+    }
+    for (LeaseExpired expired : owners.expire(setup.awakeTime())) {
+      ActorId orphan = expired.actor();
       context.getLog().info("{}: stopping, because its owner has not renewed its lease", orphan);
-      stop(orphan, ORPHANED);
+      beginStop(ownRequest(orphan, ORPHANED));
     }
   }
 
@@ -346,6 +377,8 @@ public final class ActorLifecycle {
     boolean continues =
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
     ledger.terminated(actor, cause instanceof Cause.Failed, why, setup.now());
+    Optional<String> error = Optional.of(why).filter(any -> cause instanceof Cause.Failed);
+    owners.terminated(actor, hasBegun, error, setup.now());
     child.begun().completeExceptionally(new IllegalStateException(why)); // unless it had started
     for (StopRequest request : child.stops()) {
       timers.cancel(request);

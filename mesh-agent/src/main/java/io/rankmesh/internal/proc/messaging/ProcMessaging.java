@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.cast.Casts;
@@ -15,6 +16,7 @@ import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
@@ -49,6 +51,7 @@ public final class ProcMessaging implements LinkedProc {
   private final ProcSetup setup;
   private final PayloadCodec codec;
   private final Links links;
+  private final ActorOwners leases;
   private final ActorRef<Command> commands;
   private final Map<PortId, LocalPort<?>> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
@@ -62,7 +65,9 @@ public final class ProcMessaging implements LinkedProc {
       ActorSystem<?> system,
       ProcSetup setup,
       ActorRef<ProcMessage> agent,
-      ActorRef<Command> commands) {
+      ActorRef<Command> commands,
+      ActorOwners leases) {
+    this.leases = leases;
     this.setup = setup;
     this.codec = new PayloadCodec(system);
     this.links = Links.get(system);
@@ -201,7 +206,10 @@ public final class ProcMessaging implements LinkedProc {
     if (port.index() == PortId.INBOX && (expected.contains(actor) || isOpenSuccessor(port))) {
       return new Restarting(actor);
     }
-    return new NoSuchName(owners.contains(actor) ? port : actor);
+    Optional<LeaseExpired> expired = leases.expiry(port.owner());
+    return expired.isPresent()
+        ? expired.get()
+        : new NoSuchName(owners.contains(actor) ? port : actor);
   }
 
   private boolean isOpenSuccessor(PortId inbox) {

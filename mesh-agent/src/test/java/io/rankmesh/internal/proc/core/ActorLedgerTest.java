@@ -89,7 +89,6 @@ class ActorLedgerTest {
   @DisplayName("PA-24: each change has the next generation, including changes of a later actor")
   void eachChangeHasTheNextGeneration() {
     running("a", ACTOR);
-    ledger.lease(A, FIVE, T0);
     ledger.stop(A, "a test", T0);
     ledger.stop(A, "again", T0);
     ledger.interrupted(A, FIVE, T0);
@@ -189,45 +188,10 @@ class ActorLedgerTest {
   }
 
   @Test
-  @DisplayName("PA-11, PA-12: an actor is an orphan from the end of its lease until it stops")
-  void anActorIsAnOrphanWhenItsLeaseHasExpired() {
-    running("a", ACTOR);
-    running("b", ACTOR);
-    ledger.lease(A, FIVE, T0);
-
-    assertThat(ledger.orphans(T0.plus(FIVE))).isEmpty();
-    assertThat(ledger.orphans(T0.plusSeconds(6))).containsExactly(A);
-
-    ledger.stop(A, "orphaned", T0.plusSeconds(6));
-    assertThat(ledger.orphans(T0.plusSeconds(99))).isEmpty();
-  }
-
-  @Test
-  @DisplayName("PA-11: a renewal counts from its arrival, can shorten a lease and creates none")
-  void aRenewalCountsFromItsArrival() {
-    running("a", ACTOR);
-    running("b", ACTOR);
-    ledger.lease(A, FIVE, T0);
-
-    ledger.renew(A, ANYONE, FIVE, T0.plusSeconds(4));
-    ledger.renew(B, ANYONE, FIVE, T0);
-    assertThat(ledger.orphans(T0.plusSeconds(9))).isEmpty();
-
-    ledger.renew(A, ANYONE, Duration.ZERO, T0.plusSeconds(5));
-    assertThat(ledger.orphans(T0.plusSeconds(6))).containsExactly(A);
-    ledger.renew(A, ANYONE, Duration.ofSeconds(Long.MAX_VALUE), T0);
-    assertThat(ledger.orphans(T0.plusSeconds(1_000_000_000_000L))).isEmpty();
-  }
-
-  @Test
   @DisplayName("AM-6: only requests with the actor's owner or without an owner reach an actor")
   void onlyItsOwnerReachesAnActor() {
     running("a", ACTOR);
-    ledger.lease(A, FIVE, T0);
 
-    ledger.renew(A, Optional.of("somebody else"), Duration.ofDays(1), T0);
-
-    assertThat(ledger.orphans(T0.plusSeconds(6))).containsExactly(A);
     assertThat(ledger.isRunning(A, Optional.of("somebody else"))).isFalse();
     assertThat(ledger.isRunning(A, Optional.of("me"))).isTrue();
     assertThat(ledger.isRunning(A, ANYONE)).isTrue();
