@@ -26,7 +26,8 @@ public final class Checker {
             lives,
             new ControlPlaneRule(bounds),
             new EpochRule(),
-            new OutcomeRule(),
+            new OutcomeRule(bounds),
+            new PlannedChangeRule(),
             new LargeMessageRule(),
             account,
             new RecoveryRule(bounds))) {

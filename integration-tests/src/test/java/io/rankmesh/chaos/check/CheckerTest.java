@@ -180,6 +180,55 @@ class CheckerTest {
   }
 
   @Test
+  void detectsAWrongOrderAcrossIncarnations() {
+    facts.sent(A, B, 11, 99).delivered(A, B, 12, 99.1);
+    facts.life(SECOND_B, 2, 101, 110).received(A, SECOND_B, 11, 102);
+
+    assertThat(broken()).containsExactly(Guarantee.IN_ORDER);
+  }
+
+  @Test
+  void detectsALossWithoutAFault() {
+    steady().reached(Milestone.FAULT, 25).sent(A, B, 11, 26).returned(A, B, 11, false, 27);
+    assertThat(broken()).isEmpty();
+
+    facts.reached(Milestone.STEADY, 28).sent(A, B, 12, 29).returned(A, B, 12, true, 30);
+    facts.reached(Milestone.FAULT, 31);
+    assertThat(broken()).containsExactly(Guarantee.PLANNED_CHANGES_LOSE_NOTHING);
+  }
+
+  @Test
+  void acceptsOnlyCertainReturnsFromARemovedRank() {
+    steady().at(25, new Fact.Removing("ring[1]")).sent(A, B, 11, 26).returned(A, B, 11, true, 27);
+    assertThat(broken()).isEmpty();
+
+    facts.sent(A, B, 12, 26).returned(A, B, 12, false, 27);
+    assertThat(broken()).containsExactly(Guarantee.PLANNED_CHANGES_LOSE_NOTHING);
+  }
+
+  @Test
+  void detectsAFailureWithoutAFault() {
+    steady().at(30, new Fact.Failure("ring[1]", "was restarted"));
+    assertThat(broken()).containsExactly(Guarantee.PLANNED_CHANGES_ARE_NO_FAILURES);
+
+    facts.reached(Milestone.FAULT, 29);
+    assertThat(broken()).isEmpty();
+  }
+
+  @Test
+  void detectsAMessageBeforeTheInitialization() {
+    steady().life(SECOND_B, 2, 101, 110).delivered(A, SECOND_B, 11, 102);
+    facts.at(103, new Fact.Initialized(SECOND_B));
+
+    assertThat(broken()).containsExactly(Guarantee.INITIALIZED_FIRST);
+  }
+
+  private Facts steady() {
+    facts.at(1, new Fact.Initialized(A)).at(1, new Fact.Initialized(B));
+    return facts.reached(Milestone.STEADY, 2);
+  }
+
+  @Test
   void detectsACommandOfAnOldEpoch() {
     facts.obeyed("h1", 5, 10).obeyed("h1", 6, 11).obeyed("h2", 5, 12);
     assertThat(broken()).isEmpty();

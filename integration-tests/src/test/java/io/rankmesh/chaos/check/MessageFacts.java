@@ -56,6 +56,13 @@ final class MessageFacts {
     return returned;
   }
 
+  /** Returns the return of the message, or the failure of the request. */
+  Optional<Entry> loss() {
+    return Stream.concat(returned.stream(), answered.stream())
+        .filter(entry -> !(entry.fact() instanceof Fact.Replied))
+        .findFirst();
+  }
+
   /** Returns the number of outcomes that the sender has seen. */
   int reports() {
     return returned.size() + answered.size();

@@ -9,6 +9,12 @@ import java.util.function.Consumer;
 
 /** Each message has one of three outcomes, and a returned message is not delivered later (RT-5). */
 final class OutcomeRule implements Rule {
+  private final Bounds bounds;
+
+  OutcomeRule(Bounds bounds) {
+    this.bounds = bounds;
+  }
+
   @Override
   public void judge(History history, Consumer<Violation> breach) {
     for (MessageFacts story : history.stories()) {
@@ -44,13 +50,17 @@ final class OutcomeRule implements Rule {
     return entries.get(entries.size() - 1).nanos();
   }
 
-  private static void judgeOrder(History history, Consumer<Violation> breach) {
+  /** The order holds across the incarnations of a rank, since held messages go to a successor. */
+  private void judgeOrder(History history, Consumer<Violation> breach) {
+    Pauses pauses = new Pauses(history, bounds);
     Map<String, Entry> latest = new HashMap<>();
     for (Entry entry : history.all(Fact.Received.class)) {
       Fact.Received received = (Fact.Received) entry.fact();
-      String flow = received.message().sender() + " to " + received.instance();
+      String flow = received.message().sender() + " to " + received.message().destination();
       Entry before = latest.put(flow, entry);
-      if (before != null && number(before) > number(entry)) {
+      if (before != null
+          && number(before) > number(entry)
+          && (before.pid() == entry.pid() || !pauses.excuse(entry))) {
         breach.accept(
             new Violation(
                 Guarantee.IN_ORDER,

@@ -11,6 +11,15 @@ public sealed interface Fact {
   /** The instance is running. */
   record Beat(String instance) implements Fact {}
 
+  /** The instance has received its initialization from its owner. */
+  record Initialized(String instance) implements Fact {}
+
+  /** The owner of the actor on this proc was notified of its failure. */
+  record Failure(String proc, String cause) implements Fact {}
+
+  /** A resize that removes this proc is about to be requested. */
+  record Removing(String proc) implements Fact {}
+
   /** The instance is about to send this message, with content of this size. */
   record Sent(MessageId message, Route route, long bytes) implements Fact {}
 
@@ -67,6 +76,8 @@ public sealed interface Fact {
   enum Milestone {
     /** A fault has started or ended. */
     FAULT,
+    /** All members answer, and restart on failure. Only a fault may cost a message from now on. */
+    STEADY,
     /** Faults affect most control plane nodes. */
     NO_MAJORITY,
     /** The last of several control plane nodes has exited. */

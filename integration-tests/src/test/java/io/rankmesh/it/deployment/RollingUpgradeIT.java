@@ -7,13 +7,17 @@ import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.chaos.check.Counts;
+import io.rankmesh.chaos.check.Verdict;
+import io.rankmesh.chaos.fact.Fact;
+import io.rankmesh.chaos.fact.FactLog;
 import io.rankmesh.it.Client;
 import io.rankmesh.it.RunningMesh;
+import io.rankmesh.it.operations.CountedTraffic;
+import io.rankmesh.it.operations.Counter;
 import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.it.program.Signal;
-import io.rankmesh.it.upgrade.CountedTraffic;
-import io.rankmesh.it.upgrade.Counter;
 import io.rankmesh.testing.ReservedPorts;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.RankSet;
@@ -60,15 +64,14 @@ class RollingUpgradeIT {
 
   @Test
   @DisplayName(
-      "SY-7: an upgrade moves each rank once, and each cast meanwhile is received once or returned")
+      "SY-7: an upgrade moves each rank once, and each cast meanwhile is received once; none is returned")
   void replacesNodesUnderTraffic() throws Exception {
     systems.forEach(node -> start(before, "system", node));
     systems.forEach(node -> awaitUp("system", node));
     hosts.forEach(node -> start(before, "host", node));
     hosts.forEach(node -> awaitUp("host", node));
 
-    // Messages in flight to a proc that exits are returned after this timeout.
-    try (Client client = Client.of(systems.get(0), "mesh.link.delivery-timeout = 30s")) {
+    try (Client client = Client.of(systems.get(0))) {
       World world =
           client.world(
               WorldSpec.named("train")
@@ -76,13 +79,9 @@ class RollingUpgradeIT {
                   .jvm("-XX:TieredStopAtLevel=1")
                   .code(Counter.copyCode(directory.resolve("code")))
                   .respawn());
-      Path received = Files.createDirectory(directory.resolve("received"));
-      Counter.Params params = new Counter.Params(received.toString());
       try (CountedTraffic traffic =
-          new CountedTraffic(
-              Waiting.get(
-                  world.spawn("counter", Counter.TYPE, params, Ownership.restartOnFailure())),
-              received)) {
+          new CountedTraffic(world, Ownership.restartOnFailure(), directory)) {
+        FactLog.open(directory).add(new Fact.Reached(Fact.Milestone.STEADY, "before the upgrade"));
         for (String node : systems) {
           running.get(node).send(Signal.TERM);
           replace("system", node, Signal.TERM.exitCode());
@@ -93,19 +92,22 @@ class RollingUpgradeIT {
             .isZero();
 
         for (String node : fewestRanksFirst(client)) {
-          traffic.move(
-              ranksOn(node, client),
-              () -> {
-                RunningMesh.runAt(systems.get(0), "host", "drain", node).succeeds();
-                replace("host", node, 0);
-                Waiting.until("the new host", () -> client.snapshot().idleHosts().contains(node));
-              });
+          RunningMesh.runAt(systems.get(0), "host", "drain", node).succeeds();
+          replace("host", node, 0);
+          Waiting.until("the new host", () -> client.snapshot().idleHosts().contains(node));
+          traffic.awaitAnswers();
         }
         Waiting.untilAsserted(() -> assertThat(versions(client)).hasSize(1));
-        Files.writeString(Path.of("target/upgrade.txt"), traffic.check());
-        assertThat(traffic.startsOfRanks()).containsOnly(2);
+        traffic.finish();
       }
     }
+    Verdict verdict = CountedTraffic.judge(directory);
+    Counts counts = verdict.counts();
+    assertThat(verdict.passed()).as(verdict::text).isTrue();
+    assertThat(counts.delivered()).isEqualTo(counts.sent());
+    assertThat(counts.lives()).as("the driver, and two actors on each of four ranks").isEqualTo(9);
+    Files.writeString(
+        Path.of("target/upgrade.txt"), verdict.text().lines().findFirst().orElseThrow());
   }
 
   private void start(Installation version, String kind, String node) {

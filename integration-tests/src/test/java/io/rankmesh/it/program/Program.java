@@ -217,7 +217,7 @@ public final class Program implements AutoCloseable {
     Waiting.until("the end of " + this + " and its children", () -> running().isEmpty());
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return process.isAlive();
   }
 
