@@ -169,8 +169,8 @@ public sealed class WorldSlice permits World {
   }
 
   /**
-   * Restarts the ranks of this slice, as {@link MeshAdmin#restart} does. The owner of an actor mesh
-   * sees a restarted rank as a lost rank ({@link Ownership#restartOnFailure}).
+   * Restarts the ranks of this slice, as {@link MeshAdmin#restart} does. Only the members of actor
+   * meshes with {@link Ownership#restartOnFailure} return.
    *
    * @return the new procs, once all have joined
    */

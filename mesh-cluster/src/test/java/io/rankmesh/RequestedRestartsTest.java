@@ -9,6 +9,7 @@ import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.testing.Waiting;
@@ -52,13 +53,21 @@ class RequestedRestartsTest {
   }
 
   @Test
-  @DisplayName("SA-26: a restart completes when the rank is running again, even without recovery")
+  @DisplayName(
+      "SA-26, SA-29: a restart completes when the rank is running again, even without recovery")
   void restartsARank() {
     World world = get(local.mesh().createWorld(WorldSpec.named("again").shape("slot=3")));
     ProcInfo before = world.procs().get(1);
 
+    Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
+    get(local.mesh().events(SnapshotFilter.world(world.id()), events::add));
+
     List<ProcInfo> restarted = get(world.at(1).restart());
 
+    Waiting.until("LIVE", () -> events.contains(new WorldEvent.Live(world.id())));
+    assertThat(events)
+        .contains(new WorldEvent.Updating(world.id()))
+        .noneMatch(WorldEvent.Unhealthy.class::isInstance);
     assertThat(restarted).hasSize(1);
     assertThat(restarted.get(0).proc()).isEqualTo(before.proc());
     assertThat(restarted.get(0).incarnation().isNewerThan(before.incarnation())).isTrue();

@@ -2,7 +2,6 @@ package io.rankmesh.metrics;
 
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
@@ -22,7 +21,7 @@ final class SnapshotGauges {
 
   private static final String OTHERS = "(others)";
   private static final List<String> STATUSES =
-      List.of("AWAITING_CREATION", "LIVE", "UNHEALTHY", "COMPLETED", "FAILED");
+      List.of("AWAITING_CREATION", "LIVE", "UPDATING", "UNHEALTHY", "COMPLETED", "FAILED");
 
   private final Map<Series, Double> samples = new HashMap<>();
 
@@ -31,8 +30,7 @@ final class SnapshotGauges {
   static Map<Series, Double> of(SystemSnapshot snapshot, Instant now) {
     SnapshotGauges gauges = new SnapshotGauges();
     gauges.add(Metric.CONTROL_PLANE_EPOCH.with(), snapshot.epoch());
-    gauges.add(Metric.HOSTS.with("state", "USED"), usedHosts(snapshot));
-    gauges.add(Metric.HOSTS.with("state", "IDLE"), snapshot.idleHosts().size());
+    gauges.addHosts(snapshot);
     STATUSES.forEach(status -> gauges.add(Metric.WORLDS.with("status", status), 0));
     for (int i = 0; i < snapshot.worlds().size(); i++) {
       WorldSnapshot world = snapshot.worlds().get(i);
@@ -64,12 +62,15 @@ final class SnapshotGauges {
     return Metric.WORLD_RANKS.with("world", world, "state", state);
   }
 
-  private static long usedHosts(SystemSnapshot snapshot) {
-    return snapshot.worlds().stream()
-        .flatMap(world -> world.hosts().stream())
-        .map(HostInfo::node)
-        .distinct()
-        .count();
+  private void addHosts(SystemSnapshot snapshot) {
+    Map<String, String> states = new HashMap<>();
+    snapshot
+        .worlds()
+        .forEach(world -> world.hosts().forEach(host -> states.put(host.node(), "USED")));
+    snapshot.idleHosts().forEach(node -> states.put(node, "IDLE"));
+    snapshot.drainingHosts().forEach(node -> states.put(node, "DRAINING"));
+    List.of("USED", "IDLE", "DRAINING").forEach(state -> add(Metric.HOSTS.with("state", state), 0));
+    states.values().forEach(state -> add(Metric.HOSTS.with("state", state), 1));
   }
 
   private static double unhealthySeconds(WorldStatus status, Instant now) {

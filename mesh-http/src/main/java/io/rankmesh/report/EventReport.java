@@ -30,7 +30,10 @@ public final class EventReport {
             .with("time", time.toInstant().toString());
     if (event instanceof WorldEvent.Change change) {
       String world = change.world().name();
-      String kind = Words.constant(event).toLowerCase(Locale.ROOT).replace('_', ' ');
+      String kind =
+          event instanceof WorldEvent.ProcLost lost && lost.health().isStoppedOnRequest()
+              ? "proc stopped"
+              : Words.constant(event).toLowerCase(Locale.ROOT).replace('_', ' ');
       return new Report(line(time, world, kind, describe(change, json.with("world", world))), json);
     }
     List<WorldSnapshot> worlds = ((WorldEvent.Current) event).snapshot().worlds();

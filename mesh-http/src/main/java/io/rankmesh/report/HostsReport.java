@@ -22,23 +22,18 @@ public final class HostsReport {
         hosts.computeIfAbsent(host.node(), first -> new ArrayList<>()).add(world.world());
       }
     }
+    snapshot.drainingHosts().forEach(node -> hosts.putIfAbsent(node, List.of()));
     Table table = new Table("NODE", "WORLDS");
+    List<Json> json = new ArrayList<>();
     hosts.forEach(
-        (node, worlds) ->
-            table.row(
-                node,
-                worlds.isEmpty()
-                    ? "-"
-                    : worlds.stream().map(WorldId::name).collect(Collectors.joining(", "))));
+        (node, worlds) -> {
+          boolean isDraining = snapshot.drainingHosts().contains(node);
+          String names = worlds.stream().map(WorldId::name).collect(Collectors.joining(", "));
+          table.row(isDraining ? node + " (draining)" : node, worlds.isEmpty() ? "-" : names);
+          json.add(
+              new Json().with("node", node).with("worlds", worlds).with("draining", isDraining));
+        });
     return new Report(
-        hosts.isEmpty() ? "there are no hosts" : table.text(),
-        new Json()
-            .with(
-                "hosts",
-                hosts.entrySet().stream()
-                    .map(
-                        host ->
-                            new Json().with("node", host.getKey()).with("worlds", host.getValue()))
-                    .toList()));
+        hosts.isEmpty() ? "there are no hosts" : table.text(), new Json().with("hosts", json));
   }
 }

@@ -61,6 +61,10 @@ public final class OverviewReport {
     List<String> blocks = new ArrayList<>();
     worlds().forEach(world -> blocks.add(String.join("\n", world.lines())));
     blocks.add(summary());
+    blocks.add(
+        system.drainingHosts().stream()
+            .map(node -> "DRAINING  " + Words.address(node))
+            .collect(Collectors.joining("\n")));
     List<String> versions = VersionsReport.lines(system);
     if (!versions.isEmpty()) {
       blocks.add("VERSION  " + String.join("\nVERSION  ", versions));
@@ -97,9 +101,11 @@ public final class OverviewReport {
     String worlds = system.worlds().isEmpty() ? "there are no worlds; " : "";
     int idle = system.idleHosts().size();
     String idleHosts = idle == 0 ? "" : ", " + idle + " idle";
+    int draining = system.drainingHosts().size();
+    String drainingHosts = draining == 0 ? "" : ", " + draining + " draining";
     int versions = VersionsReport.lines(system).size();
     String mixed = versions > 0 ? ", " + versions + " versions" : "";
-    return worlds + Words.count(hosts().size(), "host") + idleHosts + mixed;
+    return worlds + Words.count(hosts().size(), "host") + idleHosts + drainingHosts + mixed;
   }
 
   /**
@@ -201,13 +207,14 @@ public final class OverviewReport {
     states(world).values().forEach(state -> counts.merge(state, 1, Integer::sum));
     int pending = world.pending().stream().mapToInt(PendingRanks::count).sum();
     if (pending > 0) {
-      counts.put(RankState.PENDING, pending);
+      counts.merge(RankState.PENDING, pending, Integer::sum);
     }
     return counts;
   }
 
   private Set<String> hosts() {
     Set<String> nodes = new HashSet<>(system.idleHosts());
+    nodes.addAll(system.drainingHosts());
     system.worlds().stream()
         .flatMap(world -> world.hosts().stream())
         .forEach(host -> nodes.add(host.node()));
@@ -220,12 +227,12 @@ public final class OverviewReport {
     List<String> lines = new ArrayList<>();
     lines.add(
         "%s  %s%s  %s".formatted(world.world(), world.status(), since(world), rankCounts(world)));
-    boolean isLive = world.status() instanceof WorldStatus.Live;
+    boolean isUp = world.status().isUp();
     WorldReport.problems(world)
         .lines()
-        .limit(isLive ? RECOVERED_LINES : Long.MAX_VALUE)
+        .limit(isUp ? RECOVERED_LINES : Long.MAX_VALUE)
         .forEach(lines::add);
-    int routineLines = isLive ? lines.size() : 1;
+    int routineLines = isUp ? lines.size() : 1;
     world.pending().stream()
         .limit(MAX_HOSTS)
         .map(
@@ -296,7 +303,7 @@ public final class OverviewReport {
       lines.add(
           "and "
               + Words.count(unhealthy.size() - MAX_HOSTS, "more host")
-              + " with unhealthy ranks");
+              + " with ranks that are not alive");
     }
     int healthy = rows.size() - unhealthy.size();
     if (!unhealthy.isEmpty() && healthy > 0) {
@@ -313,7 +320,10 @@ public final class OverviewReport {
         .with("epoch", system.epoch())
         .with(
             "hosts",
-            new Json().with("count", hosts().size()).with("idle", system.idleHosts().size()))
+            new Json()
+                .with("count", hosts().size())
+                .with("idle", system.idleHosts().size())
+                .with("draining", system.drainingHosts().size()))
         .with("worlds", system.worlds().stream().map(this::json).toList());
   }
 

@@ -6,7 +6,6 @@ import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
@@ -38,7 +37,7 @@ public final class ProblemsReport {
     if (problems.isEmpty()) {
       return new Report("world " + world.world() + " has no problems", json(world));
     }
-    boolean hasRecovered = world.status() instanceof WorldStatus.Live;
+    boolean hasRecovered = world.status().isUp();
     String text = text(problems, world.shape(), zone, hasRecovered ? "RECOVERED FROM" : "");
     String outlook = hasRecovered ? "" : outlook(world, zone);
     return new Report(outlook.isEmpty() ? text : text + "\n  " + outlook, json(world));

@@ -11,7 +11,7 @@ enum RankState {
   UNREACHABLE("unreachable", "?"),
   /** It is alive, but one of its actors has failed. */
   ACTOR_FAILED("with failed actors", "!"),
-  /** It has not joined. */
+  /** It has not joined, or was stopped on request. */
   PENDING("starting", "▲"),
   ALIVE("alive", "■"),
   /** Its program has exited with code 0. */
@@ -33,6 +33,9 @@ enum RankState {
     }
     if (health instanceof ProcHealth.Completed) {
       return COMPLETED;
+    }
+    if (health.isStoppedOnRequest()) {
+      return PENDING;
     }
     return health instanceof ProcHealth.Exited
             || health instanceof ProcHealth.Expired expired && expired.isPermanent()

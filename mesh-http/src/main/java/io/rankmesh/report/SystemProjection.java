@@ -107,7 +107,7 @@ public final class SystemProjection {
       status = state.status();
       last = state.problems();
       failures.restore(last.groups());
-      if (status instanceof WorldStatus.Live) {
+      if (status.isUp()) {
         failures.recovered(Instant.MIN);
       }
       state.hosts().forEach(host -> host.ranks().stream().forEach(r -> nodes.put(r, host.node())));
@@ -140,6 +140,8 @@ public final class SystemProjection {
         procs.replaceAll((rank, proc) -> healthy(proc));
         procs.keySet().forEach(failures::reachable);
         failures.recovered(at);
+      } else if (change instanceof WorldEvent.Updating) {
+        status = new WorldStatus.Updating();
       } else if (change instanceof WorldEvent.Unhealthy) {
         status = new WorldStatus.Unhealthy(at);
       } else if (change instanceof WorldEvent.Completed) {

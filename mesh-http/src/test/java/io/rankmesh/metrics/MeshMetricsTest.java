@@ -85,7 +85,7 @@ class MeshMetricsTest {
 
       double before = age.value();
       Waiting.until("a higher age", () -> age.value() > before);
-      assertThat(registry.get("mesh.hosts").gauges()).hasSize(2);
+      assertThat(registry.get("mesh.hosts").gauges()).hasSize(3);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.RankActivity;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
@@ -48,6 +49,17 @@ class OverviewReportTest {
             Optional.empty());
     Duration time = Duration.ofSeconds(seconds);
     return new RankActivity(RankSet.range(rank, rank + 1), actor, time, time, 0, 0);
+  }
+
+  @Test
+  @DisplayName("SA-29: draining hosts are listed")
+  void listsDrainingHosts() {
+    SystemSnapshot system =
+        new SystemSnapshot(List.of(), List.of(), List.of(Scenes.NODE), "run", 1, Optional.empty());
+
+    assertThat(new OverviewReport(system, Map.of(), NOW).report().text())
+        .endsWith("1 host, 1 draining\n\nDRAINING  10.0.0.1:25521");
+    assertThat(HostsReport.of(system).jsonLine()).contains("\"draining\":true");
   }
 
   @Test

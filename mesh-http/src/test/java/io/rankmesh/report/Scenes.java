@@ -66,6 +66,7 @@ final class Scenes {
     return new SystemSnapshot(
         List.of(),
         List.of(),
+        List.of(),
         "run-1",
         1,
         Optional.of(

@@ -18,6 +18,7 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,22 @@ class SystemProjectionTest {
     lose(0, exited(143));
 
     assertThat(train().problems().isEmpty()).isTrue();
+  }
+
+  @Test
+  @DisplayName("SA-29: a move shows no lost rank, and does not revive an earlier failure")
+  void aMoveIsShownAsPlanned() {
+    lose(0, exited(3));
+    join(0, 2);
+    join(2, 2);
+    apply(new WorldEvent.Live(TRAIN));
+
+    lose(1, new ProcHealth.Restarting());
+    apply(new WorldEvent.Updating(TRAIN));
+
+    assertThat(new OverviewReport(state.snapshot(), Map.of(), START).report().text())
+        .startsWith("train  UPDATING  2 of 3 ranks alive, 1 starting\nRECOVERED FROM")
+        .doesNotContain("FAILURE", "lost", "unreachable");
   }
 
   @Test

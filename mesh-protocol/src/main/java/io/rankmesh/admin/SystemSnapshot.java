@@ -9,6 +9,8 @@ import java.util.Optional;
  *
  * @param idleHosts nodes of hosts that no world uses, in order. Only included when the filter
  *     selects all worlds.
+ * @param drainingHosts nodes of hosts that are being drained, in order. Only included when the
+ *     filter selects all worlds. Empty in a state that was computed from events.
  * @param executionId identifies this run of the system; does not change while the system runs
  * @param epoch the term of the control plane that replied; increases each time the control plane
  *     starts or fails over
@@ -18,6 +20,7 @@ import java.util.Optional;
 public record SystemSnapshot(
     List<WorldSnapshot> worlds,
     List<String> idleHosts,
+    List<String> drainingHosts,
     String executionId,
     long epoch,
     Optional<List<NodeVersion>> nodes)
@@ -25,12 +28,13 @@ public record SystemSnapshot(
   public SystemSnapshot {
     worlds = List.copyOf(worlds);
     idleHosts = List.copyOf(idleHosts);
+    drainingHosts = List.copyOf(drainingHosts);
     nodes = nodes.map(List::copyOf);
   }
 
-  /** Creates a snapshot without the versions of the nodes. */
+  /** Creates a snapshot without drains and the versions of the nodes. */
   public SystemSnapshot(
       List<WorldSnapshot> worlds, List<String> idleHosts, String executionId, long epoch) {
-    this(worlds, idleHosts, executionId, epoch, Optional.empty());
+    this(worlds, idleHosts, List.of(), executionId, epoch, Optional.empty());
   }
 }

@@ -121,8 +121,16 @@ public sealed interface WorldEvent extends MeshSerializable {
     }
   }
 
+  /** A planned change has begun to stop or start ranks of a LIVE world. This is not a failure. */
+  record Updating(WorldId world) implements Change {
+    @Override
+    public String toString() {
+      return "world " + world + ": UPDATING";
+    }
+  }
+
   /**
-   * The world is no longer live.
+   * A rank or an actor has failed in a world that was LIVE or UPDATING.
    *
    * @param causes one line per affected rank
    */

@@ -20,6 +20,22 @@ public sealed interface WorldStatus {
     }
   }
 
+  /**
+   * Ranks are stopping or starting for a restart, move, drain or resize, and nothing has failed
+   * since the world was LIVE.
+   */
+  record Updating() implements WorldStatus {
+    @Override
+    public String toString() {
+      return "UPDATING";
+    }
+  }
+
+  /** Returns whether the world is LIVE or UPDATING, so that it has recovered from all failures. */
+  default boolean isUp() {
+    return this instanceof Live || this instanceof Updating;
+  }
+
   /** The programs of all ranks have exited with code 0. */
   record Completed() implements WorldStatus {
     @Override

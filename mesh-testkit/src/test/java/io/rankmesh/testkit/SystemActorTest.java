@@ -108,6 +108,7 @@ class SystemActorTest {
             new SystemSnapshot(
                 List.of(),
                 List.of(),
+                List.of(),
                 "test",
                 EPOCH.value(),
                 Optional.of(List.of(new NodeVersion("h", false, "0.1.0")))));

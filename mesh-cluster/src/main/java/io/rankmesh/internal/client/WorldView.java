@@ -90,7 +90,7 @@ final class WorldView {
     private final Map<ProcId, Proc> procs = new HashMap<>();
     private final Map<ActorId, WorldEvent.ActorFailed> failures = new LinkedHashMap<>();
     private Optional<Shape> shape = Optional.empty(); // once the world is created
-    private boolean isLive;
+    private Optional<Change> upSince = Optional.empty(); // Live or Updating, unless it has failed
     private boolean isOver;
 
     Known(WorldId id) {
@@ -118,12 +118,14 @@ final class WorldView {
       } else if (change instanceof WorldEvent.ActorFailed failed) {
         return isNew(failed);
       } else if (change instanceof WorldEvent.Live) {
-        isLive = true;
+        upSince = Optional.of(change);
         procs.replaceAll((id, proc) -> new Proc(proc.incarnation(), new ProcHealth.Alive()));
+      } else if (change instanceof WorldEvent.Updating) {
+        upSince = Optional.of(change);
       } else if (change instanceof WorldEvent.Unhealthy) {
-        isLive = false;
+        upSince = Optional.empty();
       } else if (change instanceof WorldEvent.Completed || change instanceof WorldEvent.Failed) {
-        isLive = false;
+        upSince = Optional.empty();
         isOver = true;
       }
       return true;
@@ -141,8 +143,12 @@ final class WorldView {
       now.procs().forEach(proc -> apply(proc, missed));
       now.pending().forEach(ranks -> apply(ranks, missed));
       removeAllOutside(now.shape(), missed);
-      boolean wasLive = isLive;
-      isLive = now.status() instanceof WorldStatus.Live;
+      Optional<Change> before = upSince;
+      Change up =
+          now.status() instanceof WorldStatus.Live
+              ? new WorldEvent.Live(id)
+              : new WorldEvent.Updating(id);
+      upSince = Optional.of(up).filter(event -> now.status().isUp());
       if (now.status().isOver()) {
         if (!isOver) {
           missed.add(
@@ -151,10 +157,8 @@ final class WorldView {
                   : new WorldEvent.Failed(id, causes(now)));
         }
         isOver = true;
-      } else if (isLive && !wasLive) {
-        missed.add(new WorldEvent.Live(id));
-      } else if (wasLive && !isLive) {
-        missed.add(new WorldEvent.Unhealthy(id, causes(now)));
+      } else if (!upSince.equals(before)) {
+        missed.add(upSince.orElseGet(() -> new WorldEvent.Unhealthy(id, causes(now))));
       }
     }
 

@@ -177,7 +177,7 @@ class RepeatedRequestsTest {
 
   @Test
   @DisplayName(
-      "SA-26: a change is repeated with its id; if nobody replies, it may have been accepted")
+      "SA-30: a change is repeated with its id; if nobody replies, it may have been accepted")
   void anUnansweredChange() {
     var restarted = restart();
     var first = system.expectMessageClass(ApplyChange.class);
@@ -194,7 +194,7 @@ class RepeatedRequestsTest {
   }
 
   @Test
-  @DisplayName("SA-26: if the control plane falls silent, the error says that the change continues")
+  @DisplayName("SA-30: if the control plane falls silent, the error says that the change continues")
   void anAcceptedChangeContinues() {
     var restarted = restart();
     accept();
@@ -211,7 +211,7 @@ class RepeatedRequestsTest {
 
   @Test
   @DisplayName(
-      "SA-26: a client waits as long as a change progresses, then gives up without undoing it")
+      "SA-30: a client waits as long as a change progresses, then gives up without undoing it")
   void aStalledChangeContinues() {
     var restarted = restart();
     accept();

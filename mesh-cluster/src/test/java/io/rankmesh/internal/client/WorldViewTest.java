@@ -93,6 +93,18 @@ class WorldViewTest {
   }
 
   @Test
+  @DisplayName("SA-29: a missed planned change is not reported as a failure, but one during it is")
+  void aMissedUpdate() {
+    SystemSnapshot updating = state(new WorldStatus.Updating(), proc(0, 1, ALIVE));
+
+    assertThat(known.apply(updating)).containsExactly(new WorldEvent.Updating(TRAIN));
+    assertThat(known.apply(updating)).isEmpty();
+    assertThat(known.apply(state(UNHEALTHY, proc(0, 1, KILLED))))
+        .last()
+        .isInstanceOf(WorldEvent.Unhealthy.class);
+  }
+
+  @Test
   @DisplayName("SA-19: missed creations and terminations of worlds are reported")
   void missedWorldsAreReported() {
     SystemSnapshot none = new SystemSnapshot(List.of(), List.of(), "run", 1);

@@ -54,7 +54,7 @@ export function rankMap(world, view) {
         collapsible(
           world,
           'unhealthy',
-          count(unhealthy.length - MAX_HOSTS, 'more host') + ' with unhealthy ranks',
+          count(unhealthy.length - MAX_HOSTS, 'more host') + ' with ranks that are not alive',
           unhealthy.slice(MAX_HOSTS),
           view,
         ),

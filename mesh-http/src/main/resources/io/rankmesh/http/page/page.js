@@ -96,8 +96,9 @@ function render() {
   );
   const {hosts} = overview;
   const idle = hosts.idle > 0 ? `, ${hosts.idle} idle` : '';
+  const draining = hosts.draining > 0 ? `, ${hosts.draining} draining` : '';
   show(element('mesh'), [
-    el('p', {}, `${count(hosts.count, 'host')}${idle} · ${time(overview.at)}`),
+    el('p', {}, `${count(hosts.count, 'host')}${idle}${draining} · ${time(overview.at)}`),
     command('mesh top'),
   ]);
 }

@@ -10,7 +10,7 @@ export function isHealthy(world) {
 
 /** Returns whether the world is working, even if some ranks are outliers. */
 export function isUp({status}) {
-  return status === 'LIVE' || status === 'COMPLETED';
+  return ['LIVE', 'UPDATING', 'COMPLETED'].includes(status);
 }
 
 function hasFailures({ranks}) {

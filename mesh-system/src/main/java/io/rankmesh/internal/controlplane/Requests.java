@@ -14,6 +14,7 @@ import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcAddress;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 
 /** Passes the requests of clients and procs to {@link Worlds}, and builds the replies. */
@@ -89,14 +90,14 @@ final class Requests {
   }
 
   private SystemSnapshot snapshot(SnapshotFilter filter) {
+    boolean isAll = filter.equals(SnapshotFilter.all());
     return new SystemSnapshot(
         worlds.snapshot(filter),
         worlds.idleHosts(filter),
+        isAll ? worlds.drainingHosts() : List.of(),
         term.executionId(),
         term.epoch().value(),
-        filter.equals(SnapshotFilter.all())
-            ? Optional.of(setup.membership().nodes())
-            : Optional.empty());
+        isAll ? Optional.of(setup.membership().nodes()) : Optional.empty());
   }
 
   void onSubscriptionExpired(SubscriptionExpired expired) {

@@ -223,7 +223,7 @@ final class Takeover {
     record.restartCounts().ifPresent(world::restartCounts);
     world.restarts().restore(record.deaths());
     world.failures().restore(record.failures());
-    if (record.status() instanceof WorldStatus.Live) {
+    if (record.status().isUp()) {
       world.failures().recovered(now);
     }
     restoreSlots(world, record, now);

@@ -462,6 +462,11 @@ public final class Worlds {
     return filter.equals(SnapshotFilter.all()) ? state.hosts().idle() : List.of();
   }
 
+  /** Returns the nodes of the hosts that are being drained, in order. */
+  public List<String> drainingHosts() {
+    return state.drains().keySet().stream().map(HostNode::node).sorted().toList();
+  }
+
   /** Returns the unhealthy procs of a world. */
   public WorldSupervisionReply supervision(WorldId world) {
     return state.ledger().query(world);

@@ -80,7 +80,7 @@ class RequestedRestartTest {
     assertThat(scene.events())
         .contains(new WorldEvent.ProcLost(LAST, new ProcHealth.Restarting()))
         .extracting(event -> event.getClass().getSimpleName())
-        .containsExactly("ProcLost", "Unhealthy", "ProcJoined", "Live");
+        .containsExactly("ProcLost", "Updating", "ProcJoined", "Live");
   }
 
   @Test

@@ -82,7 +82,7 @@ class WorldResizeTest {
     assertThat(scene.spawned()).containsExactly("r: train[4] train[5]");
     assertThat(scene.all(Effect.SpawnProcs.class).get(0).shape()).isEqualTo(Shape.of(6));
     assertThat(scene.ended()).isEmpty();
-    assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Unhealthy.class);
+    assertThat(scene.status(TRAIN)).isInstanceOf(WorldStatus.Updating.class);
 
     join(4, 5);
 
@@ -90,7 +90,7 @@ class WorldResizeTest {
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
     assertThat(scene.all(Effect.StartDeadline.class)).isEmpty();
     assertThat(eventNames())
-        .containsExactly("Resized", "Unhealthy", "ProcJoined", "ProcJoined", "Live");
+        .containsExactly("Resized", "Updating", "ProcJoined", "ProcJoined", "Live");
   }
 
   @Test

@@ -52,10 +52,13 @@ final class EventChecker {
       expect(before == null || before.equals("AwaitingCreation"), event, before);
       states.put(event.world(), "Unhealthy");
     } else if (event instanceof WorldEvent.Live) {
-      expect("Unhealthy".equals(before), event, before);
+      expect("Unhealthy".equals(before) || "Updating".equals(before), event, before);
       states.put(event.world(), "Live");
-    } else if (event instanceof WorldEvent.Unhealthy) {
+    } else if (event instanceof WorldEvent.Updating) {
       expect("Live".equals(before), event, before);
+      states.put(event.world(), "Updating");
+    } else if (event instanceof WorldEvent.Unhealthy) {
+      expect("Live".equals(before) || "Updating".equals(before), event, before);
       states.put(event.world(), "Unhealthy");
     } else {
       expect(before != null, event, before);

@@ -79,6 +79,9 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     if (world.status() instanceof WorldStatus.Live) {
       return new WorldEvent.Live(world.id());
     }
+    if (world.status() instanceof WorldStatus.Updating) {
+      return new WorldEvent.Updating(world.id());
+    }
     if (world.status() instanceof WorldStatus.Completed) {
       return new WorldEvent.Completed(world.id());
     }

@@ -443,7 +443,9 @@ public final class WorldState {
                 : new WorldStatus.Failed()
             : allHealthy && joined + assumed + completed == size
                 ? new WorldStatus.Live()
-                : new WorldStatus.Unhealthy(now);
+                : allHealthy && status.isUp() && !restarts.isInProgress()
+                    ? new WorldStatus.Updating()
+                    : new WorldStatus.Unhealthy(now);
     boolean hasChanged = next.getClass() != status.getClass();
     status = hasChanged ? next : status;
     if (hasChanged && status instanceof WorldStatus.Live) {
