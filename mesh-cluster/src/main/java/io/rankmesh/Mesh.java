@@ -18,6 +18,7 @@ import io.rankmesh.internal.client.CodeUpload;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
 import io.rankmesh.internal.client.Ranks;
+import io.rankmesh.internal.client.WorldAcquisition;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldCreation;
 import io.rankmesh.internal.client.WorldLookup;
@@ -190,14 +191,48 @@ public final class Mesh implements Extension, AutoCloseable {
         .thenApply(this::world);
   }
 
+  /**
+   * Returns the world of this name, or creates it as {@link #createWorld} does. For a program that
+   * continues with the same world when it is started again; see {@link WorldSlice#adoptOrSpawn}.
+   * Concurrent callers get the same world.
+   *
+   * <p>Waits while the existing world is starting or recovering, with the timeouts of a creation. A
+   * world that is being stopped is created again afterwards. A world that was created from this
+   * specification and then resized is returned with its current shape.
+   *
+   * <p>The world outlives this application, also under {@code mesh run --seed}: the settings {@code
+   * stop-with-creator}, {@code labels} and {@code output-reader} of {@code mesh.client} do not
+   * apply.
+   *
+   * @return the world; fails with {@link MeshException} if it can't be created, or if the existing
+   *     one does not become LIVE or differs from the specification, which includes its shipped
+   *     code. The existing world keeps running then.
+   * @throws IllegalArgumentException if the specification has {@link WorldSpec#stopWithCreator}
+   */
+  public CompletableFuture<World> getOrCreateWorld(WorldSpec spec) {
+    if (spec.stopsWithCreator()) {
+      throw new IllegalArgumentException(
+          "world "
+              + spec.id()
+              + ": no other application can take over a world that stops with its creator; remove stopWithCreator(), or use createWorld");
+    }
+    return shipCode(client.settings().isOwnMesh() ? client.settings().applyTo(spec) : spec)
+        .thenCompose(ready -> WorldAcquisition.start(client, ready))
+        .thenApply(this::world);
+  }
+
+  private CompletableFuture<WorldSpec> shipCode(WorldSpec spec) {
+    return CompletableFuture.completedFuture(spec)
+        .thenApply(client.settings().debugging()::applyTo)
+        .thenCompose(debugged -> CodeUpload.send(client, debugged));
+  }
+
   /** Ships the code of a world, then starts the actor that completes the result. */
   private <T> CompletableFuture<T> create(
       WorldSpec spec,
       BiFunction<WorldSpec, CompletableFuture<T>, Behavior<WorldCreation.Command>> creation) {
     CompletableFuture<T> result = client.pending();
-    CompletableFuture.completedFuture(spec)
-        .thenApply(client.settings().debugging()::applyTo)
-        .thenCompose(debugged -> CodeUpload.send(client, debugged))
+    shipCode(client.settings().applyTo(spec))
         .whenComplete(
             (ready, failure) -> {
               if (failure == null) {

@@ -187,6 +187,7 @@ public final class RunCommand implements Callable<Integer> {
         properties.put("mesh.client.code." + i, application.classPath().get(i).toString());
       }
     } else {
+      properties.put("mesh.client.advanced.own-mesh", "on");
       ClassPath.add(application.classPath());
       LocalProcLogging.configure(Thread.currentThread().getContextClassLoader());
     }

@@ -2,6 +2,7 @@ package io.rankmesh.internal.client;
 
 import com.typesafe.config.Config;
 import io.rankmesh.Restarts;
+import io.rankmesh.WorldSpec;
 import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.topology.Labels;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The {@code mesh.client} settings: defaults of the public API.
@@ -33,6 +35,7 @@ import java.util.List;
  *     restartWindow}
  * @param restartWindow period in which restarts are counted
  * @param labels labels of every world that the client creates, including its output reader
+ * @param isOwnMesh whether the mesh ends with this client
  * @param code class path that JVM procs get if their world does not set one
  * @param debugging how the worlds that the client creates are debugged
  */
@@ -56,6 +59,7 @@ public record ClientSettings(
     Duration restartWindow,
     Labels labels,
     boolean stopWithCreator,
+    boolean isOwnMesh,
     List<Path> code,
     Debugging debugging) {
   /**
@@ -66,6 +70,19 @@ public record ClientSettings(
 
   public Restarts restarts() {
     return new Restarts(maxRestarts, restartWindow);
+  }
+
+  /**
+   * Returns the specification with the labels and the lifetime that this client gives its worlds.
+   * An essential world does not stop with the client, because the whole mesh would.
+   */
+  public WorldSpec applyTo(WorldSpec spec) {
+    WorldSpec labelled = spec;
+    for (Map.Entry<String, String> label : labels.and(spec.labels()).entries().entrySet()) {
+      labelled = labelled.label(label.getKey(), label.getValue());
+    }
+    boolean isEssential = spec.importance() == WorldSpec.Importance.ESSENTIAL;
+    return stopWithCreator && !isEssential ? labelled.stopWithCreator() : labelled;
   }
 
   public static ClientSettings from(Config root) {
@@ -90,6 +107,7 @@ public record ClientSettings(
         in.positiveDuration("restart-window"),
         labels(in),
         in.flag("stop-with-creator"),
+        in.flag("advanced.own-mesh"),
         in.texts("code").stream().map(Path::of).toList(),
         Debugging.from(root));
   }

@@ -27,6 +27,7 @@ import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldComparison;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ProcAddress;
@@ -219,19 +220,7 @@ public final class ControlPlaneClient {
    */
   public CompletableFuture<UpsertWorldReply> upsert(
       WorldSpec spec, Optional<ActorRef<WorldEvent>> owner) {
-    WorldRequest world =
-        new WorldRequest(
-            newId(),
-            spec.id(),
-            spec.shape(),
-            spec.procsPerHost(),
-            spec.environment(),
-            settings.labels().and(spec.labels()),
-            spec.procLabels(),
-            recovery(spec),
-            lifecycle(spec),
-            spec.gracePeriod().orElse(settings.gracePeriod()),
-            owner.map(this::addressOf));
+    WorldRequest world = worldRequest(spec, owner);
     forgetStop(spec.id());
     return request(
         new Request<>(
@@ -239,6 +228,34 @@ public final class ControlPlaneClient {
             UpsertWorldReply.class,
             settings.controlPlaneTimeout(),
             replyTo -> new SystemMessage.UpsertWorld(world, replyTo)));
+  }
+
+  /** Compares a specification with the existing world of its name. */
+  CompletableFuture<WorldComparison> compare(WorldSpec spec) {
+    Optional<ActorRef<WorldEvent>> anyOwner =
+        spec.stopsWithCreator() ? Optional.of(system.ignoreRef()) : Optional.empty();
+    WorldRequest world = worldRequest(spec, anyOwner);
+    return request(
+        new Request<>(
+            "the request to look up a world",
+            WorldComparison.class,
+            settings.controlPlaneTimeout(),
+            replyTo -> new SystemMessage.CompareWorld(world, replyTo)));
+  }
+
+  private WorldRequest worldRequest(WorldSpec spec, Optional<ActorRef<WorldEvent>> owner) {
+    return new WorldRequest(
+        newId(),
+        spec.id(),
+        spec.shape(),
+        spec.procsPerHost(),
+        spec.environment(),
+        spec.labels(),
+        spec.procLabels(),
+        recovery(spec),
+        lifecycle(spec),
+        spec.gracePeriod().orElse(settings.gracePeriod()),
+        owner.map(this::addressOf));
   }
 
   /**

@@ -116,7 +116,7 @@ public final class RunningRanks {
 
   private Behavior<Command> onSnapshot(WorldSnapshot now) {
     missing = ranks.missing(now);
-    Optional<String> obstacle = obstacle(now);
+    Optional<String> obstacle = obstacle(now, ranks);
     if (obstacle.isPresent()) {
       return fail(obstacle.get() + TerminationCause.lines(missing));
     }
@@ -133,19 +133,19 @@ public final class RunningRanks {
   }
 
   /** Returns why a rank can't return, if that is the case. */
-  private Optional<String> obstacle(WorldSnapshot now) {
+  static Optional<String> obstacle(WorldSnapshot now, Ranks ranks) {
     RankSet abandoned = RankSet.of(now.problems().abandoned().stream().filter(ranks::contains));
     if (!abandoned.isEmpty()) {
       return Optional.of(
           "%s[%s] has exceeded the restart limit; remove the cause, or raise the limit in the WorldSpec"
-              .formatted(world.id(), abandoned));
+              .formatted(now.world(), abandoned));
     }
-    if (ranks.set().end() > now.shape().size()) {
+    if (!ranks.equals(Ranks.ALL) && ranks.set().end() > now.shape().size()) {
       return Optional.of("it was scaled down to " + now.shape());
     }
     boolean hasLost =
         ranks.joined(now).stream().map(ProcInfo::health).anyMatch(RunningRanks::isFailure);
-    return hasLost && !world.restartsLostRanks()
+    return hasLost && !now.restartsLostRanks()
         ? Optional.of("it does not restart lost ranks; create it with WorldSpec.respawn()")
         : Optional.empty();
   }

@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.WorldSpec.Importance;
 import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.RankFailure;
@@ -129,19 +128,13 @@ public final class WorldCreation {
     awaitProgress();
     Instant since = WallClock.now();
     Optional<ActorRef<WorldEvent>> owner =
-        Optional.of(subscription.subscriber()).filter(any -> stopsWithCreator());
+        Optional.of(subscription.subscriber()).filter(any -> spec.stopsWithCreator());
     context.pipeToSelf(client.upsert(spec, owner), Upserted::new);
     return Behaviors.receive(Command.class)
         .onMessage(Upserted.class, this::onUpserted)
         .onMessage(Received.class, this::onEarlyMessage)
         .onMessage(TimedOut.class, over -> onNoReply(since))
         .build();
-  }
-
-  /** The setting spares an essential world, because the whole mesh would stop with it. */
-  private boolean stopsWithCreator() {
-    return spec.stopsWithCreator()
-        || client.settings().stopWithCreator() && spec.importance() != Importance.ESSENTIAL;
   }
 
   /** Restarts the idle timer, unless the specification sets an overall timeout. */
@@ -397,7 +390,7 @@ public final class WorldCreation {
    * shuts down. Call this before notifying the creator, which may shut down immediately.
    */
   private Behavior<Command> ownOrStop() {
-    if (!stopsWithCreator()) {
+    if (!spec.stopsWithCreator()) {
       return Behaviors.stopped();
     }
     Runnable disown = client.own(spec.id());

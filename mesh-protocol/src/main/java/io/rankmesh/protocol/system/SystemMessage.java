@@ -115,6 +115,12 @@ public sealed interface SystemMessage extends MeshSerializable
   record UpsertWorld(WorldRequest request, ActorRef<UpsertWorldReply> replyTo) implements Request {}
 
   /**
+   * Compares a request with the existing world of its name, and changes nothing. A client sends
+   * this message and repeats it until it receives a {@link WorldComparison}.
+   */
+  record CompareWorld(WorldRequest request, ActorRef<WorldComparison> replyTo) implements Request {}
+
+  /**
    * Requests the state of the matching worlds. Clients send this message and repeat it until they
    * receive a reply. The reply is a {@link SystemSnapshot}.
    */

@@ -1,12 +1,17 @@
 package io.rankmesh.protocol.system;
 
+import io.rankmesh.admin.CodeJar;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.Environment.Exec;
+import io.rankmesh.admin.Environment.Jvm;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -23,6 +28,7 @@ import java.util.stream.IntStream;
  * @param gracePeriod how long a proc may take to stop before it is killed
  * @param owner subscriber to world events whose subscription keeps the world running; empty if the
  *     world runs until it is stopped
+ * @param initialShape the shape before any resize
  */
 public record WorldRequest(
     String id,
@@ -35,9 +41,38 @@ public record WorldRequest(
     Recovery recovery,
     ProcLifecycle lifecycle,
     Duration gracePeriod,
-    Optional<ProcAddress> owner) {
+    Optional<ProcAddress> owner,
+    Shape initialShape) {
   public WorldRequest {
     Timeouts.check(gracePeriod);
+  }
+
+  /** Creates the request for a new world. */
+  public WorldRequest(
+      String id,
+      WorldId world,
+      Shape shape,
+      int procsPerHost,
+      Environment environment,
+      Labels labels,
+      Labels procLabels,
+      Recovery recovery,
+      ProcLifecycle lifecycle,
+      Duration gracePeriod,
+      Optional<ProcAddress> owner) {
+    this(
+        id,
+        world,
+        shape,
+        procsPerHost,
+        environment,
+        labels,
+        procLabels,
+        recovery,
+        lifecycle,
+        gracePeriod,
+        owner,
+        shape);
   }
 
   /** Returns the same request for programs with an empty standard input. */
@@ -54,7 +89,8 @@ public record WorldRequest(
             recovery,
             lifecycle,
             gracePeriod,
-            owner)
+            owner,
+            initialShape)
         : this;
   }
 
@@ -71,7 +107,56 @@ public record WorldRequest(
         recovery,
         lifecycle,
         gracePeriod,
-        owner);
+        owner,
+        initialShape);
+  }
+
+  /**
+   * Describes how this existing world differs from the wanted one, one line each. A resize, other
+   * grace periods and additional labels are no differences. The lines reveal no variables.
+   */
+  public List<String> differences(WorldRequest wanted) {
+    List<String> lines = new ArrayList<>();
+    compare("shape", shape, wanted.shape.equals(initialShape) ? shape : wanted.shape, lines);
+    compare("procs per host", procsPerHost, wanted.procsPerHost, lines);
+    compare("environment", kind(environment), kind(wanted.environment), lines);
+    if (environment instanceof Jvm jvm && wanted.environment instanceof Jvm other) {
+      compare("JVM options", jvm.options(), other.options(), lines);
+    } else if (environment instanceof Exec program
+        && wanted.environment instanceof Exec other
+        && !program
+            .hasInput(false)
+            .files(List.of())
+            .equals(other.hasInput(false).files(List.of()))) {
+      lines.add("program: it has another path, arguments, variables, directory or readiness");
+    }
+    if (!environment.code().equals(wanted.environment.code())) {
+      List<CodeJar> missing = new ArrayList<>(wanted.environment.code());
+      missing.removeAll(environment.code());
+      lines.add(
+          "code: it was shipped with other files; changed or new: "
+              + missing.stream().map(CodeJar::name).toList());
+    }
+    compare("recovery", recovery, wanted.recovery, lines);
+    compare("lifecycle", lifecycle, wanted.lifecycle, lines);
+    compare("labels", labels, wanted.labels.matches(labels) ? labels : wanted.labels, lines);
+    compare("proc labels", procLabels, wanted.procLabels, lines);
+    if (owner.isPresent() && wanted.owner.isEmpty()) {
+      lines.add("it stops with the application that created it");
+    }
+    return lines;
+  }
+
+  private static void compare(String what, Object existing, Object wanted, List<String> lines) {
+    if (!existing.equals(wanted)) {
+      lines.add(what + ": " + existing + ", not " + wanted);
+    }
+  }
+
+  private static String kind(Environment environment) {
+    return environment instanceof Jvm
+        ? "JVM procs"
+        : environment instanceof Exec ? "programs" : "local procs";
   }
 
   /** Returns the number of hosts that the world needs. */

@@ -45,6 +45,8 @@ final class Requests {
   Runnable handle(SystemMessage.Request request) {
     if (request instanceof SystemMessage.UpsertWorld upsert) {
       return tell(upsert.replyTo(), worlds.upsert(upsert.request(), clock.instant()));
+    } else if (request instanceof SystemMessage.CompareWorld compare) {
+      return tell(compare.replyTo(), worlds.compare(compare.request()));
     } else if (request instanceof SystemMessage.ApplyChange apply) {
       return tell(apply.replyTo(), worlds.apply(apply.id(), apply.change(), clock.instant()));
     } else if (request instanceof SystemMessage.GetProgress get) {

@@ -40,6 +40,7 @@ import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
 import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldComparison;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldSupervisionReply;
@@ -243,6 +244,18 @@ public final class Worlds {
   /** Creates a world. */
   public UpsertWorldReply upsert(WorldRequest request, Instant now) {
     return placement.upsert(request, now);
+  }
+
+  /** Compares a request with the existing world of its name. */
+  public WorldComparison compare(WorldRequest wanted) {
+    if (state.isStopping(wanted.world())) {
+      return new WorldComparison.Stopping();
+    }
+    return state
+        .world(wanted.world())
+        .flatMap(world -> world.request())
+        .<WorldComparison>map(known -> new WorldComparison.Exists(known.differences(wanted)))
+        .orElseGet(WorldComparison.Absent::new);
   }
 
   /** Handles a proc that joins. */
