@@ -18,6 +18,7 @@ import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
@@ -57,6 +58,10 @@ import java.util.stream.IntStream;
  * outpaces the members fills their queues. {@link #deliver}, {@link #sink} and {@link #flow}
  * provide back-pressure.
  *
+ * <p>If members restart ({@link Ownership#restartOnFailure}), a planned restart, move or drain
+ * returns nothing: messages and asks are held, and reach the successor in order, after its
+ * {@linkplain #onReplaced initialization}.
+ *
  * <p>Indices and ranks are relative to this mesh or slice: ranks are 0 to {@link #size} - 1, in
  * row-major order of its {@link #shape}.
  *
@@ -66,6 +71,7 @@ public final class ActorMesh<M> {
   private final WorldClient world;
   private final Shared shared;
   private final Slice slice;
+  private final Optional<Initialization> initialization; // in the handle of a successor
   private final Supplier<Group> members;
 
   /** State that a mesh shares with all its slices. */
@@ -108,15 +114,21 @@ public final class ActorMesh<M> {
     /** Records that this node has started members, which its supervisor may restart. */
     void onSpawned(Slice members, MeshSupervisor.Handle supervisor) {
       balancer.include(members.baseRanks());
-      supervisor.onReplaced(replacement -> balancer.include(IntStream.of(replacement.rank())));
+      supervisor.onRestarted(replacement -> balancer.include(IntStream.of(replacement.rank())));
     }
   }
 
   ActorMesh(WorldClient world, Shared shared, Slice slice) {
+    this(world, shared, slice, Optional.empty());
+  }
+
+  private ActorMesh(
+      WorldClient world, Shared shared, Slice slice, Optional<Initialization> initialization) {
+    this.initialization = initialization;
     this.world = world;
     this.shared = shared;
     this.slice = slice;
-    this.members = world.group(placement -> placement.group(shared.name(), slice));
+    this.members = world.members(shared.name(), slice, initialization);
   }
 
   /** Returns the name of the actor on each rank. */
@@ -153,7 +165,7 @@ public final class ActorMesh<M> {
    * @throws IllegalArgumentException if the dimension or an index does not exist
    */
   public ActorMesh<M> slice(String dimension, Selection positions) {
-    return new ActorMesh<>(world, shared, slice.select(dimension, positions));
+    return new ActorMesh<>(world, shared, slice.select(dimension, positions), initialization);
   }
 
   /**
@@ -163,7 +175,8 @@ public final class ActorMesh<M> {
    *     form a slice
    */
   public ActorMesh<M> withLabel(String key, String value) {
-    return new ActorMesh<>(world, shared, world.placement().withLabel(slice, key, value));
+    return new ActorMesh<>(
+        world, shared, world.placement().withLabel(slice, key, value), initialization);
   }
 
   /**
@@ -172,7 +185,8 @@ public final class ActorMesh<M> {
    * @throws IndexOutOfBoundsException if the rank is not in 0 to {@link #size} - 1
    */
   public ActorMesh<M> at(int rank) {
-    return new ActorMesh<>(world, shared, Slice.ofRank(world.shape(), slice.baseRank(rank)));
+    return new ActorMesh<>(
+        world, shared, Slice.ofRank(world.shape(), slice.baseRank(rank)), initialization);
   }
 
   /**
@@ -343,7 +357,8 @@ public final class ActorMesh<M> {
    * Prepares a request to every member. The {@link Ask} determines how replies are collected.
    *
    * <p>If the message is a record with {@code replyTo} as a component, one copy is sent to each
-   * node. Otherwise a separate message is created and sent for each member.
+   * node. Otherwise a separate message is created and sent for each member, and created again, on
+   * another thread, if it is held for a successor.
    *
    * @param replies type of the replies
    * @param message creates the message; its argument is the {@code replyTo} reference
@@ -477,15 +492,46 @@ public final class ActorMesh<M> {
 
   /**
    * Calls the listener each time a member has been restarted, after a failure or a planned change
-   * ({@link FailurePolicy#REPLACE_RANK}). Earlier replacements are not reported. By then, casts and
-   * asks reach the new member.
+   * ({@link FailurePolicy#REPLACE_RANK}). What the listener casts or asks reaches the successor
+   * before the messages of any other sender, including those that were held for it.
    *
-   * @param listener called on an actor's thread; must not block. The listener may cast state that
-   *     the new member needs.
+   * <pre>{@code
+   * workers.onReplaced(replaced -> workers.at(replaced.rank()).cast(new Init(state)));
+   * }</pre>
+   *
+   * <p>Add the listener right after the spawn, because earlier replacements are not reported.
+   *
+   * @param listener called on an actor's thread; must not block. An exception is only logged.
    * @throws IllegalStateException if another node or application spawned the actor mesh
    */
   public void onReplaced(Consumer<MemberReplacement> listener) {
     supervisor().onReplaced(listener);
+  }
+
+  /**
+   * Initializes each successor like {@link #onReplaced}, but asynchronously. Until the returned
+   * stage completes, only the given handle reaches the successor, and all other messages are held.
+   *
+   * <pre>{@code
+   * workers.onReplacedAsync(
+   *     (replaced, successor) ->
+   *         store.load(replaced.rank()).thenCompose(state -> successor.deliver(new Init(state))));
+   * }</pre>
+   *
+   * <p>If the initializer fails or exceeds {@code mesh.client.advanced.spawn-timeout}, that is a
+   * failure of the member. It is restarted again, and the messages stay held.
+   *
+   * @param initializer receives a slice with the successor alone; called on an actor's thread, and
+   *     must not block
+   * @throws IllegalStateException if another node or application spawned the actor mesh
+   */
+  public void onReplacedAsync(
+      BiFunction<MemberReplacement, ActorMesh<M>, ? extends CompletionStage<?>> initializer) {
+    supervisor()
+        .initializeWith(
+            (replaced, its) ->
+                initializer.apply(
+                    replaced, new ActorMesh<>(world, shared, its.slice(), Optional.of(its))));
   }
 
   /**

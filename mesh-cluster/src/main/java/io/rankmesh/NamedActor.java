@@ -66,6 +66,7 @@ public final class NamedActor {
                         type,
                         world.controlPlaneClient().codec().encodeJson(params),
                         Optional.empty(),
+                        false,
                         false))
         .thenApply(started -> started.stream().map(GspawnResult.Success::actorId).toList());
   }

@@ -150,6 +150,7 @@ class OwnedMeshTest {
                 Echo.TYPE.name(),
                 world.client().controlPlaneClient().codec().encode(new Echo.Params(-1)),
                 Optional.of(lease),
+                false,
                 false));
   }
 }

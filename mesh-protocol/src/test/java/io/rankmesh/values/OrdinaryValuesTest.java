@@ -557,6 +557,7 @@ class OrdinaryValuesTest {
             Labels.of("trace-id", "7"),
             Optional.empty(),
             false,
+            false,
             Application.someone());
 
     assertThat(sent(spawn)).isEqualTo(spawn);

@@ -9,6 +9,7 @@ import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
+import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ValueOverlay;
@@ -60,8 +61,12 @@ final class CastHop implements Outgoing.Listener {
             .ask()
             .map(CastAsk::lane)
             .orElseGet(() -> Target.lane(envelope.world(), envelope.actor()));
-    Outgoing message =
-        casts.post(node, Casts.target(envelope.world(), envelope.actor(), lane), envelope, this);
+    String suffix = envelope.purpose() == Purpose.DELIVER ? "" : "/" + envelope.purpose();
+    Target target =
+        suffix.isEmpty()
+            ? Casts.target(envelope.world(), envelope.actor(), lane)
+            : Casts.target(envelope.world(), envelope.actor() + suffix, lane + suffix);
+    Outgoing message = casts.post(node, target, envelope, this);
     transfer.ifPresent(started -> started.follow(message));
   }
 
@@ -93,11 +98,8 @@ final class CastHop implements Outgoing.Listener {
   }
 
   private void fail(UndeliverableReason why) {
-    if (envelope.ask().isPresent()) {
-      casts.asks.onReturned(envelope, envelope.ask().get(), why);
-    } else {
-      source.report(ValueOverlay.filled(envelope.members().ranks(), why));
-    }
+    source.report(ValueOverlay.filled(envelope.members().ranks(), why));
+    casts.asks.onReturned(envelope);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.internal.cast.SentCast.Part;
+import io.rankmesh.internal.cast.SentCast.Content;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.routing.MessageBody;
@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -62,17 +63,30 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
    * #cast}.
    */
   public void scatter(Group group, IntFunction<?> messageOf) {
-    scatter(group, messageOf, Optional.empty(), /* isAwaited= */ false);
+    scatter(group, messageOf, Optional.empty(), Optional.empty(), /* isAwaited= */ false);
   }
 
   /** Scatters messages whose sender waits, as in {@link #deliver}. */
   public SentCast deliverEach(Group group, IntFunction<?> messageOf) {
-    return scatter(group, messageOf, Optional.empty(), /* isAwaited= */ true);
+    return scatter(group, messageOf, Optional.empty(), Optional.empty(), /* isAwaited= */ true);
   }
 
   /** Sends every member its own request. Throws like {@link #ask}. */
   public SentCast askEach(Group group, IntFunction<?> messageOf, CastAsk ask) {
-    return scatter(group, messageOf, Optional.of(ask), /* isAwaited= */ false);
+    return scatter(group, messageOf, Optional.empty(), Optional.of(ask), /* isAwaited= */ false);
+  }
+
+  /**
+   * Sends every member a request that depends on its node. Throws like {@link #ask}.
+   *
+   * @param onNode creates the request from the rank and the node; called again, on another thread,
+   *     if the request is held for a successor
+   */
+  public SentCast askEach(Group group, BiFunction<Integer, String, ?> onNode, CastAsk ask) {
+    Map<Integer, String> nodes = new HashMap<>();
+    group.nodes().forEach(at -> at.members().ranks().forEach(rank -> nodes.put(rank, at.node())));
+    IntFunction<?> messageOf = rank -> onNode.apply(rank, nodes.get(rank));
+    return scatter(group, messageOf, Optional.of(onNode), Optional.of(ask), /* isAwaited= */ false);
   }
 
   private SentCast cast(Group group, Object message, Optional<CastAsk> ask, boolean isAwaited) {
@@ -83,12 +97,17 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       parts.add(new Part(branch, List.of(message), List.of(payload)));
     }
     MessageBody body = body(message, payload);
-    return new SentCast(this, group, rank -> body, payload.size(), isAwaited).send(parts, ask);
+    Content content = new Content(rank -> body, payload.size(), true, Optional.empty());
+    return new SentCast(this, group, content, ask, isAwaited).send(parts);
   }
 
   /** Sends nothing unless every message can be sent. */
   private SentCast scatter(
-      Group group, IntFunction<?> messageOf, Optional<CastAsk> ask, boolean isAwaited) {
+      Group group,
+      IntFunction<?> messageOf,
+      Optional<BiFunction<Integer, String, ?>> onNode,
+      Optional<CastAsk> ask,
+      boolean isAwaited) {
     Map<Integer, MessageBody> bodies = new HashMap<>();
     List<Part> parts = new ArrayList<>();
     long size = 0;
@@ -102,7 +121,8 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       }
       batches(all).forEach(batch -> parts.add(part(node.node(), batch)));
     }
-    return new SentCast(this, group, bodies::get, size, isAwaited).send(parts, ask);
+    Content content = new Content(bodies::get, size, false, onNode);
+    return new SentCast(this, group, content, ask, isAwaited).send(parts);
   }
 
   /** A member, with its incarnation, and its own message. */
@@ -162,6 +182,10 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
         batch.stream().map(Addressed::payload).toList());
   }
 
+  MessageBody body(Object message) {
+    return body(message, casts.codec.encode(message));
+  }
+
   private MessageBody body(Object message, Payload payload) {
     return MessageBody.serialized(
         message.getClass(), payload, kept -> casts.codec.decode(kept, Object.class));
@@ -182,6 +206,14 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
   }
 
   /**
+   * Lets the messages to a group follow members that restart.
+   *
+   * @param version differs between placements that differ in an incarnation
+   * @param initialization present in the handle with which an owner initializes a successor
+   */
+  public record Tracking(Locator locator, long version, Optional<Initialization> initialization) {}
+
+  /**
    * Actors of the same name on ranks of a world, grouped by node.
    *
    * @param actor name of the actors on each rank
@@ -190,9 +222,35 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
    * @param tree the branches by which casts are forwarded to these nodes; empty if casts are sent
    *     directly to each node. The route to a node is the same for all slices, so that casts stay
    *     in order
+   * @param tracking empty if messages are meant for these incarnations only
    */
   public record Group(
-      WorldId world, String actor, Optional<Slice> slice, List<Branch> nodes, List<Branch> tree) {
+      WorldId world,
+      String actor,
+      Optional<Slice> slice,
+      List<Branch> nodes,
+      List<Branch> tree,
+      Optional<Tracking> tracking) {
+
+    /** Creates a group whose messages are never held. */
+    public Group(
+        WorldId world, String actor, Optional<Slice> slice, List<Branch> nodes, List<Branch> tree) {
+      this(world, actor, slice, nodes, tree, Optional.empty());
+    }
+
+    public Group with(Tracking newTracking) {
+      return new Group(world, actor, slice, nodes, tree, Optional.of(newTracking));
+    }
+
+    boolean contains(ActorId member) {
+      int rank = member.owner().rank().value();
+      return member.equals(member(rank)) && incarnation(rank).isPresent();
+    }
+
+    /** Returns the incarnation of a member's proc. */
+    Optional<Long> incarnation(int rank) {
+      return nodes.stream().flatMap(node -> node.members().get(rank).stream()).findAny();
+    }
 
     /** Returns the member on a rank. */
     public ActorId member(int rank) {
@@ -200,7 +258,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
     }
 
     /** Returns the nodes to which a node sends a cast itself. */
-    private List<Branch> firstHops(String sender) {
+    List<Branch> firstHops(String sender) {
       if (tree.isEmpty()) {
         return nodes;
       }

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.cast;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -14,12 +15,14 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastNotice;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.cast.NodeLost;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
@@ -30,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,6 +64,7 @@ public final class Casts implements Extension, LinkedProc {
   final OpenAsks asks;
   final OpenCasts open;
   final Members.Cache members;
+  final CastHolds holds;
 
   /** The casts of this node without a complete outcome, by the id of each of their envelopes. */
   final Map<CastId, CastHop.Source> sent = new ConcurrentHashMap<>();
@@ -73,7 +78,8 @@ public final class Casts implements Extension, LinkedProc {
     this.links = Links.get(system);
     this.codec = new PayloadCodec(system);
     this.asks = new OpenAsks(system, this::wake);
-    this.open = new OpenCasts(asks, 2 * links.settings().delivery() + LATE);
+    this.holds = new CastHolds(this);
+    this.open = new OpenCasts(asks, holds, 2 * links.settings().delivery() + LATE);
     this.members = new Members.Cache(links);
     this.actor =
         system.systemActorOf(
@@ -103,6 +109,35 @@ public final class Casts implements Extension, LinkedProc {
    */
   public Caster caster() {
     return shared;
+  }
+
+  public CastHolds holds() {
+    return holds;
+  }
+
+  /**
+   * Completes when the links are {@linkplain Links#drain drained} and no message is held, and at
+   * the latest after the delivery timeout.
+   */
+  public CompletableFuture<Done> drain() {
+    CompletableFuture<Done> drained = new CompletableFuture<>();
+    AwakeClock.after(Duration.ofNanos(links.settings().delivery()))
+        .thenRun(() -> drained.complete(Done.getInstance()));
+    drain(drained);
+    return drained;
+  }
+
+  private void drain(CompletableFuture<Done> drained) {
+    Optional<CompletableFuture<Done>> held = holds.whenReleased();
+    held.orElseGet(links::drain)
+        .thenRun(
+            () -> {
+              if (held.isEmpty() && holds.whenReleased().isEmpty()) {
+                drained.complete(Done.getInstance());
+              } else if (!drained.isDone()) {
+                drain(drained);
+              }
+            });
   }
 
   /** Returns which members on this node have replied to the open and the most recent asks. */
@@ -142,6 +177,19 @@ public final class Casts implements Extension, LinkedProc {
   void wake() {
     if (open.startChecks()) {
       actor.tell(new OpenCasts.Wake());
+    }
+  }
+
+  /**
+   * Sends an envelope of this node to its first node.
+   *
+   * @param messages its deserialized messages, if that is this node
+   */
+  void send(String node, CastEnvelope envelope, List<?> messages, CastHop.Source source) {
+    if (node.equals(self())) {
+      new LocalFanout(this, envelope, messages, asks.readReducer(envelope)).handOutHere(source);
+    } else {
+      CastHop.send(this, node, envelope, source);
     }
   }
 

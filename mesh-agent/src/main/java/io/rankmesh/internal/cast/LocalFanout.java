@@ -4,12 +4,14 @@ import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
+import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.cast.CastReturned;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.time.AwakeClock;
@@ -111,11 +113,24 @@ final class LocalFanout implements CastHop.Source {
       envelope.branches().forEach(this::relay);
       settled(1);
     }
-    fail(
-        i -> {
-          LocalReceiver receiver = members.receivers()[i];
-          return receiver == null ? Optional.of(members.missing(i)) : hand(receiver, i, from);
-        });
+    fail(i -> offer(i, from));
+  }
+
+  private Optional<UndeliverableReason> offer(int index, DeliveryRoute from) {
+    LocalReceiver receiver = members.receivers()[index];
+    int rank = members.ranks()[index];
+    if (receiver == null) {
+      return Optional.of(members.missing(index));
+    }
+    if (envelope.purpose() == Purpose.PROBE) {
+      casts.open.rejected.remove(envelope, rank);
+      settled(settle(index) ? 1 : 0);
+      return Optional.empty();
+    }
+    if (envelope.purpose() == Purpose.DELIVER && casts.open.rejected.contains(envelope, rank)) {
+      return Optional.of(new Restarting(members.id(index)));
+    }
+    return hand(receiver, index, from);
   }
 
   private void relay(Branch branch) {
@@ -210,23 +225,40 @@ final class LocalFanout implements CastHop.Source {
   /** Reports the members that have not begun to handle the cast and never will. */
   private void fail(IntFunction<Optional<UndeliverableReason>> reasonOf) {
     SortedMap<Integer, UndeliverableReason> failures = new TreeMap<>();
+    int failed = 0;
     for (int i = 0; i < members.ranks().length; i++) {
       if (settled.get(i >> 5) == -1) {
         i |= 31; // skips all 32 members of this word
       } else if (!isSettled(i)) {
         Optional<UndeliverableReason> why = reasonOf.apply(i);
         if (why.isPresent() && settle(i)) {
-          failures.put(members.ranks()[i], why.get());
-          if (replies.isPresent()) {
-            replies.get().missed(i, why.get());
+          failed++;
+          if (!isReportedWithReplies(i, why.get())) {
+            failures.put(members.ranks()[i], why.get());
           }
         }
       }
     }
-    if (!failures.isEmpty() && replies.isEmpty()) {
+    if (!failures.isEmpty()) {
       report(ValueOverlay.of(failures));
     }
-    settled(failures.size());
+    settled(failed);
+  }
+
+  /**
+   * Records a member that cannot receive the cast. A request that its sender may hold comes back
+   * like a cast, before the acknowledgement, so that later messages can't overtake it.
+   */
+  private boolean isReportedWithReplies(int index, UndeliverableReason why) {
+    if (why instanceof Restarting && envelope.purpose() == Purpose.DELIVER) {
+      casts.open.rejected.add(envelope, members.ranks()[index], AwakeClock.nanos());
+    }
+    if (CastHolds.mayBeHeld(why)) {
+      replies.ifPresent(collector -> collector.leave(index));
+      return false;
+    }
+    replies.ifPresent(collector -> collector.missed(index, why));
+    return replies.isPresent();
   }
 
   /**

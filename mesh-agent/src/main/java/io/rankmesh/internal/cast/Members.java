@@ -6,6 +6,9 @@ import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.protocol.cast.CastEnvelope;
+import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
@@ -17,6 +20,7 @@ import java.util.stream.IntStream;
  * Thread-safe, because the arrays are never changed.
  *
  * @param incarnations start of the incarnation of each member's proc, by rank
+ * @param includesClosed whether successors that are being initialized count
  * @param ranks rank of each member in the world
  * @param receivers receiver of each member; null for missing members, for which {@link #missing}
  *     returns the reason
@@ -26,6 +30,7 @@ record Members(
     WorldId world,
     String actor,
     ValueOverlay<Long> incarnations,
+    boolean includesClosed,
     int[] ranks,
     LocalReceiver[] receivers) {
 
@@ -33,12 +38,15 @@ record Members(
     ValueOverlay<Long> members = envelope.members();
     int[] ranks = members.ranks().toArray();
     LocalReceiver[] none = new LocalReceiver[ranks.length];
-    return new Members(links, envelope.world(), envelope.actor(), members, ranks, none).now();
+    boolean isInitial = envelope.purpose() == Purpose.INITIALIZE;
+    return new Members(links, envelope.world(), envelope.actor(), members, isInitial, ranks, none)
+        .now();
   }
 
   /** Returns whether the envelope is for these members. */
   boolean areOf(CastEnvelope envelope) {
     return incarnations.equals(envelope.members())
+        && includesClosed == (envelope.purpose() == Purpose.INITIALIZE)
         && actor.equals(envelope.actor())
         && world.equals(envelope.world());
   }
@@ -67,7 +75,7 @@ record Members(
     for (int i = 0; i < ranks.length; i++) {
       current[i] = isGone(i) ? find(ranks[i]) : receivers[i];
     }
-    return new Members(links, world, actor, incarnations, ranks, current);
+    return new Members(links, world, actor, incarnations, includesClosed, ranks, current);
   }
 
   private LocalReceiver find(int rank) {
@@ -75,8 +83,16 @@ record Members(
     LinkedProc here = links.local(proc);
     boolean isHere =
         here != null && here.incarnation().start() == incarnations.get(rank).orElseThrow();
-    InboundPort inbox = isHere ? here.find(proc.actor(actor, 0).inbox()).orElse(null) : null;
-    return inbox instanceof LocalReceiver receiver ? receiver : null;
+    if (!isHere) {
+      return null;
+    }
+    PortId port = proc.actor(actor, 0).inbox();
+    Optional<InboundPort> inbox = includesClosed ? here.findEvenIfClosed(port) : here.find(port);
+    return inbox.orElse(null) instanceof LocalReceiver receiver ? receiver : null;
+  }
+
+  ActorId id(int index) {
+    return world.proc(ranks[index]).actor(actor, 0);
   }
 
   /** Returns true if any actor of this name on this node, member or not, has no cast to handle. */

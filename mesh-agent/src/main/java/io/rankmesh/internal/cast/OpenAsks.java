@@ -109,9 +109,8 @@ final class OpenAsks {
     collector(request.id()).ifPresent(ReplyCollector::extend);
   }
 
-  /** Fails the members on a node that a request did not reach, or may not have reached. */
-  void onReturned(CastEnvelope request, CastAsk ask, UndeliverableReason why) {
-    reportFailures(ask, Replies.failed(request.positions(), undeliverable(why)));
+  /** Stops waiting for the members on a node that a request did not reach, or may not have. */
+  void onReturned(CastEnvelope request) {
     collector(request.id()).ifPresent(collector -> collector.stopWaitingFor(request.positions()));
   }
 

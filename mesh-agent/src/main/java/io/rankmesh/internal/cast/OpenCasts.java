@@ -29,7 +29,9 @@ final class OpenCasts {
    */
   private static final int DONE_KEPT = 131_072;
 
+  final RejectedSenders rejected;
   private final OpenAsks asks;
+  private final CastHolds holds;
   private final long forgetAfter;
   private final Map<CastId, LocalFanout> fanouts = new ConcurrentHashMap<>();
   private final AtomicBoolean isChecking = new AtomicBoolean();
@@ -41,7 +43,9 @@ final class OpenCasts {
 
   private record Tick() {}
 
-  OpenCasts(OpenAsks asks, long forgetAfter) {
+  OpenCasts(OpenAsks asks, CastHolds holds, long forgetAfter) {
+    this.rejected = new RejectedSenders(forgetAfter);
+    this.holds = holds;
     this.asks = asks;
     this.forgetAfter = forgetAfter;
   }
@@ -83,11 +87,12 @@ final class OpenCasts {
     return Behaviors.same();
   }
 
-  /** Reports the members that have terminated since the last check. */
+  /** Reports the members that have terminated since the last check, and returns held casts. */
   private Behavior<Object> onStopped() {
     fanouts.values().stream()
         .filter(fanout -> !fanout.isOver())
         .forEach(fanout -> fanout.sweep(AwakeClock.nanos()));
+    holds.terminate();
     return Behaviors.same();
   }
 
@@ -139,7 +144,7 @@ final class OpenCasts {
   }
 
   boolean isEmpty() {
-    return fanouts.isEmpty() && asks.isEmpty();
+    return fanouts.isEmpty() && asks.isEmpty() && holds.isEmpty();
   }
 
   /**
@@ -161,5 +166,7 @@ final class OpenCasts {
       }
     }
     asks.tick(now);
+    rejected.tick(now);
+    holds.tick();
   }
 }

@@ -48,6 +48,7 @@ final class ReplyCollector {
   private final String name;
   private final ReplySender sender;
   private final int[] positions; // of the members on this node, by the caller's rank
+  private final boolean[] hasBegun; // visible to whoever sees that the member has terminated
   private final BitSet gone = new BitSet(); // only used by tick
   private final long arrived = AwakeClock.nanos();
   private volatile long movedAt = arrived; // last progress of a downstream node
@@ -58,6 +59,7 @@ final class ReplyCollector {
    */
   private final BitSet awaited = new BitSet();
 
+  private final BitSet left = new BitSet(0); // the members whose request has gone back
   private ReplyBatch batch = new ReplyBatch();
   private int serializing; // replies that are neither awaited nor in a batch
   private int sending; // batches that the sender does not have yet
@@ -82,6 +84,7 @@ final class ReplyCollector {
     this.name = asks.refs.newName();
     this.sender = new ReplySender(asks, ask, self(), arrived);
     this.positions = envelope.positions().toArray();
+    this.hasBegun = new boolean[positions.length];
     (reducer.isPresent() ? envelope.subtreePositions() : IntStream.of(positions))
         .forEach(awaited::set);
   }
@@ -98,7 +101,9 @@ final class ReplyCollector {
   private void close() {
     asks.refs.close(name);
     for (int i = 0; i < positions.length; i++) {
-      asks.refs.close(replyName(i));
+      if (!left.get(i)) {
+        asks.refs.close(replyName(i));
+      }
     }
     asks.remove(id, this);
   }
@@ -118,6 +123,7 @@ final class ReplyCollector {
 
   /** Returns the request for a member, with the member's own reply reference. */
   Object request(int index, Object message) {
+    hasBegun[index] = true;
     return ask.slot() == CastAsk.OWN_REPLY_REFS
         ? message
         : Template.with(message, ask.slot(), asks.refs.ref(replyName(index)));
@@ -126,6 +132,14 @@ final class ReplyCollector {
   /** Records that a member cannot receive the request. */
   void missed(int index, UndeliverableReason why) {
     fail(index, OpenAsks.undeliverable(why));
+  }
+
+  /** Leaves a member to the sender, which may ask its successor, even on this node. */
+  synchronized void leave(int index) {
+    left.set(index);
+    asks.refs.close(replyName(index));
+    settle(index);
+    flushIfComplete();
   }
 
   private synchronized void fail(int index, Failure failure) {
@@ -261,12 +275,15 @@ final class ReplyCollector {
 
   /**
    * Records a failure for each member whose actor has terminated. Its reply may be on its way
-   * through another actor, so a member fails only if it is found gone twice.
+   * through another actor, so a member fails only if it is found gone twice. A request that may be
+   * held is left to the {@link LocalFanout}.
    */
   private void findGone() {
     BitSet silent = awaitedNow();
     for (int i = 0; i < positions.length; i++) {
-      if (silent.get(positions[i]) && members.isGone(i)) {
+      if (silent.get(positions[i])
+          && members.isGone(i)
+          && (hasBegun[i] || !CastHolds.mayBeHeld(members.missing(i)))) {
         if (gone.get(i)) {
           fail(i, new Failure(FailureKind.ACTOR_TERMINATED, members.causeOfLoss(i)));
         }

@@ -3,69 +3,88 @@ package io.rankmesh.internal.cast;
 import akka.Done;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.internal.cast.Caster.Group;
+import io.rankmesh.internal.cast.Caster.Tracking;
+import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastId;
+import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
+import io.rankmesh.protocol.cast.CastReply.Failure;
+import io.rankmesh.protocol.cast.CastReply.Replies;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
-import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 
 /**
- * A cast or scatter on the node of its sender. Keeps the messages until each member has begun to
- * handle its message, or the message was returned for it. Thread-safe.
+ * A cast, scatter or ask on the node of its sender. Keeps the messages until each member has begun
+ * to handle its message, or the message was returned for it. Until then, the message of a member is
+ * in a {@link Flight} or in the {@link CastHolds}. Thread-safe.
  */
-public final class SentCast implements CastHop.Source {
+public final class SentCast {
+  final Group group;
+
+  /** Increases in the order of sending. */
+  final long number;
+
   private final Casts casts;
   private final Caster caster;
-  private final Group group;
-  private final IntFunction<MessageBody> bodyOfRank;
-  private final long sizeBytes;
+  private final Content content;
+  private final Optional<Asked> asked;
   private final Labels headers = CurrentHeaders.get();
-  private final List<CastId> envelopes = new ArrayList<>(); // complete before the last hop is done
-  private final AtomicInteger openHops = new AtomicInteger(1); // and one while the cast is sent
-  private final BitSet returnedRanks = new BitSet(0); // guarded by this
+  private final AtomicInteger open = new AtomicInteger(1); // and one while the cast is sent
   private final List<Undeliverable> returned = new ArrayList<>(); // guarded by this
   private final Optional<CompletableFuture<Done>> outcome;
 
   /**
-   * The part of a cast that one envelope carries.
+   * The messages of a cast.
    *
-   * @param messages one for all members, or one for each
-   * @param payloads the serialized messages
+   * @param isShared whether all members receive the same message, which takes the cast tree
+   * @param onNode creates the message for a rank on a node, if it depends on the node
    */
-  record Part(Branch to, List<?> messages, List<Payload> payloads) {}
-
-  SentCast(
-      Caster caster,
-      Group group,
+  record Content(
       IntFunction<MessageBody> bodyOfRank,
       long sizeBytes,
-      boolean isAwaited) {
+      boolean isShared,
+      Optional<BiFunction<Integer, String, ?>> onNode) {}
+
+  private record Asked(CastAsk ask, AskStatus status) {}
+
+  SentCast(Caster caster, Group group, Content content, Optional<CastAsk> ask, boolean isAwaited) {
     this.casts = caster.casts();
     this.caster = caster;
     this.group = group;
-    this.bodyOfRank = bodyOfRank;
-    this.sizeBytes = sizeBytes;
+    this.number = casts.nextId().number();
+    this.content = content;
+    this.asked = ask.map(its -> new Asked(its, new AskStatus(group)));
     this.outcome = isAwaited ? Optional.of(casts.links.outcomes().add()) : Optional.empty();
   }
 
   /** Returns the total size of the serialized messages. */
   public long sizeBytes() {
-    return sizeBytes;
+    return content.sizeBytes();
+  }
+
+  /** Returns the size of the serialized message for one member. */
+  long sizeBytes(int rank) {
+    return content.bodyOfRank().apply(rank).payload().orElseThrow().size();
   }
 
   /** Returns the outcome of a cast whose sender waits, as {@link Caster#deliver} describes it. */
@@ -73,75 +92,150 @@ public final class SentCast implements CastHop.Source {
     return outcome.orElseThrow();
   }
 
-  /** Sends the envelopes. Called once. */
-  SentCast send(List<Part> parts, Optional<CastAsk> ask) {
-    for (Part part : parts) {
-      CastEnvelope envelope = envelope(part, ask);
-      envelopes.add(envelope.id());
-      casts.sent.put(envelope.id(), this);
-      if (part.to().node().equals(casts.self())) {
-        new LocalFanout(casts, envelope, part.messages(), casts.asks.readReducer(envelope))
-            .handOutHere(this);
-      } else {
-        CastHop.send(casts, part.to().node(), envelope, this);
-      }
-    }
-    hopDone();
+  /** Returns the status of an ask. */
+  public AskStatus status() {
+    return asked.orElseThrow().status();
+  }
+
+  /** Sends the envelopes, except to the members that are on hold. Called once. */
+  SentCast send(List<Part> parts) {
+    BitSet initialized = new BitSet(0);
+    group
+        .tracking()
+        .flatMap(tracking -> tracking.initialization().or(Initialization::current))
+        .filter(initialization -> initialization.admits(group))
+        .ifPresent(
+            initialization -> {
+              initialized.set(initialization.rank());
+              initialize(initialization);
+            });
+    parts.forEach(part -> part.without(initialized).ifPresent(this::send));
+    release();
     return this;
   }
 
-  private CastEnvelope envelope(Part part, Optional<CastAsk> ask) {
-    return new CastEnvelope(
-        casts.nextId(),
-        casts.self(),
-        group.world(),
-        group.actor(),
-        part.to().members(),
-        group.slice(),
-        part.payloads(),
-        part.to().below(),
-        Optional.empty(),
-        outcome.isPresent(),
-        ask);
+  private void send(Part part) {
+    if (group.tracking().isEmpty()) {
+      post(new Flight(casts, this, part.to(), Optional.empty()), part);
+      return;
+    }
+    SortedMap<Integer, UndeliverableReason> refused = new TreeMap<>();
+    casts.holds.admit(this, part, refused).ifPresent(rest -> post(rest.flight(), rest.part()));
+    giveBack(refused);
   }
 
-  @Override
-  public void hopStarted() {
-    openHops.incrementAndGet();
+  private void initialize(Initialization initialization) {
+    Branch to = Part.branchTo(initialization.proc, initialization.rank());
+    sendTo(initialization.rank(), to, to.node(), Optional.of(initialization));
   }
 
-  @Override
-  public void report(ValueOverlay<UndeliverableReason> reasons) {
-    recordNew(reasons).forEach(caster::returnToSender);
+  /** Records that the message of a member has joined its hold. */
+  void onHeld(int rank) {
+    retain();
+    asked.ifPresent(its -> its.status().onHeld(rank));
   }
 
-  /**
-   * Omits members that were reported before. If a node exits after it has reported some members,
-   * its link returns the cast for all of them.
-   */
-  private synchronized List<Undeliverable> recordNew(ValueOverlay<UndeliverableReason> reasons) {
-    List<Undeliverable> added = new ArrayList<>();
-    reasons.forEach(
-        (why, rank) -> {
-          if (!returnedRanks.get(rank)) {
-            returnedRanks.set(rank);
-            added.add(new ReturnedMessage(envelopeTo(rank), why));
-          }
-        });
-    returned.addAll(added);
-    return added;
+  /** Sends a held message by the route that later ones will take, so that they can't overtake. */
+  void resend(int rank, Running proc) {
+    Branch direct = Part.branchTo(proc, rank);
+    Branch route =
+        group
+            .tracking()
+            .filter(tracking -> content.isShared())
+            .map(Tracking::locator)
+            .map(locator -> locator.member(group.actor(), rank))
+            .filter(member -> member.nodes().equals(List.of(direct)))
+            .map(member -> member.firstHops(casts.self()).get(0))
+            .orElse(direct);
+    asked.ifPresent(its -> its.status().onResent(rank, proc.incarnation(), AwakeClock.nanos()));
+    CurrentHeaders.run(headers, () -> sendTo(rank, route, proc.node(), Optional.empty()));
+    release();
+  }
+
+  /** Returns a held message. */
+  void abandon(int rank, UndeliverableReason why) {
+    giveBack(new TreeMap<>(Map.of(rank, why)));
+    release();
+  }
+
+  private void sendTo(int rank, Branch route, String node, Optional<Initialization> first) {
+    Flight flight = new Flight(casts, this, route, first);
+    Part part;
+    try {
+      MessageBody body =
+          content
+              .onNode()
+              .map(create -> caster.body(create.apply(rank, node)))
+              .orElseGet(() -> content.bodyOfRank().apply(rank));
+      List<?> messages = node.equals(casts.self()) ? List.of(body.message()) : List.of();
+      part = new Part(route, messages, List.of(body.payload().orElseThrow()));
+    } catch (RuntimeException | Error e) { // user code, whose errors must not stop other holds
+      flight.report(ValueOverlay.of(rank, new CannotDeserialize(e.toString())));
+      flight.hopDone();
+      return;
+    }
+    post(flight, part);
+  }
+
+  private void post(Flight flight, Part part) {
+    CastEnvelope envelope =
+        new CastEnvelope(
+            flight.id,
+            casts.self(),
+            group.world(),
+            group.actor(),
+            part.to().members(),
+            group.slice(),
+            part.payloads(),
+            part.to().below(),
+            Optional.empty(),
+            outcome.isPresent() || flight.initialization.isPresent(),
+            flight.initialization.isPresent() ? Purpose.INITIALIZE : Purpose.DELIVER,
+            asked.map(Asked::ask));
+    casts.send(part.to().node(), envelope, part.messages(), flight);
+    flight.hopDone();
+  }
+
+  /** Returns the messages of these ranks to the sender. An ask fails for them instead. */
+  void giveBack(SortedMap<Integer, UndeliverableReason> reasons) {
+    if (reasons.isEmpty()) {
+      return;
+    }
+    if (asked.isPresent()) {
+      SortedMap<Integer, Failure> failures = new TreeMap<>();
+      reasons.forEach(
+          (rank, why) ->
+              failures.put(
+                  group.slice().map(slice -> slice.rankOf(rank)).orElse(rank),
+                  OpenAsks.undeliverable(why)));
+      asked.get().ask().replyTo().tell(new Replies(List.of(), ValueOverlay.of(failures)));
+    } else {
+      reasons.forEach((rank, why) -> giveBack(new ReturnedMessage(envelopeTo(rank), why)));
+    }
+  }
+
+  private void giveBack(Undeliverable message) {
+    synchronized (this) {
+      returned.add(message);
+    }
+    caster.returnToSender(message);
   }
 
   private MessageEnvelope envelopeTo(int rank) {
     PortId member = group.member(rank).inbox();
     return new MessageEnvelope(
-        caster.id(), member, bodyOfRank.apply(rank), headers, MessageEnvelope.HOP_LIMIT);
+        caster.id(), member, content.bodyOfRank().apply(rank), headers, MessageEnvelope.HOP_LIMIT);
   }
 
-  @Override
-  public void hopDone() {
-    if (openHops.decrementAndGet() == 0) {
-      envelopes.forEach(casts.sent::remove);
+  /** Counts a flight or a held message. */
+  void retain() {
+    open.incrementAndGet();
+  }
+
+  /** Counts the end of a flight or of a hold. */
+  void release() {
+    if (open.decrementAndGet() == 0) {
+      asked.ifPresent(its -> its.status().onSettled());
       outcome.ifPresent(future -> casts.links.outcomes().complete(future, allReturned()));
     }
   }

@@ -173,7 +173,7 @@ class LocalFanoutTest {
   @DisplayName(
       "RT-5: a node remembers who has begun a cast for as long as the cast can be repeated")
   void remembersACastWhileItCanBeRepeated() {
-    OpenCasts open = new OpenCasts(casts.asks, 0);
+    OpenCasts open = new OpenCasts(casts.asks, casts.holds, 0);
     arrivals.take(cast("waits", Optional.empty(), 0, 1));
     CastId id = new CastId(77, made);
     LocalFanout waits = casts.open.find(id);
@@ -391,6 +391,7 @@ class LocalFanoutTest {
             List.of(),
             Optional.empty(),
             false,
+            CastEnvelope.Purpose.DELIVER,
             Optional.empty()));
   }
 

@@ -2,16 +2,18 @@ package io.rankmesh.internal.ask;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.internal.cast.AskStatus;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.ReplyRefs;
+import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.cast.Template;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -35,10 +37,8 @@ public sealed interface AskMessages<M, R> {
       M template = message.apply(sender.replyTo());
       OptionalInt slot = Template.slot(template, sender.replyTo());
       if (slot.isPresent()) {
-        return sender
-            .caster()
-            .ask(sender.group(), template, sender.castAsk(slot.getAsInt()))
-            .sizeBytes();
+        return sender.sent(
+            sender.caster().ask(sender.group(), template, sender.castAsk(slot.getAsInt())));
       }
       return sender.askWithOwnRefs((position, replyTo) -> message.apply(replyTo));
     }
@@ -84,7 +84,8 @@ public sealed interface AskMessages<M, R> {
    *
    * @param id identifies the request; the name under which this node receives the replies
    */
-  record Sender<R>(ActorSystem<?> system, Gather.Request<R, ?> request, String id) {
+  record Sender<R>(
+      ActorSystem<?> system, Gather.Request<R, ?> request, String id, Consumer<AskStatus> onSent) {
     Caster caster() {
       return Casts.get(system).caster();
     }
@@ -107,19 +108,20 @@ public sealed interface AskMessages<M, R> {
      */
     long askWithOwnRefs(BiFunction<Integer, ActorRef<R>, ?> message) {
       ReplyRefs refs = ReplyRefs.get(system);
-      Object[] messages = new Object[request.recipients().size()];
-      for (Branch node : group().nodes()) {
-        for (int rank : node.members().ranks().toArray()) {
-          ActorRef<R> own = refs.refOn(node.node(), ReplyRefs.nameOf(id, rank));
-          messages[position(rank)] = message.apply(position(rank), own);
-        }
-      }
-      return askEach(messages, CastAsk.OWN_REPLY_REFS);
+      BiFunction<Integer, String, ?> onNode =
+          (rank, node) ->
+              message.apply(position(rank), refs.refOn(node, ReplyRefs.nameOf(id, rank)));
+      return sent(caster().askEach(group(), onNode, castAsk(CastAsk.OWN_REPLY_REFS)));
     }
 
     /** Sends each recipient the message at its position. */
     long askEach(Object[] messages, int slot) {
-      return caster().askEach(group(), rank -> messages[position(rank)], castAsk(slot)).sizeBytes();
+      return sent(caster().askEach(group(), rank -> messages[position(rank)], castAsk(slot)));
+    }
+
+    private long sent(SentCast requests) {
+      onSent.accept(requests.status());
+      return requests.sizeBytes();
     }
 
     private int position(int rank) {

@@ -29,8 +29,10 @@ final class Deadlines {
   }
 
   void onProgress(int position, long now) {
-    movedAt.put(position, now);
-    activeAt = now;
+    if (now - movedAt.getOrDefault(position, sentAt) > 0) {
+      movedAt.put(position, now);
+    }
+    activeAt = now - activeAt > 0 ? now : activeAt;
   }
 
   /** Returns the time until a recipient times out; not positive if it has. */

@@ -4,7 +4,9 @@ import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureKind;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ProcLost;
+import io.rankmesh.internal.cast.AskStatus;
 import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
@@ -46,11 +48,13 @@ public final class Gather<R> implements Losses.Listener {
   private final ActorSystem<?> system;
   private final Timing timing;
   private final GatherState<R> state;
+  private final Recipients recipients;
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<R>>> settled;
   private final Queue<Cancellable> timers = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private CompletableFuture<Void> lastTask = started; // guarded by this
   private Deadlines deadlines; // set before the first task
+  private AskStatus status; // likewise, if a request is sent
   private boolean isAwaitingCauses;
 
   /**
@@ -94,6 +98,7 @@ public final class Gather<R> implements Losses.Listener {
     this.timing = timing;
     this.settled = settled;
     this.state = new GatherState<>(request, new PayloadCodec(system));
+    this.recipients = request.recipients();
   }
 
   /**
@@ -169,7 +174,7 @@ public final class Gather<R> implements Losses.Listener {
           losses.remove(this);
           timers.forEach(Cancellable::cancel);
         });
-    request.messages().send(new AskMessages.Sender<>(system, request, id));
+    request.messages().send(new AskMessages.Sender<>(system, request, id, sent -> status = sent));
     long now = timing.clock().getAsLong();
     deadlines = new Deadlines(request.timeout(), request.idleTimeout(), now);
     checkDeadlinesAfter(deadlines.remaining(0, now));
@@ -213,7 +218,34 @@ public final class Gather<R> implements Losses.Listener {
 
   @Override
   public void onLost(List<ProcLost> procs) {
-    enqueue(() -> procs.forEach(lost -> state.onLost(lost.proc(), lost.health())));
+    enqueue(() -> procs.forEach(this::onLost));
+  }
+
+  /** The request to a member that restarts may be held for its successor, now or soon. */
+  private void onLost(ProcLost lost) {
+    boolean restarts =
+        lost.health() instanceof ProcHealth.Restarting planned
+            && planned.actors().contains(recipients.group().actor());
+    if (restarts || status.isHeld(lost.proc().rank().value())) {
+      checkRestartLater(lost);
+    } else {
+      state.onLost(lost.proc(), lost.health());
+    }
+  }
+
+  /** Fails a request that the predecessor has begun, in case its node could not report that. */
+  private void checkRestartLater(ProcLost lost) {
+    Runnable check =
+        () -> {
+          if (status.isAbandoned(lost.proc().rank().value())) {
+            state.onLost(lost.proc(), lost.health());
+          } else {
+            checkRestartLater(lost);
+          }
+        };
+    if (state.awaits(lost.proc())) {
+      schedule(timing.lateReports(), () -> enqueue(check));
+    }
   }
 
   /**
@@ -235,7 +267,13 @@ public final class Gather<R> implements Losses.Listener {
   }
 
   private void checkDeadlines(long now) {
-    for (int position : state.outstanding().toArray()) {
+    int[] outstanding = state.outstanding().toArray();
+    for (int position : outstanding) {
+      status
+          .heldUntil(recipients.ranks()[position], now)
+          .ifPresent(held -> deadlines.onProgress(position, held));
+    }
+    for (int position : outstanding) {
       deadlines.expired(position, now).ifPresent(why -> state.onTimeout(position, why));
     }
     long later = timing.clock().getAsLong();

@@ -107,6 +107,11 @@ final class GatherState<R> {
     return ranks.map(recipients::positionOf);
   }
 
+  /** Returns whether a proc has a recipient that has neither replied nor failed. */
+  boolean awaits(ProcId proc) {
+    return isNew(recipients.positions().applyAsInt(proc.rank().value()));
+  }
+
   /** Fails the recipient, if any, on a lost proc. */
   void onLost(ProcId proc, ProcHealth health) {
     int position = recipients.positions().applyAsInt(proc.rank().value());

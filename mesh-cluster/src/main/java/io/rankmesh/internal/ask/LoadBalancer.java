@@ -113,7 +113,7 @@ public final class LoadBalancer implements Losses.Listener {
   /** Sends a request. One to a single member is counted until it completes. */
   public <R, T> CompletableFuture<T> ask(Gather.Request<R, T> request) {
     int[] ranks = request.recipients().ranks();
-    if (ranks.length != 1) {
+    if (ranks.length != 1 || ranks[0] >= outstanding.length()) { // the world may have grown
       return Gather.ask(world, request, this::exclude);
     }
     outstanding.incrementAndGet(ranks[0]);

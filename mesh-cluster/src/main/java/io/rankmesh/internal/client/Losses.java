@@ -1,11 +1,15 @@
 package io.rankmesh.internal.client;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ActorFailed;
 import io.rankmesh.admin.WorldEvent.ProcLost;
+import io.rankmesh.topology.ProcId;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The lost procs and failed actors of a world and its termination, as its {@link WorldWatch} has
@@ -15,6 +19,7 @@ import java.util.Set;
 public final class Losses {
   private final Set<Listener> listeners = new HashSet<>();
   private List<ProcLost> lost = List.of();
+  private volatile Map<ProcId, ProcHealth> health = Map.of(); // of the lost procs
   private List<ActorFailed> failed = List.of();
   private Optional<TerminationCause> termination = Optional.empty();
 
@@ -38,6 +43,11 @@ public final class Losses {
     termination.ifPresent(listener::onTerminated);
   }
 
+  /** Returns the health of a proc if it is lost now. Takes no lock. */
+  Optional<ProcHealth> of(ProcId proc) {
+    return Optional.ofNullable(health.get(proc));
+  }
+
   public synchronized void remove(Listener listener) {
     listeners.remove(listener);
   }
@@ -49,6 +59,7 @@ public final class Losses {
    */
   public synchronized void update(List<ProcLost> current, List<ProcLost> news) {
     lost = current;
+    health = current.stream().collect(Collectors.toMap(ProcLost::proc, ProcLost::health));
     if (!news.isEmpty()) {
       List.copyOf(listeners).forEach(listener -> listener.onLost(news));
     }

@@ -36,6 +36,7 @@ public final class Placement {
   private final List<String> others; // all nodes except this one, each at its position in the tree
   private final String self;
   private final int width;
+  private final long version;
 
   /**
    * Creates the placement from a snapshot of the world.
@@ -52,6 +53,7 @@ public final class Placement {
     this.procs = new ProcInfo[ranks];
     snapshot.procs().forEach(proc -> procs[rank(proc)] = proc);
     this.others = nodes().filter(node -> !node.equals(self)).distinct().toList();
+    this.version = sumOfStarts();
   }
 
   private Placement(Placement before, ProcInfo newer) {
@@ -61,6 +63,16 @@ public final class Placement {
     this.procs = Arrays.copyOf(before.procs, Math.max(before.procs.length, rank(newer) + 1));
     this.procs[rank(newer)] = newer;
     this.others = placed(before.others);
+    this.version = sumOfStarts();
+  }
+
+  private long sumOfStarts() {
+    return procs().stream().mapToLong(proc -> proc.incarnation().start()).sum();
+  }
+
+  /** Returns a number that grows with each newer incarnation, and is equal for equal placements. */
+  long version() {
+    return version;
   }
 
   /**

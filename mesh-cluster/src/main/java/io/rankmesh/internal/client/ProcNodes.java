@@ -57,10 +57,7 @@ final class ProcNodes {
    * among them.
    */
   void onTerminated(TerminationCause cause) {
-    String how = cause.how().lines().findFirst().orElseThrow();
-    running
-        .values()
-        .forEach(last -> links.procLost(nodeLost(last, "is gone: its world " + how, false)));
+    running.values().forEach(last -> links.procLost(nodeLost(last, cause.ofItsProcs(), false)));
     running.clear();
   }
 

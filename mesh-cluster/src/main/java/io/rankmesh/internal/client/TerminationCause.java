@@ -23,6 +23,11 @@ public record TerminationCause(String how) {
     return equals(STOPPED);
   }
 
+  /** Returns one line that continues a sentence about a proc of the world. */
+  String ofItsProcs() {
+    return "is gone: its world " + how.lines().findFirst().orElseThrow();
+  }
+
   /** Returns why a member of the world no longer replies. */
   public String of(MeshName member) {
     return member + ": the world " + how;

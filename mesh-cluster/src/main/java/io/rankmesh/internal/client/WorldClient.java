@@ -7,7 +7,11 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cast.Caster.Group;
+import io.rankmesh.internal.cast.Caster.Tracking;
+import io.rankmesh.internal.cast.Initialization;
+import io.rankmesh.internal.cast.Locator;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -88,6 +92,18 @@ public final class WorldClient {
       }
       return known.group();
     };
+  }
+
+  /**
+   * Returns a supplier of the members of an actor mesh, whose messages are held while they restart.
+   *
+   * @param initialization present for the handle with which an owner initializes a successor
+   */
+  public Supplier<Group> members(
+      String actor, Slice slice, Optional<Initialization> initialization) {
+    Locator locator = new RankLocator(this, watch());
+    return group(
+        now -> now.group(actor, slice).with(new Tracking(locator, now.version(), initialization)));
   }
 
   /** Returns the watch of this world. The first call starts it. */

@@ -9,9 +9,11 @@ import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.Placement;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import io.rankmesh.protocol.Timeouts;
@@ -57,7 +59,7 @@ public record MemberSpawner(
     int[] ranks = slice.baseRanks().toArray();
     return world
         .currentPlacement()
-        .thenCompose(known -> start(IntStream.of(ranks)))
+        .thenCompose(known -> start(IntStream.of(ranks), false))
         .thenApply(
             members ->
                 MeshSupervisor.start(world.controlPlaneClient(), supervision(ranks, members)))
@@ -78,7 +80,7 @@ public record MemberSpawner(
                 supervisor.resize(
                     supervision(ranks, List.of()),
                     IntStream.of(ranks).mapToObj(world.id()::proc).toList(),
-                    missing -> start(missing.stream().mapToInt(proc -> proc.rank().value())),
+                    missing -> start(missing.stream().mapToInt(proc -> proc.rank().value()), false),
                     resized))
         .toCompletableFuture();
   }
@@ -87,7 +89,7 @@ public record MemberSpawner(
     return ownership.lease().orElse(world.controlPlaneClient().actorLease(world.id()));
   }
 
-  private CompletableFuture<List<MeshMember>> start(IntStream ranks) {
+  private CompletableFuture<List<MeshMember>> start(IntStream ranks, boolean areSuccessors) {
     Placement placement = world.placement();
     int[] chosen = ranks.toArray();
     // The supervisor begins its renewals only after the last actor has started.
@@ -100,7 +102,8 @@ public record MemberSpawner(
                 type,
                 params,
                 Optional.of(firstLease),
-                ownership.policy() == FailurePolicy.REPLACE_RANK);
+                ownership.policy() == FailurePolicy.REPLACE_RANK,
+                areSuccessors);
     renewUntil(spawned, chosen, firstLease);
     return spawned.thenApply(
         started ->
@@ -150,16 +153,25 @@ public record MemberSpawner(
         world.watch(),
         renewal(ranks),
         () -> stop(IntStream.of(ranks)),
-        this::restart);
+        this::restart,
+        new Successors.Calls(this::initialization, calls()::open, settings.spawnTimeout()));
   }
 
-  /** Stops whatever is left of a failed actor, then respawns it. */
+  /** Stops whatever is left of a failed actor, then spawns its successor, which is closed. */
   private CompletableFuture<MeshMember> restart(ProcId proc) {
     int rank = proc.rank().value();
-    return stop(IntStream.of(rank))
+    return calls()
+        .makeWay(rank, world.settings().stopTimeout())
         .handle((stopped, failure) -> rank)
-        .thenCompose(again -> start(IntStream.of(again)))
+        .thenCompose(again -> start(IntStream.of(again), true))
         .thenApply(started -> started.get(0));
+  }
+
+  private Initialization initialization(MeshMember member) {
+    String node =
+        world.placement().proc(member.actor().owner().rank().value()).orElseThrow().node();
+    return new Initialization(
+        member.actor(), new Running(node, member.incarnation()), world.shape());
   }
 
   private CompletableFuture<?> stop(IntStream ranks) {

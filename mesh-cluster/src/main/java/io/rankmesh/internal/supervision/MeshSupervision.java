@@ -137,6 +137,14 @@ final class MeshSupervision {
     return procs.stream().filter(proc -> !hasMember(proc)).toList();
   }
 
+  /** Returns whether a member is the current one of its rank, and has not failed or stopped. */
+  boolean isRunning(MeshMember started) {
+    return isKeptAlive()
+        && member(started.actor().owner())
+            .filter(member -> member.latest == started && member.stage == MemberStage.RUNNING)
+            .isPresent();
+  }
+
   boolean hasMember(ProcId proc) {
     return members.containsKey(proc);
   }

@@ -55,10 +55,12 @@ public final class MeshSupervisor {
   private final CompletableFuture<Done> terminated;
   private final MeshSupervision mesh;
   private final List<Consumer<MemberFailure>> failureListeners = new ArrayList<>();
-  private final List<Consumer<MemberReplacement>> replacementListeners = new ArrayList<>();
+  private final List<Consumer<MemberReplacement>> restartListeners = new ArrayList<>();
+  private final Successors successors = new Successors();
   private final Map<ProcId, CompletableFuture<MeshMember>> restarts = new HashMap<>();
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
   private Settings settings;
+  private boolean mayRestart; // once the owner has had time to add its initializer
   private boolean hasStopped;
 
   /** Messages of the supervisor. */
@@ -84,9 +86,19 @@ public final class MeshSupervisor {
       ref.tell(new ListenToFailures(listener));
     }
 
-    /** Calls the listener for each member replaced from now on. The listener must not block. */
+    /** Calls the listener for each successor from now on, as an initializer that can't fail. */
     public void onReplaced(Consumer<MemberReplacement> listener) {
       ref.tell(new ListenToReplacements(listener));
+    }
+
+    /** Runs the initializer for each successor from now on. */
+    public void initializeWith(Successors.Initializer initializer) {
+      ref.tell(new AddInitializer(initializer));
+    }
+
+    /** Calls a listener that initializes nothing for each successor. It must not block. */
+    public void onRestarted(Consumer<MemberReplacement> listener) {
+      ref.tell(new ListenToRestarts(listener));
     }
 
     /**
@@ -133,6 +145,16 @@ public final class MeshSupervisor {
   record ListenToFailures(Consumer<MemberFailure> listener) implements Command {}
 
   record ListenToReplacements(Consumer<MemberReplacement> listener) implements Command {}
+
+  private record AddInitializer(Successors.Initializer initializer) implements Command {}
+
+  private record ListenToRestarts(Consumer<MemberReplacement> listener) implements Command {}
+
+  private record MayRestart() implements Command {}
+
+  private record Initialized(MeshMember member, Throwable failure) implements Command {}
+
+  private record Opened(MeshMember member, Throwable failure) implements Command {}
 
   /**
    * A stop of the mesh has been requested. Members that terminate because of the stop have not
@@ -225,6 +247,7 @@ public final class MeshSupervisor {
         .owner()
         .ifPresent(owner -> context.watchWith(owner, new Stops(this::stopWithOwner)));
     timers.startTimerWithFixedDelay(Renew.class, new Renew(), Duration.ZERO, settings.renewal());
+    timers.startSingleTimer(new MayRestart(), settings.retry().dividedBy(4));
     return Behaviors.receive(Command.class)
         .onMessage(Renew.class, renew -> onRenew())
         .onMessage(Changed.class, changed -> onFailures(mesh.changed(changed.news().changes())))
@@ -232,6 +255,11 @@ public final class MeshSupervisor {
         .onMessage(BackoffElapsed.class, elapsed -> onFailures(mesh.backoffElapsed(elapsed.proc())))
         .onMessage(ListenToFailures.class, listen -> onListen(listen.listener()))
         .onMessage(ListenToReplacements.class, listen -> onListenToReplacements(listen.listener()))
+        .onMessage(AddInitializer.class, add -> onAddInitializer(add.initializer()))
+        .onMessage(ListenToRestarts.class, listen -> onListenToRestarts(listen.listener()))
+        .onMessage(MayRestart.class, timer -> onMayRestart())
+        .onMessage(Initialized.class, this::onInitialized)
+        .onMessage(Opened.class, this::onOpened)
         .onMessage(GetFailures.class, this::onGetFailures)
         .onMessage(Resize.class, this::onResize)
         .onMessage(Extended.class, this::onExtended)
@@ -274,7 +302,9 @@ public final class MeshSupervisor {
         && settings.ownership().policy() != FAIL_MESH) {
       failures.forEach(failure -> log.error("{}", failure));
     }
-    mesh.takeDue().forEach(this::restart);
+    if (mayRestart) {
+      mesh.takeDue().forEach(this::restart);
+    }
     answerQueries();
     return then(next);
   }
@@ -301,16 +331,39 @@ public final class MeshSupervisor {
       return Behaviors.same();
     }
     if (restarted.failure() != null) {
-      timers.startSingleTimer(new BackoffElapsed(restarted.proc()), settings.retry());
-      Optional<String> error =
-          Optional.of(reason(restarted.failure()))
-              .filter(why -> !why.contains(ActorLedger.STOPPING));
-      return onFailures(mesh.restartFailed(restarted.proc(), error));
+      return onRestartFailed(restarted.proc(), restarted.failure());
     }
     MemberReplacement replacement = mesh.replacement(restarted.proc());
     log.info("{}", replacement);
-    replacementListeners.forEach(listener -> call(listener, replacement));
+    restartListeners.forEach(listener -> call(listener, replacement));
+    context.pipeToSelf(
+        successors.initialize(replacement, restarted.member(), settings.successors()),
+        (done, failure) -> new Initialized(restarted.member(), failure));
     return onFailures(mesh.restarted(restarted.member()));
+  }
+
+  private Behavior<Command> onInitialized(Initialized initialized) {
+    MeshMember member = initialized.member();
+    if (initialized.failure() == null && mesh.isRunning(member)) {
+      context.pipeToSelf(
+          settings.successors().open().apply(member.actor().owner().rank().value()),
+          (ack, failure) -> new Opened(member, failure));
+    }
+    return onOpened(new Opened(member, initialized.failure()));
+  }
+
+  /** A successor that stays closed is replaced like one that did not start. */
+  private Behavior<Command> onOpened(Opened opened) {
+    return opened.failure() != null && mesh.isRunning(opened.member())
+        ? onRestartFailed(opened.member().actor().owner(), opened.failure())
+        : Behaviors.same();
+  }
+
+  private Behavior<Command> onRestartFailed(ProcId proc, Throwable failure) {
+    timers.startSingleTimer(new BackoffElapsed(proc), settings.retry());
+    Optional<String> error =
+        Optional.of(reason(failure)).filter(why -> !why.contains(ActorLedger.STOPPING));
+    return onFailures(mesh.restartFailed(proc, error));
   }
 
   private static String reason(Throwable failure) {
@@ -325,7 +378,26 @@ public final class MeshSupervisor {
   }
 
   private Behavior<Command> onListenToReplacements(Consumer<MemberReplacement> listener) {
-    replacementListeners.add(listener);
+    return onAddInitializer(
+        (replacement, initialization) -> {
+          call(listener, replacement);
+          return CompletableFuture.completedFuture(Done.getInstance());
+        });
+  }
+
+  private Behavior<Command> onAddInitializer(Successors.Initializer initializer) {
+    successors.add(initializer);
+    return onMayRestart();
+  }
+
+  private Behavior<Command> onMayRestart() {
+    mayRestart = true;
+    mesh.takeDue().forEach(this::restart);
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onListenToRestarts(Consumer<MemberReplacement> listener) {
+    restartListeners.add(listener);
     return Behaviors.same();
   }
 
@@ -481,7 +553,8 @@ public final class MeshSupervisor {
       WorldWatch.Handle world,
       Consumer<Duration> renew,
       Supplier<CompletableFuture<?>> stop,
-      Function<ProcId, CompletableFuture<MeshMember>> restart) {
+      Function<ProcId, CompletableFuture<MeshMember>> restart,
+      Successors.Calls successors) {
     /**
      * Returns the interval between renewals: a third of the lease, so that two renewals can be lost
      * before a member becomes an orphan.

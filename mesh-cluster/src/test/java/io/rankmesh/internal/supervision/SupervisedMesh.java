@@ -15,12 +15,15 @@ import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
 import io.rankmesh.Restarts;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
+import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -87,7 +90,13 @@ public final class SupervisedMesh {
               CompletableFuture<MeshMember> start = new CompletableFuture<>();
               starts.ref().tell(new Start(proc, start));
               return start;
-            }),
+            },
+            new Successors.Calls(
+                member ->
+                    new Initialization(
+                        member.actor(), new Running("n", member.incarnation()), Shape.of(3)),
+                rank -> CompletableFuture.completedFuture(Done.getInstance()),
+                LEASE)),
         failure,
         new CompletableFuture<>());
   }

@@ -1,6 +1,7 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
@@ -63,6 +64,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * @param headers headers that the actor starts with
    * @param owner empty if the actor has no owner
    * @param isRestartable whether the owner restarts the actor after a planned stop of its proc
+   * @param isSuccessor whether the actor receives only the initialization until {@link OpenActor}
    */
   record Gspawn(
       String actorType,
@@ -74,6 +76,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       Labels headers,
       Optional<Owner> owner,
       boolean isRestartable,
+      boolean isSuccessor,
       ActorRef<GspawnResult> replyTo)
       implements MeshAgentMessage {
     public Gspawn {
@@ -99,6 +102,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
           CurrentHeaders.get(),
           owner,
           false,
+          false,
           replyTo);
     }
   }
@@ -117,6 +121,14 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       requireNotNegative(expiresAfter);
     }
   }
+
+  /**
+   * Opens a successor to all senders. Sent by its owner, which has initialized it; the reply is an
+   * {@link Ack}. Has no effect unless the actor runs and belongs to this owner. If the request is
+   * lost, the owner replaces the successor.
+   */
+  record OpenActor(ActorId actor, Optional<Owner> owner, ActorRef<Ack> replyTo)
+      implements MeshAgentMessage {}
 
   /** Requests the {@link MemberState} of a name. Sent by owners; changes nothing. */
   record GetMember(String actorName, ActorRef<MemberState> replyTo) implements MeshAgentMessage {}
@@ -152,16 +164,29 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * has stopped. If the actor does not stop even then, the agent replies a while later. If the
    * actor does not exist or belongs to another owner, the agent replies NotFound immediately. The
    * agent handles other messages in the meantime.
+   *
+   * @param isReplaced whether a successor follows, so that senders keep what they hold for it
    */
   record StopActor(
       ActorId actor,
       Optional<Owner> owner,
       Duration timeout,
       String reason,
+      boolean isReplaced,
       ActorRef<StopActorResult> replyTo)
       implements MeshAgentMessage {
     public StopActor {
       Timeouts.check(timeout);
+    }
+
+    /** Creates a request to stop an actor for good. */
+    public StopActor(
+        ActorId actor,
+        Optional<Owner> owner,
+        Duration timeout,
+        String reason,
+        ActorRef<StopActorResult> replyTo) {
+      this(actor, owner, timeout, reason, false, replyTo);
     }
   }
 

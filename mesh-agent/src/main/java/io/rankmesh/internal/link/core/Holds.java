@@ -1,6 +1,7 @@
 package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
@@ -167,6 +168,15 @@ public final class Holds<K, M> {
     return all;
   }
 
+  /**
+   * Returns whether the proc runs and expects no successor. The messages are then resent to get
+   * their own outcomes, because the actor may have started since the probe.
+   */
+  private static boolean isAboutActor(UndeliverableReason why) {
+    return why instanceof NoSuchName missing && missing.name() instanceof ActorId
+        || why instanceof LeaseExpired;
+  }
+
   private final class Hold {
     private final TreeMap<Long, Entry<M>> messages = new TreeMap<>();
     private Location location; // null before the first step
@@ -219,7 +229,7 @@ public final class Holds<K, M> {
     void onAnswer(Optional<UndeliverableReason> answer, long now) {
       probe = null;
       probeAt = now + Math.min(LONGEST_PROBE_INTERVAL, (now - locatedAt) / 4 + 1);
-      isOpen = answer.isEmpty();
+      isOpen = answer.stream().allMatch(Holds::isAboutActor);
       rejection = answer;
       if (isOpen || answer.get() instanceof Restarting) {
         progressAt = now;
@@ -231,8 +241,7 @@ public final class Holds<K, M> {
         return Optional.of(gone.why());
       }
       if (now - progressAt < limits.delivery()) {
-        return rejection.filter(
-            why -> why instanceof NoSuchName missing && missing.name() instanceof ActorId);
+        return Optional.empty();
       }
       if (location instanceof Absent absent) {
         return Optional.of(absent.why());

@@ -72,7 +72,9 @@ record ActorRequests(
     }
     String type = ActorTypes.simpleName(spawn.actorType());
     Optional<String> mesh = spawn.owner().map(Owner::mesh);
-    Origin origin = new Origin(type, mesh, configuration.rank(), false, spawn.isRestartable());
+    Origin origin =
+        new Origin(
+            type, mesh, configuration.rank(), false, spawn.isRestartable(), spawn.isSuccessor());
     Slice members = spawn.members().orElseGet(() -> Slice.all(spawn.shape()));
     CompletableFuture<ActorRef<Object>> begun =
         start(name, origin, spawn.actorType(), spawn.params(), members);

@@ -192,6 +192,8 @@ public final class ProcAgent {
       requests.onGspawn(request);
     } else if (message instanceof MeshAgentMessage.StopActor request) {
       actors.stop(request);
+    } else if (message instanceof MeshAgentMessage.OpenActor request) {
+      actors.open(request);
     } else if (message instanceof MeshAgentMessage.GetMember request) {
       requests.onGetMember(request);
     } else if (message instanceof MeshAgentMessage.Claim request) {
@@ -354,6 +356,7 @@ public final class ProcAgent {
   }
 
   private Behavior<Command> onActorTerminated(Terminated signal) {
+    restartable.onTerminated(signal.getRef().path().name());
     watchers.forget(signal.getRef());
     return actors.onActorTerminated(signal, this::supervise)
         ? stop.terminateIfStopped()

@@ -56,9 +56,20 @@ final class RestartableActors {
   /** Gives the owners of the expected actors, who now learn of this proc, time to spawn them. */
   void onJoined() {
     if (!setup.expected().isEmpty()) {
-      Duration timeout = Duration.ofNanos(Links.get(system).settings().delivery());
-      timers.startSingleTimer(new Command.Resume(this::onSpawnTimeout), timeout);
+      awaitSpawns();
     }
+  }
+
+  /** Gives the owner of a successor that has terminated before it was opened another try. */
+  void onTerminated(String name) {
+    if (messaging.expected().stream().anyMatch(actor -> actor.name().equals(name))) {
+      awaitSpawns();
+    }
+  }
+
+  private void awaitSpawns() {
+    Duration timeout = Duration.ofNanos(Links.get(system).settings().delivery());
+    timers.startSingleTimer(this, new Command.Resume(this::onSpawnTimeout), timeout);
   }
 
   private void onSpawnTimeout() {

@@ -62,16 +62,18 @@ public final class ActorLedger {
    * @param rank rank that the creator assigned to the proc
    * @param isResource whether the name remains in use after the actor has terminated
    * @param isRestartable whether the owner restarts the actor after a planned stop of the proc
+   * @param isSuccessor whether the actor is closed until its owner has initialized it
    */
   public record Origin(
       String actorType,
       Optional<String> owner,
       Rank rank,
       boolean isResource,
-      boolean isRestartable) {
+      boolean isRestartable,
+      boolean isSuccessor) {
     /** Creates the origin of an actor that nobody restarts. */
     public Origin(String actorType, Optional<String> owner, Rank rank, boolean isResource) {
-      this(actorType, owner, rank, isResource, false);
+      this(actorType, owner, rank, isResource, false, false);
     }
   }
 

@@ -20,8 +20,10 @@ import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
+import io.rankmesh.protocol.proc.MeshAgentMessage.OpenActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.StopActorResult;
@@ -157,6 +159,9 @@ public final class ActorLifecycle {
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
     owners.started(actor, setup.now());
+    if (origin.isSuccessor()) {
+      messaging.expect(actor);
+    }
     ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
     GuardedRuntime runtime = new GuardedRuntime(actor, mayRun, context.getSystem());
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
@@ -167,7 +172,7 @@ public final class ActorLifecycle {
     Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(
-            Behaviors.intercept(() -> guard, begin(actor, messages, factory, whenBegun)),
+            Behaviors.intercept(() -> guard, begin(actor, origin, messages, factory, whenBegun)),
             name,
             DispatcherSelector.fromConfig(setup.settings().actorDispatcher()));
     context.watch(ref);
@@ -205,11 +210,18 @@ public final class ActorLifecycle {
   }
 
   private <M> Behavior<M> begin(
-      ActorId actor, Class<M> messages, Supplier<Behavior<M>> behavior, Runnable whenBegun) {
+      ActorId actor,
+      Origin origin,
+      Class<M> messages,
+      Supplier<Behavior<M>> behavior,
+      Runnable whenBegun) {
     ActorRef<Command> agent = context.getSelf();
     return Behaviors.setup(
         child -> {
           messaging.openInbox(actor, messages, child.getSelf()); // before the actor can send
+          if (!origin.isSuccessor()) {
+            messaging.forget(actor);
+          }
           Behavior<M> created = behavior.get();
           Behavior<M> begun = Behavior.validateAsInitial(Behavior.start(created, child));
           if (Behavior.isAlive(begun)) {
@@ -254,8 +266,20 @@ public final class ActorLifecycle {
     if (ledger.isRunning(actor, stop.owner().map(Owner::mesh))) {
       beginStop(stop);
     } else {
+      if (!stop.isReplaced() && !ledger.isRunning(actor, Optional.empty())) {
+        messaging.forget(actor);
+      }
       stop.replyTo().tell(new StopActorResult.NotFound(actor));
     }
+  }
+
+  /** Opens a successor to all senders, unless it has terminated or has a newer owner. */
+  public void open(OpenActor open) {
+    if (owners.successorOf(open.actor(), open.owner()).isEmpty()
+        && ledger.isRunning(open.actor(), open.owner().map(Owner::mesh))) {
+      messaging.forget(open.actor());
+    }
+    open.replyTo().tell(new Ack());
   }
 
   private void beginStop(StopActor stop) {
@@ -268,6 +292,9 @@ public final class ActorLifecycle {
     timers.startSingleTimer(request, onTimeout, stop.timeout());
     ledger.stop(actor, stop.reason(), setup.now());
     context.stop(child.ref());
+    if (!stop.isReplaced()) {
+      messaging.forget(actor);
+    }
   }
 
   /** Stops an actor for a reason of the agent itself, with the default timeout. */

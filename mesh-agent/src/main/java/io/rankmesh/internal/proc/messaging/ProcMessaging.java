@@ -57,6 +57,7 @@ public final class ProcMessaging implements LinkedProc {
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
   private final Set<ActorId> owners = ConcurrentHashMap.newKeySet(); // may open ports
   private final Set<ActorId> expected = ConcurrentHashMap.newKeySet();
+  private final Set<ActorId> successors = ConcurrentHashMap.newKeySet(); // expected, or were
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
   private final Channels channels;
@@ -108,12 +109,15 @@ public final class ProcMessaging implements LinkedProc {
     channels.on(message); // after the router, which reopens the link to a new node
   }
 
-  /** Returns messages to an actor as {@link Restarting} until its inbox opens or it terminates. */
+  /**
+   * Returns messages to an actor as {@link Restarting}, even while it runs, until {@link #forget}.
+   */
   public void expect(ActorId actor) {
+    successors.add(actor);
     expected.add(actor);
   }
 
-  /** Stops expecting an actor that will not come. */
+  /** Stops expecting an actor, which is open now or will not come. */
   public void forget(ActorId actor) {
     expected.remove(actor);
   }
@@ -127,7 +131,6 @@ public final class ProcMessaging implements LinkedProc {
   public void openInbox(ActorId actor, Class<?> messages, ActorRef<?> child) {
     owners.add(actor);
     open(new LocalPort<>(actor.inbox(), messages, child, true, this));
-    expected.remove(actor);
   }
 
   <M> void open(PortId port, Class<M> messages, ActorRef<M> receiver) {
@@ -162,7 +165,9 @@ public final class ProcMessaging implements LinkedProc {
    * @param failure how the actor has terminated, if that was unexpected
    */
   public void closeAll(ActorId owner, Optional<String> failure) {
-    expected.remove(owner);
+    if (!expected.contains(owner)) {
+      successors.remove(owner);
+    }
     owners.remove(owner);
     listeners.remove(owner);
     ports.keySet().stream()
@@ -191,6 +196,15 @@ public final class ProcMessaging implements LinkedProc {
 
   @Override
   public Optional<InboundPort> find(PortId port) {
+    Optional<InboundPort> found =
+        findEvenIfClosed(port); // first, as it is expected before it opens
+    boolean isClosed =
+        !expected.isEmpty() && port.index() == PortId.INBOX && expected.contains(port.owner());
+    return isClosed ? Optional.empty() : found;
+  }
+
+  @Override
+  public Optional<InboundPort> findEvenIfClosed(PortId port) {
     return Optional.ofNullable(ports.get(port));
   }
 
@@ -213,7 +227,7 @@ public final class ProcMessaging implements LinkedProc {
   }
 
   private boolean isOpenSuccessor(PortId inbox) {
-    return setup.expected().contains(inbox.owner().name()) && ports.containsKey(inbox);
+    return successors.contains(inbox.owner()) && ports.containsKey(inbox);
   }
 
   @Override

@@ -1,0 +1,62 @@
+package io.rankmesh.internal.cast;
+
+import io.rankmesh.internal.link.core.Holds.Running;
+import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.ValueOverlay;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * The part of a cast that one envelope carries.
+ *
+ * @param messages one for all members, or one for each
+ * @param payloads the serialized messages
+ */
+record Part(Branch to, List<?> messages, List<Payload> payloads) {
+  /** Returns the direct route to the member on one rank. */
+  static Branch branchTo(Running proc, int rank) {
+    return new Branch(proc.node(), ValueOverlay.of(rank, proc.incarnation()), List.of());
+  }
+
+  /** Visits the incarnation and the rank of each member on a node and below it. */
+  static void forEachMember(Branch node, ObjIntConsumer<Long> action) {
+    node.members().forEach(action);
+    node.below().forEach(below -> forEachMember(below, action));
+  }
+
+  /** Returns the part for all other members, if there are any. */
+  Optional<Part> without(BitSet ranks) {
+    if (ranks.isEmpty()) {
+      return Optional.of(this);
+    }
+    return without(to, ranks)
+        .map(rest -> new Part(rest, without(messages, ranks), without(payloads, ranks)));
+  }
+
+  private <T> List<T> without(List<T> perMember, BitSet ranks) {
+    if (perMember.size() == 1) {
+      return perMember;
+    }
+    int[] members = to.members().ranks().toArray();
+    return IntStream.range(0, members.length)
+        .filter(i -> !ranks.get(members[i]))
+        .mapToObj(perMember::get)
+        .toList();
+  }
+
+  private static Optional<Branch> without(Branch node, BitSet ranks) {
+    SortedMap<Integer, Long> members = new TreeMap<>();
+    node.members().forEach((incarnation, rank) -> members.put(rank, incarnation));
+    members.keySet().removeIf(ranks::get);
+    List<Branch> below = node.below().stream().flatMap(b -> without(b, ranks).stream()).toList();
+    return members.isEmpty() && below.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Branch(node.node(), ValueOverlay.of(members), below));
+  }
+}
