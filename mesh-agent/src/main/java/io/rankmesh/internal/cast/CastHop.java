@@ -10,6 +10,7 @@ import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
+import io.rankmesh.protocol.cast.CastHandedBack;
 import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ValueOverlay;
@@ -18,6 +19,7 @@ import java.util.Optional;
 /** A cast on the link from this node to the next one. */
 final class CastHop implements Outgoing.Listener {
   private final Casts casts;
+  private final String node;
   private final CastEnvelope envelope;
   private final Source source;
   private final boolean mayHaveArrived;
@@ -41,8 +43,10 @@ final class CastHop implements Outgoing.Listener {
    *
    * @param mayHaveArrived whether a lost node may already have forwarded the cast
    */
-  private CastHop(Casts casts, CastEnvelope envelope, Source source, boolean mayHaveArrived) {
+  private CastHop(
+      Casts casts, String node, CastEnvelope envelope, Source source, boolean mayHaveArrived) {
     this.casts = casts;
+    this.node = node;
     this.envelope = envelope;
     this.source = source;
     this.mayHaveArrived = mayHaveArrived;
@@ -52,10 +56,13 @@ final class CastHop implements Outgoing.Listener {
 
   /** Sends a cast to another node. */
   static void send(Casts casts, String node, CastEnvelope envelope, Source source) {
-    new CastHop(casts, envelope, source, false).post(node);
+    new CastHop(casts, node, envelope, source, false).post();
   }
 
-  private void post(String node) {
+  private void post() {
+    if (isInTree()) {
+      casts.hops.add(key(), this);
+    }
     String lane =
         envelope
             .ask()
@@ -78,12 +85,69 @@ final class CastHop implements Outgoing.Listener {
   @Override
   public void onBegun() {
     transfer.ifPresent(Transfer::end);
-    source.hopDone();
+    if (settle()) {
+      source.hopDone();
+    }
   }
 
   @Override
   public void onReturned(Outgoing message, UndeliverableReason why) {
-    returned(why);
+    if (settle()) {
+      returned(why);
+    }
+  }
+
+  private boolean isInTree() {
+    return isRelayed() || !envelope.branches().isEmpty();
+  }
+
+  /** Returns true if the cast is that of another node. */
+  boolean isRelayed() {
+    return source instanceof LocalFanout;
+  }
+
+  private TreeHops.Key key() {
+    return new TreeHops.Key(envelope.id(), node);
+  }
+
+  /** Returns false if the outcome no longer concerns this node, which has given up the hop. */
+  private boolean settle() {
+    return !isInTree() || casts.hops.remove(key(), this);
+  }
+
+  /** Leaves this hop to the node from which the cast came, if there is exactly one. */
+  void handBack() {
+    Optional<String> upstream = ((LocalFanout) source).soleUpstream();
+    if (upstream.isPresent() && settle()) {
+      transfer.ifPresent(Transfer::end);
+      Branch branch = new Branch(node, envelope.members(), envelope.branches());
+      CastHandedBack notice = new CastHandedBack(envelope.id(), casts.self(), branch);
+      casts.post(
+          upstream.get(),
+          Casts.NOTICES_TARGET,
+          notice,
+          new Outgoing.Listener() {
+            @Override
+            public void onBegun() {
+              source.hopDone();
+            }
+
+            @Override
+            public void onReturned(Outgoing message, UndeliverableReason why) {
+              // The cast is not acknowledged, so its sender bypasses this node.
+            }
+          });
+    }
+  }
+
+  /** Sends the cast directly to a branch that the next node has handed back. */
+  void takeOver(Branch branch) {
+    CurrentHeaders.run(headers, () -> direct(branch, /* mayHaveArrived= */ true).post());
+  }
+
+  private CastHop direct(Branch branch, boolean mayHaveArrived) {
+    CastEnvelope direct = envelope.to(branch, envelope.ask(), casts.self());
+    return new CastHop(casts, branch.node(), direct, source, mayHaveArrived);
   }
 
   private void returned(UndeliverableReason why) {
@@ -108,12 +172,11 @@ final class CastHop implements Outgoing.Listener {
    * too, because it would overtake the casts that fill the queue.
    */
   private void bypass(Branch branch, UndeliverableReason why, UndeliverableReason reported) {
-    CastEnvelope direct = envelope.to(branch, envelope.ask(), casts.self());
-    CastHop hop = new CastHop(casts, direct, source, !reported.isCertain());
+    CastHop hop = direct(branch, !reported.isCertain());
     if (why instanceof Overflow) {
       hop.returned(why);
     } else {
-      hop.post(branch.node());
+      hop.post();
     }
   }
 }

@@ -47,6 +47,12 @@ final class CastPort implements InboundPort, DeliveryRoute {
     this.casts = casts;
   }
 
+  /** A cast that was returned now would take another route, and overtake those being relayed. */
+  @Override
+  public boolean isPaused() {
+    return casts.links.isClosing();
+  }
+
   @Override
   public Arrival read(Payload payload) {
     CastEnvelope envelope = casts.codec.decode(payload, CastEnvelope.class);

@@ -16,6 +16,7 @@ import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.CastEnvelope;
+import io.rankmesh.protocol.cast.CastHandedBack;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.cast.CastNotice;
 import io.rankmesh.protocol.cast.CastReturned;
@@ -65,6 +66,7 @@ public final class Casts implements Extension, LinkedProc {
   final OpenCasts open;
   final Members.Cache members;
   final CastHolds holds;
+  final TreeHops hops = new TreeHops();
 
   /** The casts of this node without a complete outcome, by the id of each of their envelopes. */
   final Map<CastId, CastHop.Source> sent = new ConcurrentHashMap<>();
@@ -87,6 +89,7 @@ public final class Casts implements Extension, LinkedProc {
             "mesh-casts",
             DispatcherSelector.fromConfig("akka.actor.internal-dispatcher"));
     links.add(this);
+    links.beforeClose(() -> CastShutdown.run(system, this));
   }
 
   public static Casts get(ActorSystem<?> system) {
@@ -143,6 +146,14 @@ public final class Casts implements Extension, LinkedProc {
   /** Returns which members on this node have replied to the open and the most recent asks. */
   public List<AskProgress> asks(WorldId world) {
     return asks.progress(world);
+  }
+
+  /**
+   * Returns true if a member on this node has not replied to an ask. Omits long-running requests,
+   * whose timeout exceeds both the grace period and the delivery timeout.
+   */
+  public boolean awaitsReply(ActorId member, Duration gracePeriod) {
+    return asks.awaits(member, Math.max(gracePeriod.toNanos(), links.settings().delivery()));
   }
 
   /**
@@ -239,6 +250,11 @@ public final class Casts implements Extension, LinkedProc {
   private InboundPort.Arrival readNotice(Payload payload) {
     CastNotice notice = codec.decode(payload, CastNotice.class);
     return inbox -> {
+      if (notice instanceof CastHandedBack back) {
+        return hops.takeOver(back, () -> inbox.begin(System.nanoTime()))
+            ? Optional.empty()
+            : Optional.of(new NoSuchName(CASTS));
+      }
       if (inbox.begin(System.nanoTime())) {
         onNotice(notice);
       }

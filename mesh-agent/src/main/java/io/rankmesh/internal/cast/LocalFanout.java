@@ -3,6 +3,7 @@ package io.rankmesh.internal.cast;
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.link.Delivery;
@@ -50,6 +51,7 @@ final class LocalFanout implements CastHop.Source {
   private final Queue<DeliveryRoute> routes = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isForwarded = new AtomicBoolean();
   private volatile String upstream; // the node from which the cast came last
+  private volatile boolean hasSeveralUpstreams;
   private long overSince; // only used by the node's actor for casts; 0 while isOver is false
 
   /**
@@ -95,7 +97,13 @@ final class LocalFanout implements CastHop.Source {
 
   /** Records the node from which the cast has arrived. */
   void cameFrom(String node) {
+    hasSeveralUpstreams |= !routes.isEmpty() && !node.equals(upstream);
     upstream = node;
+  }
+
+  /** Returns the node that waits for this cast, unless it has come from several. */
+  Optional<String> soleUpstream() {
+    return hasSeveralUpstreams ? Optional.empty() : Optional.of(upstream);
   }
 
   /** Delivers a cast of this node to its members on this node. */
@@ -121,6 +129,10 @@ final class LocalFanout implements CastHop.Source {
     int rank = members.ranks()[index];
     if (receiver == null) {
       return Optional.of(members.missing(index));
+    }
+    Optional<UndeliverableReason> refusal = receiver.whyClosed();
+    if (refusal.isPresent()) { // an earlier copy may still begin; otherwise the sweep reports it
+      return routes.size() > 1 ? Optional.empty() : refusal;
     }
     if (envelope.purpose() == Purpose.PROBE) {
       casts.open.rejected.remove(envelope, rank);
@@ -200,7 +212,9 @@ final class LocalFanout implements CastHop.Source {
    * reports that were returned, as long as the sender is heard from.
    */
   void sweep(long now) {
-    fail(i -> members.isGone(i) ? Optional.of(members.missing(i)) : Optional.empty());
+    Optional<UndeliverableReason> exit =
+        casts.links.isClosing() ? Optional.of(new NodeRemoved(casts.self())) : Optional.empty();
+    fail(i -> members.isGone(i) ? Optional.of(members.missing(i)) : exit);
     if (reports.wereReturned() && routes.stream().anyMatch(DeliveryRoute::isOpen)) {
       reports.resendTo(upstream);
     }
@@ -316,7 +330,7 @@ final class LocalFanout implements CastHop.Source {
     @Override
     public boolean begin() {
       member.backlog().remove(sizeOf(index), casts.links.settings());
-      if (!from.isOpen() || !settle(index)) {
+      if (casts.links.isClosing() || !from.isOpen() || !settle(index)) {
         return false;
       }
       settled(1);

@@ -17,6 +17,7 @@ import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Replies;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayDeque;
@@ -144,6 +145,14 @@ final class OpenAsks {
   void tick(long now) {
     transfers.tick();
     collectors.values().forEach(collector -> collector.tick(now));
+  }
+
+  boolean awaits(ActorId member, long timeoutNanos) {
+    return collectors.values().stream().anyMatch(open -> open.awaits(member, timeoutNanos));
+  }
+
+  boolean isFlushed() {
+    return collectors.values().stream().allMatch(ReplyCollector::isFlushed);
   }
 
   boolean isEmpty() {

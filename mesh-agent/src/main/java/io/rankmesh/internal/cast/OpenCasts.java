@@ -143,6 +143,11 @@ final class OpenCasts {
     return !isChecking.get() && isChecking.compareAndSet(false, true);
   }
 
+  /** Returns true if every cast that another node waits for is acknowledged. */
+  boolean isAcknowledged() {
+    return fanouts.values().stream().allMatch(LocalFanout::isOver);
+  }
+
   boolean isEmpty() {
     return fanouts.isEmpty() && asks.isEmpty() && holds.isEmpty();
   }

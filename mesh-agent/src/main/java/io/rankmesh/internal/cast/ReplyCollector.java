@@ -13,8 +13,10 @@ import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Replies;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -294,6 +296,26 @@ final class ReplyCollector {
 
   private synchronized BitSet awaitedNow() {
     return (BitSet) awaited.clone();
+  }
+
+  /** Returns true if the member has not replied to an ask with at most this timeout. */
+  synchronized boolean awaits(ActorId member, long timeoutNanos) {
+    int index = Arrays.binarySearch(members.ranks(), member.owner().rank().value());
+    return index >= 0
+        && awaited.get(positions[index])
+        && member.name().equals(members.actor())
+        && member.world().equals(members.world())
+        && ask.timeout().toNanos() <= timeoutNanos;
+  }
+
+  /** Returns true if all replies so far, and the failures of terminated members, are passed on. */
+  synchronized boolean isFlushed() {
+    return batch.isEmpty()
+        && serializing == 0
+        && sending == 0
+        && sender.isIdle()
+        && IntStream.range(0, positions.length)
+            .noneMatch(i -> awaited.get(positions[i]) && members.isGone(i));
   }
 
   private boolean isComplete() {

@@ -292,7 +292,7 @@ final class ChildSupervisor {
   void terminate(TerminateProcs end) {
     String reason = "a user has restarted or removed its rank";
     for (ProcStart proc : end.procs().stream().toList()) {
-      planner.cancel(proc).ifPresentOrElse(this::report, () -> stopper.stop(proc, reason));
+      planner.cancel(proc).ifPresentOrElse(this::report, () -> stopper.handOver(proc, reason));
     }
     end.replyTo().tell(new Ack());
   }

@@ -41,12 +41,16 @@ final class ProcStopper {
   private final Map<ProcStart, Stop> stops = new HashMap<>();
   private final Map<ProcStart, Set<String>> restartable = new HashMap<>();
 
-  /**
-   * @param isWithWorld whether the proc stops because its world does
-   */
-  private record Stop(Duration gracePeriod, boolean isWithWorld, Set<KillDue> deadlines) {
-    Stop(Duration gracePeriod, boolean isWithWorld) {
-      this(gracePeriod, isWithWorld, new HashSet<>());
+  /** Why a proc stops. */
+  private enum Kind {
+    PLANNED_CHANGE,
+    WITH_WORLD,
+    OTHER
+  }
+
+  private record Stop(Duration gracePeriod, Kind kind, Set<KillDue> deadlines) {
+    Stop(Duration gracePeriod, Kind kind) {
+      this(gracePeriod, kind, new HashSet<>());
     }
   }
 
@@ -71,8 +75,17 @@ final class ProcStopper {
 
   /** Stops a proc within the grace period of its world. */
   void stop(ProcStart proc, String reason) {
+    stop(proc, Kind.OTHER, reason);
+  }
+
+  /** Stops a proc like {@link #stop}, but lets its actors finish their mailboxes first. */
+  void handOver(ProcStart proc, String reason) {
+    stop(proc, Kind.PLANNED_CHANGE, reason);
+  }
+
+  private void stop(ProcStart proc, Kind kind, String reason) {
     if (table.running(proc).isPresent() && !stops.containsKey(proc)) {
-      begin(proc, new Stop(table.launch(proc).gracePeriod(), false));
+      begin(proc, new Stop(table.launch(proc).gracePeriod(), kind));
       notifyProc(proc, reason);
     }
   }
@@ -91,7 +104,7 @@ final class ProcStopper {
       gracePeriod.ifPresent(shorter -> killAfterGracePeriod(proc, shorter));
       return;
     }
-    begin(proc, new Stop(gracePeriod.orElse(table.launch(proc).gracePeriod()), true));
+    begin(proc, new Stop(gracePeriod.orElse(table.launch(proc).gracePeriod()), Kind.WITH_WORLD));
     if (table.launch(proc).isProgram() || !children.apply(proc).isLaunched()) {
       onStopDue(new StopDue(proc));
     } else {
@@ -130,8 +143,12 @@ final class ProcStopper {
   private void notifyProc(ProcStart proc, String reason) {
     RunningChild child = children.apply(proc);
     Optional<ActorRef<ProcMessage>> agent = child.agentInHost().or(() -> rejoins.agent(proc));
-    Optional<Duration> timeout = Optional.of(stops.get(proc).gracePeriod);
-    agent.ifPresent(its -> its.tell(new ResourceMessage.StopAll(reason, timeout)));
+    Stop stop = stops.get(proc);
+    ProcMessage request =
+        stop.kind == Kind.PLANNED_CHANGE
+            ? new ProcMessage.HandOver(reason, stop.gracePeriod)
+            : new ResourceMessage.StopAll(reason, Optional.of(stop.gracePeriod));
+    agent.ifPresent(its -> its.tell(request));
     if (agent.isEmpty() || table.launch(proc).isProgram()) {
       table.stoppingBy(proc, Step.TERMINATED);
       child.terminate();
@@ -143,7 +160,7 @@ final class ProcStopper {
     if (!table.stoppingBy(proc, Step.KILLED)) {
       return;
     }
-    stops.putIfAbsent(proc, new Stop(Duration.ZERO, false));
+    stops.putIfAbsent(proc, new Stop(Duration.ZERO, Kind.OTHER));
     if (children.apply(proc) instanceof LocalChild local) {
       ProcAgent.kill(local.agent());
       killAfter(proc, exitTimeout);
@@ -172,7 +189,7 @@ final class ProcStopper {
     Stop stop = stops.remove(proc);
     boolean isPreempted =
         stop != null
-            && !stop.isWithWorld
+            && stop.kind != Kind.WITH_WORLD
             && table.launch(proc).isProgram()
             && exit.isClean()
             && exit.at().isEmpty();

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.link;
 
+import akka.actor.DeadLetterSuppression;
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.protocol.routing.CurrentHeaders;
@@ -27,6 +28,30 @@ public abstract class Delivery { // a class: instanceof is faster than for an in
   /** Returns how the message was cast, or empty if it was sent to this actor alone. */
   public Optional<CastPoint> cast() {
     return Optional.empty();
+  }
+
+  /** Returns a delivery without a message, which runs a task when the actor dequeues it. */
+  public static Delivery marker(Runnable onReached) {
+    return new Marker(onReached);
+  }
+
+  private static final class Marker extends Delivery implements DeadLetterSuppression {
+    private final Runnable onReached;
+
+    Marker(Runnable onReached) {
+      this.onReached = onReached;
+    }
+
+    @Override
+    public boolean begin() {
+      onReached.run();
+      return false;
+    }
+
+    @Override
+    public Object message() {
+      throw new IllegalStateException("a marker never begins");
+    }
   }
 
   /** Returns the delivery of a message for one actor that arrived over a link. */

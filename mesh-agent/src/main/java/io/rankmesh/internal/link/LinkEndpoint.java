@@ -7,6 +7,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.Frame;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -50,13 +52,22 @@ final class LinkEndpoint {
   /** The last epoch of each node whose receiver was discarded with unconfirmed state. */
   private final Map<Long, Long> forgotten = new HashMap<>();
 
-  sealed interface Command permits FrameMessage, PeerExited, Flush, Wake, Tick, Forget {}
+  private Optional<Exit> exit = Optional.empty();
 
-  /** The process of that node has exited. */
+  sealed interface Command
+      permits FrameMessage, PeerExited, Flush, Exit, LingerTimeout, Wake, Tick, Forget {}
+
+  /** The process of that node has exited, or its link has said goodbye. */
   record PeerExited(long uid) implements Command {}
 
   /** Sends all delayed acks, because this node is about to terminate. */
   record Flush(CompletableFuture<Done> done) implements Command {}
+
+  /** Sends the final acks. {@code done} completes when they are confirmed, or after the timeout. */
+  record Exit(UndeliverableReason why, Duration timeout, CompletableFuture<Done> done)
+      implements Command {}
+
+  private record LingerTimeout() implements Command {}
 
   private record Wake(Peer peer) implements Command {}
 
@@ -79,6 +90,7 @@ final class LinkEndpoint {
 
     Peer(long uid) {
       this.uid = uid;
+      exit.ifPresent(request -> receiver.exit(request.why(), System.nanoTime()));
     }
 
     private void wake() {
@@ -133,12 +145,19 @@ final class LinkEndpoint {
         .onMessage(Tick.class, tick -> onTick())
         .onMessage(PeerExited.class, this::onPeerExited)
         .onMessage(Flush.class, this::onFlush)
+        .onMessage(Exit.class, this::onExit)
+        .onMessage(LingerTimeout.class, timeout -> onLingerTimeout())
         .onMessage(Forget.class, forget -> onForget())
         .build();
   }
 
   private Behavior<Command> onFrame(FrameMessage message) {
     Frame frame = message.frame();
+    if (frame.isGoodbye()) {
+      return frame.to() == links.uid()
+          ? onPeerExited(new PeerExited(frame.from()))
+          : Behaviors.same();
+    }
     if (frame.to() != 0 && frame.to() != links.uid()) {
       refuse(message, LinkAck.notMe(links.uid(), frame, System.nanoTime()));
     } else if (frame.epoch() <= forgotten.getOrDefault(frame.from(), 0L)) {
@@ -180,6 +199,7 @@ final class LinkEndpoint {
                 .formatted(dropped, peer.address));
       }
       poll(peer, () -> {});
+      completeExit();
     }
     return Behaviors.same();
   }
@@ -187,6 +207,27 @@ final class LinkEndpoint {
   private Behavior<Command> onFlush(Flush flush) {
     List.copyOf(busy).forEach(peer -> poll(peer, peer.receiver::flush));
     flush.done().complete(Done.getInstance());
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onExit(Exit request) {
+    exit = Optional.of(request);
+    timers.startSingleTimer(new LingerTimeout(), request.timeout());
+    for (Peer peer : List.copyOf(peers.values())) {
+      poll(peer, () -> peer.receiver.exit(request.why(), System.nanoTime()));
+    }
+    completeExit();
+    return Behaviors.same();
+  }
+
+  private void completeExit() {
+    if (exit.isPresent() && busy.stream().noneMatch(peer -> peer.receiver.awaitsGoodbye())) {
+      exit.get().done().complete(Done.getInstance());
+    }
+  }
+
+  private Behavior<Command> onLingerTimeout() {
+    exit.orElseThrow().done().complete(Done.getInstance());
     return Behaviors.same();
   }
 

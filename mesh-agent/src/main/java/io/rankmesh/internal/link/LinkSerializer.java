@@ -8,10 +8,12 @@ import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
+import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.ChannelId;
@@ -44,6 +46,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Serializes the frames and acks of links. Payloads are copied once, between their array and
@@ -76,6 +79,9 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int ENDED = 1;
   private static final int HAS_REASON = 2;
 
+  /** Flag in the lease state of an ack that ends with the reason of an exit. */
+  private static final int IS_FINAL = 16;
+
   // Reasons of a reject.
   private static final int NO_SUCH_NAME = 0;
   private static final int STALE_INCARNATION = 1;
@@ -85,6 +91,8 @@ public final class LinkSerializer extends SerializerWithStringManifest
   private static final int PROC_LOST = 5;
   private static final int RESTARTING = 6;
   private static final int LEASE_EXPIRED = 7;
+  private static final int NODE_REMOVED = 8;
+  private static final int UNKNOWN = 9;
 
   /** Maximum total length of the errors in an ack, so that the ack fits into a frame. */
   private static final int ERROR_CHARACTERS = 32 * 1024;
@@ -292,7 +300,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     out.fixed(ack.time());
     out.number(ack.accepted());
     out.number(ack.lostIn());
-    out.octet(ack.lease().ordinal());
+    out.octet(ack.lease().ordinal() + (ack.exit().isPresent() ? IS_FINAL : 0));
     out.number(ack.credit());
     out.list(ack.grants(), out::number);
     int errors = ack.rejects().size();
@@ -316,6 +324,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
               (progress.ended() ? ENDED : 0) + (progress.reason().isPresent() ? HAS_REASON : 0));
           progress.reason().ifPresent(reason -> write(reason, errorMax, out));
         });
+    ack.exit().ifPresent(reason -> write(reason, ERROR_MAX, out));
   }
 
   private static AckMessage readAck(WireBuffer in) {
@@ -325,14 +334,18 @@ public final class LinkSerializer extends SerializerWithStringManifest
     long time = in.fixed();
     long accepted = in.number();
     long lostIn = in.number();
-    LeaseState lease = readLease(in);
+    int state = in.octet();
+    LeaseState lease = lease(state & ~IS_FINAL);
     long credit = in.number();
     List<Long> grants = in.list(in::number);
     List<Reject> rejects = in.list(() -> new Reject(in.integer(), in.number(), readReason(in)));
     List<Progress> progress = in.list(() -> readProgress(in));
+    Optional<UndeliverableReason> exit =
+        (state & IS_FINAL) != 0 ? Optional.of(readReason(in)) : Optional.empty();
     return new AckMessage(
         new LinkAck(
-            from, epoch, number, time, accepted, lostIn, lease, credit, grants, rejects, progress));
+            from, epoch, number, time, accepted, lostIn, lease, credit, grants, rejects, progress,
+            exit));
   }
 
   private static Progress readProgress(WireBuffer in) {
@@ -344,8 +357,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
     return new Progress(destination, begun, (flags & ENDED) != 0, reason);
   }
 
-  private static LeaseState readLease(WireBuffer in) {
-    int state = in.octet();
+  private static LeaseState lease(int state) {
     if (state < 0 || state >= LeaseState.values().length) {
       throw new IllegalArgumentException("unsupported lease state: " + state);
     }
@@ -381,9 +393,15 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.octet(PROC_LOST);
       out.text(lost.proc().toString());
       out.text(cut(lost.cause(), errorMax));
+      out.list(lost.restarting(), out::text);
     } else if (reason instanceof Restarting restarting) {
       out.octet(RESTARTING);
       out.text(restarting.actor().toString());
+    } else if (reason instanceof NodeRemoved removed) {
+      out.octet(NODE_REMOVED);
+      out.text(removed.node());
+    } else if (reason instanceof Unknown) {
+      out.octet(UNKNOWN);
     } else {
       throw new IllegalArgumentException("receivers do not report this reason: " + reason);
     }
@@ -410,10 +428,16 @@ public final class LinkSerializer extends SerializerWithStringManifest
       return new ChannelClosed(ActorId.parse(in.text()), in.text(), in.octet() != 0);
     }
     if (kind == PROC_LOST) {
-      return new ProcLost(ProcId.parse(in.text()), in.text());
+      return new ProcLost(ProcId.parse(in.text()), in.text(), Set.copyOf(in.list(in::text)));
     }
     if (kind == RESTARTING) {
       return new Restarting(ActorId.parse(in.text()));
+    }
+    if (kind == NODE_REMOVED) {
+      return new NodeRemoved(in.text());
+    }
+    if (kind == UNKNOWN) {
+      return new Unknown();
     }
     throw new IllegalArgumentException("unsupported reason kind: " + kind);
   }

@@ -16,9 +16,13 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.SenderTerminated;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.admin.LinkStats;
 import io.rankmesh.admin.NodeLinks;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
@@ -30,6 +34,7 @@ import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -42,7 +47,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -81,16 +88,17 @@ public final class Links implements Extension {
   private final PendingOutcomes outcomes;
   private final ReplyPort replies;
   private final ActorRef<LinkEndpoint.Command> endpoint;
+  private final AtomicBoolean isClosing = new AtomicBoolean();
+  private final CompletableFuture<Done> closed = new CompletableFuture<>();
+  private volatile Supplier<CompletionStage<Done>> beforeClose =
+      () -> CompletableFuture.completedFuture(Done.getInstance());
 
   /**
    * The restartable actors of the last start of a proc that has stopped on this node as planned.
    */
   private record HandedOver(long start, Set<String> actors) {
     boolean covers(PortId port, long wanted) {
-      return wanted != Target.ANY_INCARNATION
-          && wanted <= start
-          && port.index() == PortId.INBOX
-          && actors.contains(port.owner().name());
+      return wanted != Target.ANY_INCARNATION && wanted <= start && port.index() == PortId.INBOX;
     }
   }
 
@@ -103,7 +111,8 @@ public final class Links implements Extension {
     this.replies = new ReplyPort(ActorRefResolver.get(system), new PayloadCodec(system));
     this.endpoint = system.systemActorOf(LinkEndpoint.create(this), LinkEndpoint.NAME, DISPATCHER);
     CoordinatedShutdown.get(system)
-        .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::flush);
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "mesh-links", this::onShutdown);
     this.outcomes = new PendingOutcomes(system.executionContext());
     system.systemActorOf(untilTermination(), "mesh-outcomes", DISPATCHER);
     Adapter.toClassic(system).registerOnTermination(undelivered::endInterval);
@@ -168,9 +177,17 @@ public final class Links implements Extension {
     }
     HandedOver last = handedOver.get(id);
     if (last != null && last.covers(port, start)) {
-      return new UndeliverableReason.Restarting(port.owner());
+      return reasonFor(port.owner(), last.actors());
     }
     return proc == null ? new NoSuchName(id) : new StaleIncarnation(proc.incarnation());
+  }
+
+  /** Returns the reason for a message to an actor whose proc stops for a planned change. */
+  public static UndeliverableReason reasonFor(ActorId actor, Set<String> restartable) {
+    return restartable.contains(actor.name())
+        ? new UndeliverableReason.Restarting(actor)
+        : new ProcHealth.Restarting(Set.of())
+            .loss(actor.owner()); // without names, to keep acks small
   }
 
   private static boolean isIncarnation(LinkedProc proc, long start) {
@@ -288,14 +305,53 @@ public final class Links implements Extension {
         .thenApply(all -> Done.getInstance());
   }
 
+  private CompletionStage<Done> onShutdown() {
+    return close(new NodeRemoved(self));
+  }
+
   /**
-   * Sends the acks that others wait for, and drains the links with little patience, because their
-   * nodes may be terminating, too.
+   * Closes all links because this node exits, so that the other nodes know each outcome. Drains the
+   * outgoing links with little patience, because their nodes may be exiting, too. Only the first
+   * call has an effect. Completes at the latest after the delivery timeout.
+   *
+   * @param why the reason for the messages to this node that have not begun, and for later ones
    */
-  private CompletionStage<Done> flush() {
-    CompletableFuture<Done> acknowledged = new CompletableFuture<>();
-    endpoint.tell(new LinkEndpoint.Flush(acknowledged));
-    return drain(settings.lease() / 5).thenCompose(drained -> acknowledged);
+  public CompletionStage<Done> close(UndeliverableReason why) {
+    if (isClosing.compareAndSet(false, true)) {
+      CompletableFuture<Done> paused = new CompletableFuture<>();
+      endpoint.tell(new LinkEndpoint.Flush(paused));
+      paused
+          .thenCompose(done -> beforeClose.get())
+          .thenCompose(done -> drain(settings.patience()))
+          .thenRun(() -> sayGoodbye(why));
+      AwakeClock.after(Duration.ofNanos(settings.delivery()))
+          .thenRun(() -> closed.complete(Done.getInstance()));
+    }
+    return closed;
+  }
+
+  /** Only a planned change promises certain outcomes, so other exits wait less for dead nodes. */
+  private void sayGoodbye(UndeliverableReason why) {
+    links
+        .values()
+        .forEach(
+            link -> link.report((sender, now) -> sender.terminate(new SenderTerminated(), now)));
+    boolean isPlanned = why instanceof ProcLost || !handedOver.isEmpty();
+    Duration timeout = Duration.ofNanos(isPlanned ? settings.linger() : settings.probeAfter());
+    endpoint.tell(new LinkEndpoint.Exit(why, timeout, closed));
+  }
+
+  /** Returns true as soon as {@link #close} was called. */
+  public boolean isClosing() {
+    return isClosing.get();
+  }
+
+  /**
+   * Sets the task that finishes the messages of {@linkplain InboundPort#isPaused paused} ports. It
+   * starts when no further message reaches them, and must complete in bounded time.
+   */
+  public void beforeClose(Supplier<CompletionStage<Done>> task) {
+    beforeClose = task;
   }
 
   /**

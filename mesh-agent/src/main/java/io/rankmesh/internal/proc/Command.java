@@ -26,6 +26,9 @@ public sealed interface Command {
   /** The grace period of the proc's interrupted actors has expired. */
   record ProcAbortTimeout() implements Command {}
 
+  /** The actors of a stopping proc have stopped, and their last messages may have been sent. */
+  record CheckStopped() implements Command {}
+
   /** The proc has lost its permission to run. */
   record Kill() implements Command {}
 

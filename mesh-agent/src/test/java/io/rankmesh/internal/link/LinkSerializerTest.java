@@ -7,10 +7,12 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
+import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.internal.link.LinkMessage.AckMessage;
 import io.rankmesh.internal.link.LinkMessage.FrameMessage;
 import io.rankmesh.internal.link.core.ChannelId;
@@ -37,6 +39,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -140,9 +143,62 @@ class LinkSerializerTest {
     return Stream.of(
         ack(List.of()),
         new AckMessage(
-            new LinkAck(-1, 0, min, min, -1, 3, LeaseState.EXPIRED, 0, none, rejects, List.of())),
+            new LinkAck(
+                -1,
+                0,
+                min,
+                min,
+                -1,
+                3,
+                LeaseState.EXPIRED,
+                0,
+                none,
+                rejects,
+                List.of(),
+                Optional.empty())),
         new AckMessage(
-            new LinkAck(5, 9, 8, 7, 6, 0, LeaseState.SEALED, 4, none, List.of(), progress)),
+            new LinkAck(
+                5,
+                9,
+                8,
+                7,
+                6,
+                0,
+                LeaseState.SEALED,
+                4,
+                none,
+                List.of(),
+                progress,
+                Optional.empty())),
+        new AckMessage(
+            new LinkAck(
+                5,
+                9,
+                8,
+                7,
+                6,
+                0,
+                LeaseState.SEALED,
+                4,
+                none,
+                List.of(),
+                List.of(new Progress(1, 2, true, Optional.of(new Unknown()))),
+                Optional.of(new NodeRemoved("there")))),
+        new AckMessage(
+            new LinkAck(
+                5,
+                9,
+                8,
+                7,
+                6,
+                0,
+                LeaseState.SEALED,
+                4,
+                none,
+                List.of(),
+                List.of(),
+                Optional.of(
+                    new ProcLost(TARGET.port().owner().owner(), "was stopped", Set.of("a", "b"))))),
         new AckMessage(
             new LinkAck(
                 max,
@@ -155,7 +211,8 @@ class LinkSerializerTest {
                 max,
                 List.of(1L, max),
                 rejects,
-                progress)));
+                progress,
+                Optional.empty())));
   }
 
   @ParameterizedTest
@@ -265,7 +322,8 @@ class LinkSerializerTest {
 
   private static AckMessage ack(List<Reject> rejects) {
     return new AckMessage(
-        new LinkAck(1, 1, 1, 1, 1, 0, LeaseState.HELD, 1, List.of(), rejects, List.of()));
+        new LinkAck(
+            1, 1, 1, 1, 1, 0, LeaseState.HELD, 1, List.of(), rejects, List.of(), Optional.empty()));
   }
 
   private static Optional<PayloadType> type(int serializerId, String manifest) {

@@ -10,6 +10,7 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Reducers;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
+import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.admin.LinkStats;
@@ -161,7 +162,7 @@ class CastTreeTest {
   @Test
   @DisplayName("AM-3, RT-5: members behind a lost forwarding node receive each cast once")
   void membersBehindALostNodeReceiveEachCastOnce() {
-    startRanks(Map.of(0, node()));
+    startRanks(Map.of(0, node(TestNode.CRASHES)));
     for (int i = 0; i < 100; i++) {
       caster.cast(all(), i);
     }
@@ -191,7 +192,7 @@ class CastTreeTest {
   @DisplayName(
       "AM-3, RT-5: a cast is returned only for the lost node if that node forwards to no others")
   void aCastIsReturnedForALostLeafOnly() {
-    startRanks(Map.of(2, node()));
+    startRanks(Map.of(2, node(TestNode.CRASHES)));
     long lost = nodes.get(2).uid();
     nodes.get(2).close();
     nodes.get(0).links.ended(lost);
@@ -204,9 +205,40 @@ class CastTreeTest {
   }
 
   @Test
+  @DisplayName("RT-13: a relay that exits loses and reorders no cast, even if a member is busy")
+  void aRelayHandsItsCastsBack() {
+    TestNode relay = node();
+    startRanks(Map.of(0, relay, 3, node()));
+    CountDownLatch busy = new CountDownLatch(1);
+    held.put(2, busy);
+    caster.cast(of(Slice.ofRank(SHAPE, 2)), new Ask(here.probe(String.class).getRef()));
+    heard.get(2).expectMessageClass(Ask.class);
+    for (int i = 0; i < 50; i++) {
+      caster.cast(all(), i);
+    }
+    heard.get(0).receiveSeveralMessages(50);
+    heard.get(3).receiveSeveralMessages(50);
+    Waiting.get(nodes.get(3).links.close(new NodeRemoved("leaf")));
+
+    NodeRemoved exit = new NodeRemoved("relay");
+    relay.links.close(exit);
+    Slice others = Slice.all(SHAPE).select("gpu", Selection.range(0, 3));
+    for (int i = 50; i < 100; i++) {
+      caster.cast(of(others), i);
+    }
+
+    assertThat(returned.receiveSeveralMessages(50))
+        .allMatch(back -> back.destination().equals(inbox(0)) && back.reason().isCertain());
+    busy.countDown();
+    IntStream.range(0, 100).forEach(heard.get(2)::expectMessage);
+    Waiting.get(caster.deliver(of(Slice.ofRank(SHAPE, 2)), 100).outcome());
+    returned.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
   @DisplayName("RT-5: a relay returns a cast for a lost node when the sender learns of the loss")
   void aRelayLearnsOfALoss() {
-    startRanks(Map.of(2, node()));
+    startRanks(Map.of(2, node(TestNode.CRASHES)));
     TestNode lost = nodes.get(2);
     ProcLost killed = new ProcLost(world.proc(2), "was killed by signal 9");
     NodeLost notice = new NodeLost(lost.address(), lost.uid(), killed, true);
@@ -237,7 +269,7 @@ class CastTreeTest {
   @DisplayName(
       "AM-10: a delivery fails for a lost forwarding node only, after the others have begun")
   void aDeliveryFailsForALostNodeOnly() {
-    startRanks(Map.of(0, node()));
+    startRanks(Map.of(0, node(TestNode.CRASHES)));
     long lost = nodes.get(0).uid();
     nodes.get(0).close();
     here.links.ended(lost);
@@ -271,8 +303,7 @@ class CastTreeTest {
   @DisplayName("AM-3: a cast that overflows the link to a forwarding node overtakes no earlier one")
   void anOverflowingCastIsReturnedForTheWholeBranch() {
     startRanks(Map.of());
-    String noDrain = "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
-    TestNode sender = node("mesh.link.advanced.queue = 1", noDrain);
+    TestNode sender = node("mesh.link.advanced.queue = 1", TestNode.CRASHES);
     Caster limited = Casts.get(sender.kit.system()).caster(back -> {});
     Slice two = Slice.ofRank(SHAPE, 2);
     List<Branch> leaf = List.of(branch(two, 2));
@@ -337,7 +368,14 @@ class CastTreeTest {
   @DisplayName("AM-4: members behind a lost node answer the caller directly")
   void membersBehindALostNodeAnswerDirectly() {
     // A node waits for one lease before it answers directly.
-    startRanks(Map.of(0, node(), 2, node(TestNode.SHORT_LEASE), 3, node(TestNode.SHORT_LEASE)));
+    startRanks(
+        Map.of(
+            0,
+            node(TestNode.CRASHES),
+            2,
+            node(TestNode.SHORT_LEASE),
+            3,
+            node(TestNode.SHORT_LEASE)));
     CountDownLatch afterTheLoss = new CountDownLatch(1);
     held.put(2, afterTheLoss);
     held.put(3, afterTheLoss);

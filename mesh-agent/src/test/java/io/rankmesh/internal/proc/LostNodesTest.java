@@ -48,7 +48,7 @@ class LostNodesTest {
 
   private void start(String... settings) {
     here = new TestNode(settings);
-    there = new TestNode(settings);
+    there = new TestNode(String.join("\n", settings), TestNode.CRASHES);
     near = here.proc("train[0]");
     far = there.proc("train[1]", 1);
     near.hears(far);

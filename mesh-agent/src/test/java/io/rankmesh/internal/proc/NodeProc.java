@@ -46,6 +46,11 @@ final class NodeProc {
   volatile InstantSource clock = InstantSource.system();
 
   NodeProc(TestNode node, String id, ProcMode mode, long start) {
+    this(node, id, mode, start, false);
+  }
+
+  /** Creates a proc that has the node to itself if {@code isSole}. */
+  NodeProc(TestNode node, String id, ProcMode mode, long start, boolean isSole) {
     this.node = node;
     this.id = ProcId.parse(id);
     this.incarnation = new Incarnation(start, node.uid());
@@ -68,7 +73,13 @@ final class NodeProc {
             () -> clock.instant(),
             () -> clock.instant(),
             exitCodes::add);
-    this.agent = node.kit.spawn(ProcAgent.create(setup), ProcSettings.AGENT_DISPATCHER);
+    this.agent =
+        isSole
+            ? node.kit
+                .system()
+                .systemActorOf(
+                    ProcAgent.create(setup), ProcAddress.SOLE_AGENT, ProcSettings.AGENT_DISPATCHER)
+            : node.kit.spawn(ProcAgent.create(setup), ProcSettings.AGENT_DISPATCHER);
   }
 
   void join() {

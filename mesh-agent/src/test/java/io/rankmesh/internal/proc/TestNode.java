@@ -27,6 +27,9 @@ final class TestNode implements AutoCloseable {
   /** Settings with which a node takes hundreds of round trips to send {@link #SLOW_BYTES}. */
   static final String SLOW_LINKS = "mesh.link.advanced { frame-bytes = 1 KiB, window = 2 KiB }";
 
+  /** Settings with which a node ends without closing its links, as if it had crashed. */
+  static final String CRASHES = "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
+
   static final int SLOW_BYTES = 500_000;
 
   /**
@@ -91,6 +94,13 @@ final class TestNode implements AutoCloseable {
   /** Returns a proc that has joined a control plane, which is only a probe. */
   NodeProc proc(String id, long start) {
     NodeProc proc = new NodeProc(this, id, ProcMode.JOINING, start);
+    proc.join();
+    return proc;
+  }
+
+  /** Returns a proc that has this node to itself, like one with its own JVM. */
+  NodeProc soleProc(String id) {
+    NodeProc proc = new NodeProc(this, id, ProcMode.JOINING, 1, true);
     proc.join();
     return proc;
   }

@@ -13,6 +13,7 @@ import java.time.Duration;
 /** All messages that a ProcAgent handles. */
 public sealed interface ProcMessage extends MeshSerializable
     permits ProcMessage.Stop,
+        ProcMessage.HandOver,
         ProcMessage.JoinAgain,
         ProcMessage.Snapshot,
         MeshAgentMessage,
@@ -40,6 +41,19 @@ public sealed interface ProcMessage extends MeshSerializable
       implements ProcMessage, OfEpoch {
     public Stop {
       Timeouts.check(timeout);
+    }
+  }
+
+  /**
+   * Stops a proc for a planned change: its actors receive no further messages, and stop when they
+   * have handled the earlier ones. The proc's host sends this message once, and kills the proc if
+   * it does not exit in time. There is no reply.
+   *
+   * @param gracePeriod how long the actors may take; the first half is for their mailboxes
+   */
+  record HandOver(String reason, Duration gracePeriod) implements ProcMessage {
+    public HandOver {
+      Timeouts.check(gracePeriod);
     }
   }
 

@@ -59,7 +59,7 @@ class ProcMessagesTest {
     unhandled = kit.createUnhandledMessageProbe();
   }
 
-  /** Returns a sample of each message. The last two end the proc. */
+  /** Returns a sample of each message. The last three end the proc. */
   private static List<ProcMessage> all() {
     ResourceName name = new ResourceName("trainer");
     Payload empty = new Payload(0, "", new byte[0]);
@@ -106,6 +106,7 @@ class ProcMessagesTest {
             Instant.EPOCH),
         new ProcMessage.Stop(
             TestProc.EPOCH, TestProc.INCARNATION, Duration.ZERO, "a test", anyone()),
+        new ProcMessage.HandOver("a test", Duration.ZERO),
         new ResourceMessage.StopAll("a test"));
   }
 
@@ -123,7 +124,9 @@ class ProcMessagesTest {
       try (TestProc fresh = new TestProc(kit)) {
         fresh.agent.tell(message);
         boolean ends =
-            message instanceof ProcMessage.Stop || message instanceof ResourceMessage.StopAll;
+            message instanceof ProcMessage.Stop
+                || message instanceof ProcMessage.HandOver
+                || message instanceof ResourceMessage.StopAll;
         if (ends) {
           fresh.awaitEnd();
         } else {

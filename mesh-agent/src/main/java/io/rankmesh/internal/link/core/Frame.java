@@ -27,4 +27,16 @@ public record Frame(
     List<Parcel> parcels) {
   /** The echo of a frame that does not renew the lease. */
   public static final long NO_ECHO = Long.MIN_VALUE;
+
+  private static final long ALL_ACKS = Long.MAX_VALUE;
+
+  /** Returns the frame with which a sender says that it needs no further ack, like TCP's FIN. */
+  static Frame goodbye(long from, long to, long epoch) {
+    return new Frame(from, to, epoch, NO_ECHO, ALL_ACKS, 1, 1, false, List.of());
+  }
+
+  /** Returns true if the sender exits, or has received the final ack. */
+  public boolean isGoodbye() {
+    return ackNumber == ALL_ACKS;
+  }
 }

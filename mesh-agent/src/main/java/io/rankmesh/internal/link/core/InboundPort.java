@@ -20,9 +20,14 @@ public interface InboundPort {
     return false;
   }
 
-  /** Returns the reason for the waiting messages, if it is not just that the actor is gone. */
+  /** Returns why the port takes no more messages, if it is not just that the actor is gone. */
   default Optional<UndeliverableReason> whyClosed() {
     return Optional.empty();
+  }
+
+  /** Returns true if further messages must wait in the link, because the node is about to exit. */
+  default boolean isPaused() {
+    return false;
   }
 
   /** Returns a port that does not exist, and therefore returns each message with the reason. */

@@ -1,5 +1,7 @@
 package io.rankmesh.internal.link.core;
 
+import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.Unknown;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ public final class Inbox {
   private boolean endReported;
   private long takenAtEnd; // later messages are returned, too
   private boolean active;
+  private boolean isAbandoned; // with messages for several recipients, which may have begun in part
 
   Inbox(int number, Target target, InboundPort port, Lease lease, Runnable wake) {
     this.target = target;
@@ -145,7 +148,11 @@ public final class Inbox {
       takenAtEnd = taken;
       reportedIn = ackNumber;
     }
-    return new LinkAck.Progress(number, reported, over, over ? port.whyClosed() : Optional.empty());
+    return new LinkAck.Progress(number, reported, over, over ? whyOver() : Optional.empty());
+  }
+
+  private Optional<UndeliverableReason> whyOver() {
+    return isAbandoned ? Optional.of(new Unknown()) : port.whyClosed();
   }
 
   /**
@@ -160,7 +167,7 @@ public final class Inbox {
 
   /** Returns whether messages are waiting although their receiver has terminated. */
   private boolean isOver() {
-    return endReported || port.isClosed() && count() < taken;
+    return endReported || (isAbandoned || port.isClosed()) && count() < taken;
   }
 
   private long count() {
@@ -243,6 +250,11 @@ public final class Inbox {
     void seal() {
       lease.revoke();
       active.forEach(Inbox::seal);
+    }
+
+    /** Reports the waiting messages for several recipients as unknown, because this node exits. */
+    void abandon() {
+      active.forEach(inbox -> inbox.isAbandoned = inbox.target.incarnation() == Target.OF_NODE);
     }
 
     private static int index(int number) {

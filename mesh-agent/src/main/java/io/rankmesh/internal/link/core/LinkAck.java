@@ -19,6 +19,8 @@ import java.util.Optional;
  * @param grants the announced messages whose fragments may be sent
  * @param rejects accepted messages that cannot be delivered, and the reasons
  * @param progress the number of messages begun, by destination
+ * @param exit present in the final ack of a node that exits: the reason for all messages without an
+ *     outcome, and for later ones. The node begins none of them.
  */
 public record LinkAck(
     long from,
@@ -31,7 +33,8 @@ public record LinkAck(
     long credit,
     List<Long> grants,
     List<Reject> rejects,
-    List<Progress> progress) {
+    List<Progress> progress,
+    Optional<UndeliverableReason> exit) {
   /** Number of an ack to a frame that was meant for another node, which has exited. */
   static final long NOT_ME = 0;
 
@@ -84,6 +87,17 @@ public record LinkAck(
       long self, Frame frame, long number, long now, long accepted) {
     LeaseState lease = LeaseState.EXPIRED;
     return new LinkAck(
-        self, frame.epoch(), number, now, accepted, 0, lease, 0, List.of(), List.of(), List.of());
+        self,
+        frame.epoch(),
+        number,
+        now,
+        accepted,
+        0,
+        lease,
+        0,
+        List.of(),
+        List.of(),
+        List.of(),
+        Optional.empty());
   }
 }

@@ -94,6 +94,16 @@ public record LinkSettings(
     return Math.max(1, queued / 2);
   }
 
+  /** Returns how long a node that exits waits for messages that make no progress. */
+  public long patience() {
+    return 5 * probeAfter;
+  }
+
+  /** Returns how long a node that exits waits for a node that should respond at once. */
+  public long linger() {
+    return 3 * patience();
+  }
+
   /** Returns the time after which all leases renewed so far have expired. */
   public long fence() {
     return fence(lease);

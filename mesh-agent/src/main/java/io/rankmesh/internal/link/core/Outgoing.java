@@ -120,6 +120,11 @@ public final class Outgoing {
     restarts += number == 0 ? 0 : 1;
   }
 
+  /** Records that the other node has had no lease under which the message could begin. */
+  void onUnleased() {
+    sent &= target.isForReplies();
+  }
+
   /** Returns the approximate number of bytes that the headers take in a frame. */
   int headerBytes() {
     int bytes = 0;

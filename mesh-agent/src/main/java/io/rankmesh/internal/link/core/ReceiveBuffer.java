@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The messages of an epoch that are accepted but not yet delivered to their ports. A message is
- * held while it is reassembled or read, while the lease is missing, and behind such a message in
- * its lane.
+ * held while it is reassembled or read, while the lease is missing or its port is paused, and
+ * behind such a message in its lane.
  */
 final class ReceiveBuffer {
   private final Receiver.Node node;
@@ -182,6 +182,7 @@ final class ReceiveBuffer {
   private boolean isReady(Incoming message, long now) {
     return (message.reading == null || message.reading.isDone())
         && message.inbox.isLeased(now)
+        && !message.inbox.port.isPaused()
         && !rejects.isFull();
   }
 

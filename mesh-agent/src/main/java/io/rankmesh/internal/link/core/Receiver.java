@@ -1,8 +1,10 @@
 package io.rankmesh.internal.link.core;
 
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.Inbox.Inboxes;
 import io.rankmesh.internal.link.core.LinkAck.LeaseState;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -28,6 +30,8 @@ public final class Receiver {
   private Rejects rejects;
   private ReceiveBuffer buffer;
   private boolean sealed;
+  private Optional<UndeliverableReason> exit = Optional.empty();
+  private boolean awaitsGoodbye;
   private long frameAt;
   private long receivedBefore; // in earlier epochs
   private long duplicates;
@@ -74,6 +78,7 @@ public final class Receiver {
       return;
     }
     frameAt = now;
+    awaitsGoodbye = exit.isPresent();
     if (frame.epoch() > epoch) {
       close();
       receivedBefore += buffer.messages();
@@ -103,7 +108,7 @@ public final class Receiver {
     epoch = newEpoch;
     accepted = 0;
     lostIn = 0;
-    sealed = false;
+    sealed = exit.isPresent();
     lease = new Lease(limits.lease());
     inboxes = new Inboxes(lease, wake);
     rejects = new Rejects();
@@ -145,7 +150,8 @@ public final class Receiver {
         || buffer.hasNewGrant()
         || unacked > 0 && now - unackedSince >= limits.ackDelay()
         || inboxes.hasNewProgress(now - ackedAt < limits.ackDelay())
-        || now - ackedAt >= keepAlive() && isBusy();
+        || now - ackedAt >= keepAlive() && isBusy()
+        || now - ackedAt >= limits.probeAfter() && awaitsGoodbye;
   }
 
   private long keepAlive() {
@@ -168,7 +174,8 @@ public final class Receiver {
         limits.credit(),
         buffer.grants(),
         rejects.report(ackNumber),
-        inboxes.report(ackNumber));
+        inboxes.report(ackNumber),
+        exit);
   }
 
   private LeaseState leaseState(long now) {
@@ -189,7 +196,12 @@ public final class Receiver {
 
   /** Returns true while {@link #poll} must be called every few milliseconds. */
   public boolean isBusy() {
-    return isAckDue || unacked > 0 || !rejects.isEmpty() || inboxes.isBusy() || !buffer.isEmpty();
+    return isAckDue
+        || awaitsGoodbye
+        || unacked > 0
+        || !rejects.isEmpty()
+        || inboxes.isBusy()
+        || !buffer.isEmpty();
   }
 
   /** Stops this receiver. Accepted messages will no longer be handled. */
@@ -197,6 +209,28 @@ public final class Receiver {
     sealed = true;
     inboxes.seal();
     buffer.clear();
+  }
+
+  /**
+   * Stops this receiver for all epochs, because its node exits. Each further ack is final.
+   *
+   * @param why the reason for the messages that have not begun
+   */
+  public void exit(UndeliverableReason why, long now) {
+    awaitsGoodbye = now - frameAt < 2 * limits.lease(); // a sender that waits renews the lease
+    exit = Optional.of(why);
+    close();
+    inboxes.abandon();
+    isAckDue = true;
+  }
+
+  /**
+   * Returns true after {@link #exit} if the sender may have outcomes that are unknown without the
+   * final ack. The ack is then repeated, until the sender says {@linkplain Frame#isGoodbye
+   * goodbye}.
+   */
+  public boolean awaitsGoodbye() {
+    return awaitsGoodbye;
   }
 
   /**
@@ -208,7 +242,7 @@ public final class Receiver {
   public long free(long now) {
     if (!lease.holds(now)) {
       buffer.dropLeased();
-      return inboxes.waiting();
+      return exit.isPresent() ? 0 : inboxes.waiting();
     }
     buffer.dropPartial();
     lease.free(now);

@@ -4,6 +4,8 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import java.util.ArrayList;
@@ -152,7 +154,9 @@ final class SendBuffer {
     UndeliverableReason why = reject.reason();
     if (why instanceof NoSuchName
         || why instanceof LeaseExpired
-        || why instanceof StaleIncarnation) {
+        || why instanceof StaleIncarnation
+        || why instanceof Restarting
+        || why instanceof ProcLost) {
       destination.retire();
     }
     outcomes.returnToSender(release(message), why);

@@ -49,7 +49,10 @@ public final class Sender {
   private UndeliverableReason down;
   private SendBuffer buffer;
   private boolean isAcknowledged; // in this epoch
+  private boolean mayBeLeased; // whether a frame of this epoch may have given a lease
   private boolean isEchoDue;
+  private long goodbyeTo; // the node to which a goodbye is due, or 0
+  private long lastPeer; // for which the link was closed
   private long lastAckAt;
   private long movedAt; // when a message last moved on or got its outcome
   private long healthyAt; // the same, or when the link last waited only for the receiving actors
@@ -108,6 +111,11 @@ public final class Sender {
 
   /** Returns the next frame to send, or null if nothing is due or an ack is awaited. */
   public Frame frame(long now) {
+    if (goodbyeTo != 0) {
+      Frame goodbye = Frame.goodbye(self, goodbyeTo, epoch);
+      goodbyeTo = 0;
+      return goodbye;
+    }
     Window window = buffer.window();
     long number = window.next();
     boolean wasIdle = window.isEmpty();
@@ -118,21 +126,27 @@ public final class Sender {
         movedAt = now;
         probes.restart(now);
       }
-      return frame(number, batch.ackRequested, batch.parcels);
+      return frame(number, batch.ackRequested, batch.parcels, now);
     }
     boolean isProbe = awaitsAck(now) && probes.isDue(now);
-    return isProbe || isEchoDue ? frame(number, isProbe, List.of()) : null;
+    return isProbe || isEchoDue ? frame(number, isProbe, List.of(), now) : null;
   }
 
-  private Frame frame(long number, boolean ackRequested, List<Parcel> parcels) {
+  private Frame frame(long number, boolean ackRequested, List<Parcel> parcels, long now) {
     isEchoDue = false;
     long round = buffer.window().round();
+    long echoed = echo.next();
+    mayBeLeased |= !echo.isSafe(now);
     return new Frame(
-        self, peer, epoch, echo.next(), echo.number(), number, round, ackRequested, parcels);
+        self, peer, epoch, echoed, echo.number(), number, round, ackRequested, parcels);
   }
 
   /** Processes an ack from the other node. */
   public void onAck(LinkAck ack, long now) {
+    if (ack.exit().isPresent()) {
+      onFinalAck(ack, ack.exit().get(), now);
+      return;
+    }
     if (ack.epoch() != epoch || formerPeers.contains(ack.from())) {
       isEchoDue |= down != null && ack.from() == peer; // alive, but in an older epoch
       return;
@@ -173,6 +187,23 @@ public final class Sender {
     }
   }
 
+  /** Closes the link with certain outcomes. The node has accepted nothing of a later epoch. */
+  private void onFinalAck(LinkAck ack, UndeliverableReason why, long now) {
+    boolean isCurrent = ack.epoch() == epoch;
+    if (peer == 0 && isCurrent && !formerPeers.contains(ack.from())) {
+      peer = ack.from();
+    }
+    if (ack.from() == peer) {
+      boolean hasState = (isCurrent ? ack.accepted() : 0) >= buffer.window().accepted();
+      if (isCurrent && hasState) {
+        buffer.settle(ack, now);
+      }
+      mayBeLeased &= !hasState;
+      closeForGood(why, now);
+    }
+    goodbyeTo = formerPeers.contains(ack.from()) ? ack.from() : 0;
+  }
+
   private void onMoved(long now) {
     movedAt = now;
     healthyAt = now;
@@ -206,6 +237,8 @@ public final class Sender {
     }
     if (uid == peer) {
       loss = Optional.of(why);
+    } else if (uid == lastPeer && state == State.CLOSED && down instanceof NodeRemoved) {
+      down = why;
     }
   }
 
@@ -241,9 +274,11 @@ public final class Sender {
     }
   }
 
-  /** Returns all messages to their senders, because this node is terminating. */
+  /** Returns all messages to their senders, and says goodbye, because this node is terminating. */
   public void terminate(UndeliverableReason why, long now) {
     close(State.CLOSED, why, why, message -> false, now);
+    goodbyeTo = peer;
+    probedUntil = now;
   }
 
   /** Returns true while {@link #tick} must be called. */
@@ -300,11 +335,16 @@ public final class Sender {
    * be meant for its successor.
    */
   private void closeForGood(long now) {
+    closeForGood(new NodeRemoved(address), now);
+  }
+
+  private void closeForGood(UndeliverableReason cause, long now) {
     formerPeers.add(peer);
+    lastPeer = peer;
     peer = 0;
     isLeaving = false;
     echo.reset();
-    UndeliverableReason why = loss.isPresent() ? loss.get() : new NodeRemoved(address);
+    UndeliverableReason why = loss.isPresent() && cause instanceof NodeRemoved ? loss.get() : cause;
     loss = Optional.empty();
     close(State.CLOSED, why, why, m -> m.target().isForReplies() && !m.isAccepted(), now);
   }
@@ -328,6 +368,9 @@ public final class Sender {
       Predicate<Outgoing> isKept,
       long now) {
     List<Outgoing> all = buffer.close();
+    if (!mayBeLeased) {
+      all.forEach(Outgoing::onUnleased);
+    }
     state = next;
     down = fromNowOn;
     reopen(now);
@@ -365,6 +408,7 @@ public final class Sender {
     epoch++;
     buffer = new SendBuffer(limits, memory, outcomes);
     isAcknowledged = false;
+    mayBeLeased = false;
     probes.restart(now);
   }
 }

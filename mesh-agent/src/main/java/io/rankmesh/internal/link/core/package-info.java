@@ -21,7 +21,7 @@
  * <p>Messages keep their order within a <b>lane</b>. The lanes of a link take turns, like the
  * streams of HTTP/2, so a large message delays only its own lane.
  *
- * <p>Four rules make each outcome final:
+ * <p>Five rules make each outcome final:
  *
  * <ul>
  *   <li><b>Lease.</b> Handling may begin only while the receiver holds a lease. The lease lasts for
@@ -37,6 +37,9 @@
  *       next epoch, in the same order.
  *   <li><b>Epoch.</b> Each reopening of the link increases the epoch. Frames and acks of older
  *       epochs have no effect.
+ *   <li><b>Final ack.</b> A node that exits seals all epochs, and repeats its last report until the
+ *       sender says goodbye. All other messages to it are then certainly undelivered. So are those
+ *       of an epoch in which the sender has given no lease.
  * </ul>
  */
 package io.rankmesh.internal.link.core;

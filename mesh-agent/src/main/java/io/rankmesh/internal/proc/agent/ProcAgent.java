@@ -119,7 +119,9 @@ public final class ProcAgent {
             setup.proc(), ledger, events, retention, actors::activity, actors::childrenOf);
     supervisor = new Supervisor(context, timers, setup, events);
     restartable = new RestartableActors(context.getSystem(), timers, setup, ledger, messaging);
-    stop = new ProcStop(context, timers, setup, ledger, actors, epochs, new ArrayList<>());
+    Handover handover = new Handover(context, timers, setup, actors, messaging, restartable);
+    stop =
+        new ProcStop(context, timers, setup, ledger, actors, handover, epochs, new ArrayList<>());
     handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
   }
 
@@ -172,6 +174,7 @@ public final class ProcAgent {
         .onMessage(
             Command.MessageReturned.class, returned -> onEvent(messaging.event(returned.message())))
         .onMessage(Command.ProcAbortTimeout.class, timer -> stop.end(0))
+        .onMessage(Command.CheckStopped.class, timer -> stop.terminateIfStopped())
         .onMessage(Command.Kill.class, kill -> stop.kill())
         .onSignal(ChildFailed.class, this::onActorTerminated)
         .onSignal(Terminated.class, this::onActorTerminated)
@@ -184,6 +187,8 @@ public final class ProcAgent {
       return stop.onStop(request);
     } else if (message instanceof ResourceMessage.StopAll request) {
       return stop.onStopAll(request);
+    } else if (message instanceof ProcMessage.HandOver request) {
+      return stop.onHandOver(request);
     } else if (message instanceof ActorSupervisionEvent event) {
       return onEvent(event);
     } else if (message instanceof ResourceMessage request) {

@@ -33,6 +33,7 @@ record ProcStop(
     ProcSetup setup,
     ActorLedger ledger,
     ActorLifecycle actors,
+    Handover handover,
     EpochGuard epochs,
     List<ActorRef<ProcStopResult>> callers) {
   /** This rank and higher ones log a clean stop at DEBUG instead of INFO. */
@@ -67,13 +68,27 @@ record ProcStop(
     return begin(stop.timeout().orElse(setup.settings().stopActorTimeout()), stop.reason());
   }
 
-  private Behavior<Command> begin(Duration stopTimeout, String reason) {
+  Behavior<Command> onHandOver(ProcMessage.HandOver request) {
     if (!ledger.isStopping()) {
-      context.getLog().debug("{}: stopping: {}", setup.proc(), reason);
-      actors.stopAll(reason);
-      timers.startSingleTimer(new Command.Resume(() -> onTimeout(stopTimeout)), stopTimeout);
+      handover.begin(request);
+      markStopping(request.gracePeriod(), request.reason());
     }
     return terminateIfStopped();
+  }
+
+  /** Stops the actors now, even if they are still finishing their mailboxes. */
+  private Behavior<Command> begin(Duration stopTimeout, String reason) {
+    if (!ledger.isStopping()) {
+      markStopping(stopTimeout, reason);
+    }
+    handover.stopActors();
+    return terminateIfStopped();
+  }
+
+  private void markStopping(Duration stopTimeout, String reason) {
+    context.getLog().debug("{}: stopping: {}", setup.proc(), reason);
+    ledger.stopAll(reason, setup.now());
+    timers.startSingleTimer(new Command.Resume(() -> onTimeout(stopTimeout)), stopTimeout);
   }
 
   /** Interrupts the actors that are still running. */
@@ -89,7 +104,14 @@ record ProcStop(
   }
 
   Behavior<Command> terminateIfStopped() {
-    return ledger.isStopped() ? end(0) : Behaviors.same();
+    if (!ledger.isStopped()) {
+      return Behaviors.same();
+    }
+    if (handover.isSending()) {
+      timers.startSingleTimer(new Command.CheckStopped(), Handover.POLL);
+      return Behaviors.same();
+    }
+    return end(0);
   }
 
   /**
@@ -119,11 +141,11 @@ record ProcStop(
     actors.abandon();
     callers.forEach(caller -> caller.tell(result));
     int code = result.running().isEmpty() ? exitCode : 1;
-    if (callers.isEmpty() || setup.isOnMember()) {
-      setup.onTerminated().accept(code);
-    } else {
-      confirm(result).whenComplete((ack, late) -> setup.onTerminated().accept(code));
+    CompletionStage<?> done = handover.end();
+    if (!callers.isEmpty() && !setup.isOnMember()) {
+      done = done.thenCombine(confirm(result), (ended, ack) -> ack);
     }
+    done.whenComplete((ended, late) -> setup.onTerminated().accept(code));
     return Behaviors.stopped();
   }
 

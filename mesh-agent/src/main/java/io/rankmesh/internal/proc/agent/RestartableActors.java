@@ -95,11 +95,11 @@ final class RestartableActors {
    */
   CompletionStage<?> announce() {
     Set<String> names = names();
+    Links.get(system).handOver(setup.proc(), setup.incarnation().start(), names);
     if (setup.host().isEmpty() || names.isEmpty() && setup.expected().isEmpty()) {
       return CompletableFuture.completedFuture(new Ack());
     }
     ProcStart proc = new ProcStart(setup.proc(), setup.incarnation().start());
-    Links.get(system).handOver(proc.proc(), proc.start(), names);
     ActorRef<HostMessage> host = setup.host().get();
     if (host.path().address().hasLocalScope()) {
       host.tell(new HandingOver(proc, names, system.ignoreRef()));

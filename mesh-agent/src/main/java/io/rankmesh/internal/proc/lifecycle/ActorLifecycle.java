@@ -340,12 +340,6 @@ public final class ActorLifecycle {
     }
   }
 
-  /** Stops all actors when the proc stops. */
-  public void stopAll(String reason) {
-    ledger.stopAll(reason, setup.now());
-    children.values().forEach(child -> context.stop(child.ref()));
-  }
-
   /** Interrupts all actors that have not stopped within the stop timeout of the proc. */
   public void abortAll(Duration stopTimeout) {
     ledger.abortAll(stopTimeout, setup.now());

@@ -63,7 +63,7 @@ public final class LocalDelivery extends Delivery implements DeadLetterSuppressi
 
   /** Returns the message, because its receiver has terminated. */
   void abandon() {
-    returnToSender(new NoSuchName(port.id().owner()));
+    returnToSender(port.whyClosed().orElseGet(() -> new NoSuchName(port.id().owner())));
   }
 
   private void returnToSender(UndeliverableReason why) {

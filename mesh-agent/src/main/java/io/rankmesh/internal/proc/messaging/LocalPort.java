@@ -61,6 +61,10 @@ final class LocalPort<M> implements LocalReceiver {
     if (closed) {
       return Optional.of(ports.missing(id));
     }
+    Optional<UndeliverableReason> refusal = whyClosed();
+    if (refusal.isPresent()) {
+      return refusal;
+    }
     if (!messages.isInstance(message)) {
       return Optional.of(
           new CannotDeserialize(
@@ -88,6 +92,11 @@ final class LocalPort<M> implements LocalReceiver {
   @Override
   public boolean isClosed() {
     return closed;
+  }
+
+  @Override
+  public Optional<UndeliverableReason> whyClosed() {
+    return ports.refusal(id);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.LinkedProc;
@@ -61,6 +62,7 @@ public final class ProcMessaging implements LinkedProc {
   private final AtomicInteger events = new AtomicInteger();
   private final Router router;
   private final Channels channels;
+  private volatile Optional<ProcLost> plannedStop = Optional.empty();
 
   public ProcMessaging(
       ActorSystem<?> system,
@@ -175,6 +177,24 @@ public final class ProcMessaging implements LinkedProc {
         .forEach(port -> close(port, failure));
   }
 
+  /** Refuses all further messages to the inboxes of actors. The agent and other ports stay open. */
+  public void closeInboxes(ProcLost why) {
+    plannedStop = Optional.of(why);
+  }
+
+  /** Returns why a port refuses messages after {@link #closeInboxes}, if it does. */
+  Optional<UndeliverableReason> refusal(PortId port) {
+    Optional<ProcLost> stop = plannedStop;
+    ActorId actor = port.owner();
+    if (stop.isEmpty()
+        || port.index() != PortId.INBOX
+        || !actor.owner().equals(id())
+        || actor.name().equals(ActorLedger.AGENT)) {
+      return Optional.empty();
+    }
+    return Optional.of(Links.reasonFor(actor, stop.get().restarting()));
+  }
+
   /** Returns buffered messages and closes all ports when the proc terminates. */
   public void close() {
     router.close();
@@ -215,6 +235,10 @@ public final class ProcMessaging implements LinkedProc {
 
   @Override
   public UndeliverableReason missing(PortId port) {
+    return refusal(port).orElseGet(() -> whyMissing(port));
+  }
+
+  private UndeliverableReason whyMissing(PortId port) {
     ActorId actor = port.owner();
     // In this order, because the inbox may have opened since the caller looked for it.
     if (port.index() == PortId.INBOX && (expected.contains(actor) || isOpenSuccessor(port))) {

@@ -339,6 +339,11 @@ public final class Router {
     }
   }
 
+  /** Returns true while messages wait for the addresses of their destinations. */
+  public synchronized boolean isBuffering() {
+    return !outbox.isEmpty();
+  }
+
   /** Returns all buffered messages to their senders when the proc terminates. */
   synchronized void close() {
     closed = true;

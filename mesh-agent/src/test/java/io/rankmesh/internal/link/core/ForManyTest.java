@@ -67,6 +67,23 @@ class ForManyTest {
     assertThat(link.returned).containsExactly(new Returned(1, new Unknown()));
   }
 
+  @Test
+  @DisplayName("RT-13: only a cast that has reached its port is unknown after the final ack")
+  void onlyAnUnfinishedCastIsUnknownAfterAnExit() {
+    postForMany(1);
+    link.post(2, 1);
+    link.exchange();
+    postForMany(3);
+    link.frames(); // is lost
+
+    link.receiver.exit(REMOVED, link.now);
+    link.hear();
+
+    assertThat(link.returned)
+        .containsExactly(
+            new Returned(1, new Unknown()), new Returned(2, REMOVED), new Returned(3, REMOVED));
+  }
+
   /** A recipient tries to begin after the lease has expired. */
   private void seal() {
     link.pass(1500);

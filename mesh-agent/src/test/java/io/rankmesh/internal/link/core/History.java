@@ -56,6 +56,38 @@ final class History {
     settle();
   }
 
+  /**
+   * Runs a planned stop under traffic and losses: the actors refuse further messages, and then
+   * their node exits. The sender is told of the exit only afterwards.
+   */
+  void runUntilExit() {
+    ledger.bePlanned();
+    for (int steps = random.nextInt(10); steps > 0; steps--) {
+      randomPort().beBusy(random.nextInt(3) / 4.0);
+      postFor(1, random.nextInt(5) == 0 ? 4000 : 200);
+    }
+    Weather weather = random.nextBoolean() ? Weather.CLEAN : Weather.LOSSY;
+    nodes.change(weather, weather);
+    nodes.receiving().ports().values().forEach(SimulatedPort::refuse);
+    postFor(random.nextInt(4), 200);
+    ReceivingNode exiting = nodes.receiving();
+    exiting.exit();
+    while (exiting.machine().isAlive()) {
+      postFor(1, 50);
+    }
+    postFor(3, 50);
+    nodes.sending().tell(sender -> sender.onLost(exiting.uid(), ReceivingNode.EXIT));
+    nodes.sending().tell(sender -> sender.onPeerExited(exiting.uid(), nodes.sending().now()));
+    ledger.require(nodes.sending().isSettled(), () -> "not settled: " + nodes.sending().stats());
+  }
+
+  private void postFor(int steps, int mostMillis) {
+    for (int i = 0; i < steps; i++) {
+      postSome();
+      timeline.run(nodes.randomTime(mostMillis));
+    }
+  }
+
   private void loseABurst() {
     postSome();
     timeline.run(nodes.randomTime(10));
@@ -80,6 +112,7 @@ final class History {
       case 8 -> changeActor();
       case 9 -> randomPort().beBusy(random.nextInt(3) / 4.0);
       case 10 -> nodes.removeReceiving();
+      case 11 -> nodes.exitReceiving();
       default -> postSome();
     }
   }

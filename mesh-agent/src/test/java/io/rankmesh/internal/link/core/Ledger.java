@@ -4,6 +4,8 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.actor.UndeliverableReason.TooLarge;
 import io.rankmesh.protocol.routing.Payload;
@@ -27,7 +29,9 @@ final class Ledger {
   private final Map<String, Integer> lastBegun = new HashMap<>();
   private final Deque<Step> steps = new ArrayDeque<>();
 
+  private final Map<Target, Integer> firstRefused = new HashMap<>();
   private boolean calm;
+  private boolean planned;
 
   private record Step(long time, Supplier<String> what) {
     @Override
@@ -96,6 +100,7 @@ final class Ledger {
     require(entry.returned == null, () -> id + " begins after it was returned " + entry.returned);
     Integer last = lastBegun.put(entry.sender + " " + entry.target, id);
     require(last == null || last < id, () -> id + " begins after " + last);
+    requireSuffix(entry);
     entry.begun = true;
     count(entry.payload.attachments().isEmpty() ? "delivered" : "delivered with attachments", 1);
   }
@@ -103,6 +108,17 @@ final class Ledger {
   /** From now on, accepted messages must not be returned. */
   void beCalm() {
     calm = true;
+  }
+
+  /** From now on, no outcome may be unknown, and the refused messages must be a suffix. */
+  void bePlanned() {
+    planned = true;
+  }
+
+  private void requireSuffix(Entry entry) {
+    int begun = lastBegun.getOrDefault(entry.sender + " " + entry.target, -1);
+    int refused = firstRefused.getOrDefault(entry.target, Integer.MAX_VALUE);
+    require(begun < refused, () -> begun + " has begun, but " + refused + " is refused");
   }
 
   void returned(int id, UndeliverableReason why) {
@@ -114,6 +130,11 @@ final class Ledger {
     require(
         !calm || why instanceof Overflow || why instanceof NoSuchName || isAnswer(why),
         () -> id + " comes back for no reason: " + why);
+    require(!planned || why.isCertain(), () -> id + " has an unknown outcome");
+    if (planned && (why instanceof Restarting || why instanceof ProcLost)) {
+      firstRefused.merge(entry.target, id, Math::min);
+      requireSuffix(entry);
+    }
     entry.returned = why;
     count(why.getClass().getSimpleName(), 1);
     if (entry.begun) {

@@ -76,6 +76,8 @@ class LinkHistoriesTest {
             "NoSuchName",
             "StaleIncarnation",
             "NodeRemoved",
+            "ProcLost",
+            "goodbyes",
             "NodeUnreachable",
             "Overflow",
             "TimedOut",
@@ -92,6 +94,17 @@ class LinkHistoriesTest {
     }
     assertThat(counts)
         .containsKeys("delivered", "forgotten", "CannotDeserialize", "NoSuchName", "Overflow");
+  }
+
+  @Test
+  @DisplayName("RT-13: after a planned stop, each message has begun or is certainly undelivered")
+  void leavesNoOutcomeUnknownAtAnExit() {
+    Map<String, Long> counts = Ledger.newCounts();
+    for (long seed = SEED; seed < SEED + HISTORIES; seed++) {
+      run(seed, counts, History::runUntilExit);
+    }
+
+    assertThat(counts).containsKeys("delivered", "Restarting", "ProcLost", "goodbyes");
   }
 
   private static void run(long seed, Map<String, Long> counts, Consumer<History> course) {

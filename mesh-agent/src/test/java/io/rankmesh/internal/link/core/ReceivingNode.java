@@ -1,10 +1,12 @@
 package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.StaleIncarnation;
 import io.rankmesh.internal.link.core.InboundPort.Directory;
 import io.rankmesh.internal.link.core.Machine.Kind;
 import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.ProcId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
@@ -13,6 +15,7 @@ import java.util.function.BiConsumer;
 /** A process with the receiving ends of links, one for each process that sends, and its ports. */
 final class ReceivingNode implements Directory {
   static final int STALE = 9; // the port whose second incarnation has begun
+  static final ProcLost EXIT = new ProcLost(ProcId.parse("w[0]"), "was stopped");
   private static final long MILLI = 1_000_000;
 
   private final long uid;
@@ -24,11 +27,18 @@ final class ReceivingNode implements Directory {
   private final BiConsumer<Long, LinkAck> out;
   private final Map<Long, Link> links = new HashMap<>();
   private final Map<Target, SimulatedPort> ports = new HashMap<>();
+  private boolean isExiting;
 
   private final class Link {
     final Receiver receiver = new Receiver(node, () -> {}, machine.now());
     long usedAt = machine.now();
     boolean ticks;
+
+    Link() {
+      if (isExiting) {
+        receiver.exit(EXIT, machine.now());
+      }
+    }
   }
 
   ReceivingNode(
@@ -89,6 +99,13 @@ final class ReceivingNode implements Directory {
 
   private void handle(Frame frame) {
     ledger.step(() -> uid + " gets " + Texts.of(frame));
+    if (frame.isGoodbye()) {
+      if (frame.to() == uid && links.remove(frame.from()) != null) {
+        ledger.count("goodbyes", 1);
+        endIfConfirmed();
+      }
+      return;
+    }
     if (frame.to() != 0 && frame.to() != uid) {
       out.accept(frame.from(), LinkAck.notMe(uid, frame, machine.now()));
       return;
@@ -139,6 +156,30 @@ final class ReceivingNode implements Directory {
               }
               return idle;
             });
+  }
+
+  /** Sends the final acks, and ends when they are confirmed or after a while. */
+  void exit() {
+    machine.run(
+        Kind.LINK,
+        () -> {
+          ledger.step(() -> uid + " exits");
+          isExiting = true;
+          links.forEach(
+              (sender, link) -> {
+                link.receiver.exit(EXIT, machine.now());
+                poll(sender, link);
+                tickLater(sender, link);
+              });
+          machine.in(limits.linger(), Kind.TIMER, this::end);
+          endIfConfirmed();
+        });
+  }
+
+  private void endIfConfirmed() {
+    if (links.values().stream().noneMatch(link -> link.receiver.awaitsGoodbye())) {
+      end();
+    }
   }
 
   void end() {

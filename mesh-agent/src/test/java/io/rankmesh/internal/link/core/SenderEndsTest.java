@@ -169,6 +169,40 @@ class SenderEndsTest {
   }
 
   @Test
+  @DisplayName("RT-13: a message to a node that has had no lease is certainly undelivered")
+  void aMessageWithoutALeaseIsCertain() {
+    link.box(1);
+    link.post(1, 1);
+    link.exchange();
+    link.box(1).inboxes.get(0).begin(link.now);
+    link.exchangeUntilQuiet();
+    link.pass(5000);
+    link.post(2, 1);
+    link.frames().forEach(frame -> link.receiver.onFrame(frame, link.now));
+
+    link.sender.onPeerExited(TestLink.RECEIVER, link.now);
+
+    assertThat(link.returned).containsExactly(new Returned(2, REMOVED));
+    assertThat(link.box(1).messages).containsExactly(1);
+  }
+
+  @Test
+  @DisplayName("RT-13: a node that exits waits only for the senders that it has heard lately")
+  void waitsOnlyForRecentSenders() {
+    link.box(1);
+    link.post(1, 1);
+    link.exchange();
+    link.pass(5000);
+
+    link.receiver.exit(REMOVED, link.now);
+
+    assertThat(link.receiver.awaitsGoodbye()).isFalse();
+    link.hear();
+    assertThat(link.returned).containsExactly(new Returned(1, REMOVED));
+    assertThat(link.frames().get(0).isGoodbye()).isTrue();
+  }
+
+  @Test
   @DisplayName("RT-5: when this node terminates, all messages are returned")
   void returnsAllOnTermination() {
     fill();

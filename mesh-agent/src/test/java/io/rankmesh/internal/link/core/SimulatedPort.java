@@ -2,6 +2,7 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.protocol.routing.Payload;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -20,6 +21,7 @@ final class SimulatedPort implements InboundPort {
   private final Deque<Waiting> mailbox = new ArrayDeque<>();
   private boolean handles;
   private boolean closed;
+  private boolean refuses;
   private double busyness;
 
   private record Waiting(int id, Inbox inbox) {}
@@ -50,6 +52,9 @@ final class SimulatedPort implements InboundPort {
     if (id % 13 == 5) {
       return Optional.of(new CannotDeserialize("13"));
     }
+    if (refuses) {
+      return Optional.of(new Restarting(ledger.entry(id).target.port().owner()));
+    }
     if (atOnce && !closed) {
       begin(new Waiting(id, inbox));
     } else {
@@ -67,6 +72,11 @@ final class SimulatedPort implements InboundPort {
   /** Sets the share of messages whose handling takes seconds. */
   void beBusy(double share) {
     busyness = share;
+  }
+
+  /** Takes no further messages, but handles those in the mailbox. */
+  void refuse() {
+    refuses = true;
   }
 
   void close() {

@@ -122,7 +122,18 @@ final class TestLink implements Directory {
   static LinkAck ack(
       long from, long epoch, long number, long time, long accepted, LeaseState lease) {
     return new LinkAck(
-        from, epoch, number, time, accepted, 0, lease, 1000, List.of(), List.of(), List.of());
+        from,
+        epoch,
+        number,
+        time,
+        accepted,
+        0,
+        lease,
+        1000,
+        List.of(),
+        List.of(),
+        List.of(),
+        Optional.empty());
   }
 
   Box box(int target) {

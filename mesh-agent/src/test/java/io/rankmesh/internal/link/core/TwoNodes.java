@@ -106,6 +106,14 @@ final class TwoNodes {
     timeline.in(randomTime(random.nextBoolean() ? 100 : 4000), () -> restart(uid));
   }
 
+  /** Lets the process exit in an orderly way, and replaces it after a while. */
+  void exitReceiving() {
+    long uid = receiving.uid();
+    isRemoved = true;
+    receiving.exit();
+    timeline.in(randomTime(4000), () -> restart(uid));
+  }
+
   /** Returns whether the peer can reach the receiving process. */
   void reviveReceiving() {
     if (isRemoved || !receiving.machine().isAlive()) {

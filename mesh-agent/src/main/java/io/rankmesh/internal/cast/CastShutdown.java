@@ -1,0 +1,42 @@
+package io.rankmesh.internal.cast;
+
+import akka.Done;
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.internal.link.core.LinkSettings;
+import io.rankmesh.protocol.time.AwakeClock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Finishes the casts and asks that have reached a node before it exits. A cast that the node does
+ * not acknowledge has an unknown outcome for its members here.
+ *
+ * <p>Members that have not begun are reported by the usual checks. A relayed cast may wait for a
+ * busy member on another node indefinitely, so it is handed back after a short time.
+ */
+record CastShutdown(ActorSystem<?> system, Casts casts, long start, CompletableFuture<Done> done) {
+  /** Completes when nothing is left, or after {@link LinkSettings#linger}. */
+  static CompletionStage<Done> run(ActorSystem<?> system, Casts casts) {
+    CastShutdown shutdown =
+        new CastShutdown(system, casts, AwakeClock.nanos(), new CompletableFuture<>());
+    shutdown.check();
+    return shutdown.done;
+  }
+
+  private void check() {
+    LinkSettings limits = casts.links.settings();
+    long waited = AwakeClock.nanos() - start;
+    if (casts.open.isAcknowledged() && casts.asks.isFlushed() || waited >= limits.linger()) {
+      casts.hops.abandon();
+      done.complete(Done.getInstance());
+      return;
+    }
+    if (waited >= limits.patience()) {
+      casts.hops.relayed().forEach(CastHop::handBack);
+    }
+    system
+        .scheduler()
+        .scheduleOnce(Duration.ofNanos(limits.ackDelay()), this::check, system.executionContext());
+  }
+}

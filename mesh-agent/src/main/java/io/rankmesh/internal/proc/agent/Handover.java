@@ -1,0 +1,106 @@
+package io.rankmesh.internal.proc.agent;
+
+import akka.actor.typed.javadsl.ActorContext;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.link.Delivery;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.proc.Command;
+import io.rankmesh.internal.proc.Command.Resume;
+import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.messaging.ProcMessaging;
+import io.rankmesh.protocol.proc.ProcMessage.HandOver;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.topology.ProcAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What a proc does in addition when it stops for a planned change, so that no message is lost. It
+ * closes the inboxes, and stops each actor when that has finished its mailbox and replied to its
+ * asks. After half of the grace period it stops the others, which leaves them time to clean up.
+ */
+final class Handover {
+  /** Interval of the checks for outstanding replies and messages. */
+  static final Duration POLL = Duration.ofMillis(20);
+
+  private final ActorContext<Command> context;
+  private final Timers<Command> timers;
+  private final ProcSetup setup;
+  private final ActorLifecycle actors;
+  private final ProcMessaging messaging;
+  private final RestartableActors restartable;
+  private Optional<ProcLost> reason = Optional.empty(); // present if the stop is planned
+  private CompletionStage<?> announced = CompletableFuture.completedFuture(true);
+  private boolean isWaiting;
+
+  Handover(
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      ProcSetup setup,
+      ActorLifecycle actors,
+      ProcMessaging messaging,
+      RestartableActors restartable) {
+    this.context = context;
+    this.timers = timers;
+    this.setup = setup;
+    this.actors = actors;
+    this.messaging = messaging;
+    this.restartable = restartable;
+  }
+
+  /** Closes the inboxes. Call it before the actors are marked as stopping. */
+  void begin(HandOver request) {
+    ProcLost why = new ProcHealth.Restarting(restartable.names()).loss(setup.proc());
+    reason = Optional.of(why);
+    announced = restartable.announce();
+    isWaiting = true;
+    messaging.closeInboxes(why);
+    Duration gracePeriod = request.gracePeriod();
+    for (GuardedActor actor : actors.running()) {
+      Resume finished = new Resume(() -> stopWhenReplied(actor, gracePeriod));
+      actor.ref().tell(Delivery.marker(() -> context.getSelf().tell(finished)));
+    }
+    timers.startSingleTimer(new Resume(this::stopActors), gracePeriod.dividedBy(2));
+  }
+
+  private void stopWhenReplied(GuardedActor actor, Duration gracePeriod) {
+    if (isWaiting && Casts.get(context.getSystem()).awaitsReply(actor.id(), gracePeriod)) {
+      timers.startSingleTimer(new Resume(() -> stopWhenReplied(actor, gracePeriod)), POLL);
+    } else {
+      context.stop(actor.ref());
+    }
+  }
+
+  /** Stops all actors after their current message, whether or not the stop is planned. */
+  void stopActors() {
+    isWaiting = false;
+    actors.running().forEach(actor -> context.stop(actor.ref()));
+  }
+
+  /** Returns true while the proc should stay for messages that wait for their destinations. */
+  boolean isSending() {
+    return isWaiting && messaging.router().isBuffering();
+  }
+
+  /**
+   * Returns the messages of the actors that have not stopped. Completes when the proc may exit: if
+   * it has its node to itself, that is when the other nodes know the outcomes of their messages.
+   */
+  CompletionStage<?> end() {
+    if (reason.isEmpty()) {
+      return announced;
+    }
+    actors.running().forEach(actor -> messaging.closeAll(actor.id(), Optional.empty()));
+    if (!context.getSelf().path().name().equals(ProcAddress.SOLE_AGENT)) {
+      return announced;
+    }
+    return announced.thenCombine(
+        Links.get(context.getSystem()).close(reason.get()), (ack, done) -> done);
+  }
+}
