@@ -226,7 +226,7 @@ class ResizedWorldsTest {
     try (LocalMesh small =
         LocalMesh.start(
             1,
-            ConfigFactory.parseString("mesh.client.create-world-timeout = 2s")
+            ConfigFactory.parseString("mesh.system.change-timeout = 2s")
                 .withFallback(ConfigFactory.defaultApplication()),
             Echo.TYPE)) {
       WorldSpec spec = WorldSpec.named("alone").shape("host=1,slot=2").within(Waiting.LIMIT);

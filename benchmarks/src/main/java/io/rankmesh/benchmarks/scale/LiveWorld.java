@@ -36,7 +36,8 @@ final class LiveWorld {
           Duration.ofSeconds(5),
           Duration.ofSeconds(1),
           2_000,
-          Duration.ofHours(1));
+          Duration.ofHours(1),
+          Duration.ofSeconds(55));
 
   private final Fleet fleet;
   private final Worlds worlds = new Worlds(new Epoch(1), LIMITS);

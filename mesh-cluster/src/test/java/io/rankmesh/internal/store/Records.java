@@ -12,7 +12,11 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.RestartCounts;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeRecord;
 import io.rankmesh.protocol.system.ProcLifecycle;
+import io.rankmesh.protocol.system.Progress;
+import io.rankmesh.protocol.system.RankGoal;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
@@ -27,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Sample records of worlds. */
@@ -55,21 +60,47 @@ final class Records {
             ProcLifecycle.MANAGING_SYSTEM,
             Duration.ofSeconds(30),
             Optional.of(new ProcAddress("akka://driver@10.0.0.9:25520/system/mesh-create-1#7"))),
+        new WorldRecord.Goal(
+            8,
+            Optional.of(Shape.parse("host=1,slot=4")),
+            Optional.of(4 * hosts),
+            List.of(
+                new WorldRecord.Restart(
+                    RankSet.range(1, 2),
+                    new RankGoal(
+                        9,
+                        RankGoal.Cause.MOVE,
+                        Optional.of(0),
+                        Optional.of(new ProcHealth.Restarting(Set.of("trainer"))))))),
+        List.of(
+            new ChangeRecord(
+                "request-8",
+                8,
+                new Change.Restart(world, RankSet.none()),
+                RankSet.range(0, 1),
+                Optional.of(new Progress.Reached(RankSet.range(0, 1))))),
         new WorldStatus.Unhealthy(NOW),
         IntStream.range(0, hosts).mapToObj(rank -> host(world, rank)).toList(),
-        List.of(
-            new ProcStarts(world, RankSet.range(1, 4 * hosts), 3),
-            new ProcStarts(world, RankSet.range(0, 1), 9)),
-        List.of(new WorldRecord.Moved(RankSet.range(3, 4), hosts)),
-        List.of(new WorldRecord.Restart(RankSet.range(1, 2), Optional.of(0))),
-        Optional.of(new Rendezvous("10.0.0.1", 29_500, 4)),
-        Optional.of(RestartCounts.NONE.restarted(RankSet.range(0, 1))),
-        List.of(
-            new WorldRecord.Lost(
-                RankSet.range(0, 1),
-                new ProcHealth.Exited(
-                    new ProcExit(new ProcExit.Outcome.Signaled(9), List.of("out of memory")))),
-            new WorldRecord.Lost(RankSet.range(2, 3), new ProcHealth.Expired(true))),
+        new WorldRecord.Assignments(
+            List.of(
+                new ProcStarts(world, RankSet.range(1, 4 * hosts), 3),
+                new ProcStarts(world, RankSet.range(0, 1), 9)),
+            List.of(new ProcStarts(world, RankSet.range(0, 1), 9)),
+            List.of(new WorldRecord.Moved(RankSet.range(3, 4), Optional.of(hosts))),
+            RankSet.range(3, 4),
+            RankSet.range(1, 2),
+            List.of(
+                new WorldRecord.Exit(
+                    RankSet.range(0, 1),
+                    new ProcHealth.Exited(
+                        new ProcExit(new ProcExit.Outcome.Signaled(9), List.of("out of memory")))),
+                new WorldRecord.Exit(RankSet.range(2, 3), new ProcHealth.Expired(true))),
+            RankSet.range(2, 3)),
+        new WorldRecord.Group(
+            4 * hosts,
+            Optional.of(new Rendezvous("10.0.0.1", 29_500, 4)),
+            RestartCounts.NONE.restarted(RankSet.range(0, 1)),
+            true),
         List.of(new WorldRecord.Death(0, NOW, "was killed by signal 9")),
         FailureGroup.of(
             List.of(
@@ -83,7 +114,7 @@ final class Records {
   }
 
   static WorldRecord.Ended ended(String name, Instant at) {
-    return new WorldRecord.Ended(VERSION, new WorldId(name), 9, at);
+    return new WorldRecord.Ended(VERSION, new WorldId(name), 9, at, List.of());
   }
 
   private static WorldRecord.Host host(WorldId world, int rank) {

@@ -74,16 +74,16 @@ class StoredDataTest {
   void missingListsAreEmpty() throws IOException {
     WorldRecord.Created stored = Records.world("train", 2);
     ObjectNode tree = tree(bucket(stored));
-    ((ObjectNode) tree.at("/worlds/0")).remove(List.of("moved", "restarts", "failures"));
+    ((ObjectNode) tree.at("/worlds/0")).remove(List.of("changes", "deaths", "failures"));
 
     WorldRecord.Created read = (WorldRecord.Created) read(tree).worlds().get(0);
 
     assertThat(read)
         .usingRecursiveComparison()
-        .ignoringFields("moved", "restarts", "failures")
+        .ignoringFields("changes", "deaths", "failures")
         .isEqualTo(stored);
-    assertThat(read.moved()).isEmpty();
-    assertThat(read.restarts()).isEmpty();
+    assertThat(read.changes()).isEmpty();
+    assertThat(read.deaths()).isEmpty();
     assertThat(read.failures()).isEmpty();
   }
 

@@ -10,6 +10,7 @@ import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,13 +36,11 @@ public sealed interface WorldRecord extends MeshSerializable {
    * A world that was created and has not terminated.
    *
    * @param request the request that created the world
+   * @param goal the rest of its desired state
+   * @param changes its recent changes, oldest first
    * @param hosts the host of each host rank, in rank order
-   * @param starts the newest start number of every scheduled rank
-   * @param moved ranks that run on a host other than the default one for their rank
-   * @param restarts ranks that are being stopped to be restarted
-   * @param rendezvous where the programs of the world find each other
-   * @param restartCounts how often its programs have been restarted
-   * @param lost the ranks whose newest start has exited
+   * @param ranks where and how often the ranks were started, and which have ended
+   * @param group what the ranks were told about each other
    * @param deaths losses of ranks that are restarted, in chronological order
    * @param failures the failures since the world was last LIVE
    * @param evictionAt time at which the world is evicted unless it recovers
@@ -49,14 +48,12 @@ public sealed interface WorldRecord extends MeshSerializable {
   record Created(
       RecordVersion version,
       WorldRequest request,
+      Goal goal,
+      List<ChangeRecord> changes,
       WorldStatus status,
       List<Host> hosts,
-      List<ProcStarts> starts,
-      List<Moved> moved,
-      List<Restart> restarts,
-      Optional<Rendezvous> rendezvous,
-      Optional<RestartCounts> restartCounts,
-      List<Lost> lost,
+      Assignments ranks,
+      Group group,
       List<Death> deaths,
       List<FailureGroup> failures,
       Optional<Instant> evictionAt,
@@ -74,8 +71,14 @@ public sealed interface WorldRecord extends MeshSerializable {
    * @param newestStart procs with this start number or an older one belonged to the world and may
    *     not join
    * @param at time at which the world terminated. The record is kept for a limited time.
+   * @param changes its last changes, whose outcomes a client may still ask for
    */
-  record Ended(RecordVersion version, WorldId world, long newestStart, Instant at)
+  record Ended(
+      RecordVersion version,
+      WorldId world,
+      long newestStart,
+      Instant at,
+      List<ChangeRecord> changes)
       implements WorldRecord {}
 
   /**
@@ -90,8 +93,10 @@ public sealed interface WorldRecord extends MeshSerializable {
    * The hosts that are being drained, as a record of world {@code system}.
    *
    * @param hosts in the order of the requests
+   * @param changes the recent drains and cancellations, oldest first
    */
-  record Draining(RecordVersion version, WorldId world, List<DrainedHost> hosts)
+  record Draining(
+      RecordVersion version, WorldId world, List<DrainedHost> hosts, List<ChangeRecord> changes)
       implements WorldRecord {}
 
   /**
@@ -101,21 +106,80 @@ public sealed interface WorldRecord extends MeshSerializable {
    */
   record DrainedHost(HostNode host, boolean isForced) {}
 
-  /** Ranks that have moved to the host with this host rank. */
-  record Moved(RankSet ranks, int hostRank) {}
+  /**
+   * The desired state of a world, apart from its request.
+   *
+   * @param generation that of the latest change, or 0
+   * @param rollback the shape to which the world returns if its new ranks do not start
+   * @param strayRank the lowest removed rank that may still be running, and so can't be added again
+   */
+  record Goal(
+      long generation,
+      Optional<Shape> rollback,
+      Optional<Integer> strayRank,
+      List<Restart> restarts) {}
+
+  /** Ranks with the same goal. */
+  record Restart(RankSet ranks, RankGoal goal) {}
 
   /**
-   * Ranks that are restarted as soon as their newest start has exited.
+   * The state of the ranks that were ever placed or have joined. A rank that is neither pending,
+   * stopping nor ended may be running.
    *
-   * @param hostRank the host rank to which they move; empty if they stay
+   * @param starts the newest start of each rank
+   * @param lostStarts the newest start of each rank that was lost, not stopped as planned
+   * @param moved ranks that do not belong to the host that their number determines
+   * @param failed the ended ranks that are not restarted
    */
-  record Restart(RankSet ranks, Optional<Integer> hostRank) {}
+  record Assignments(
+      List<ProcStarts> starts,
+      List<ProcStarts> lostStarts,
+      List<Moved> moved,
+      RankSet pending,
+      RankSet stopping,
+      List<Exit> ended,
+      RankSet failed) {}
+
+  /**
+   * Ranks that belong to the same host.
+   *
+   * @param hostRank empty for procs that have joined by themselves
+   */
+  record Moved(RankSet ranks, Optional<Integer> hostRank) {}
+
+  /**
+   * The ranks of a world as a process group.
+   *
+   * @param size the world size for which ranks that restart jointly were or are being started; 0 if
+   *     they must restart at any size
+   * @param rendezvous where the programs find each other
+   * @param restartCounts how often the programs have been restarted
+   * @param isHeld whether no rank may start, because programs of a lost host are being killed
+   */
+  record Group(
+      int size, Optional<Rendezvous> rendezvous, RestartCounts restartCounts, boolean isHeld) {
+    public Group withSize(int other) {
+      return new Group(other, rendezvous, restartCounts, isHeld);
+    }
+
+    public Group withRendezvous(Optional<Rendezvous> other) {
+      return new Group(size, other, restartCounts, isHeld);
+    }
+
+    public Group withRestartCounts(RestartCounts other) {
+      return new Group(size, rendezvous, other, isHeld);
+    }
+
+    public Group withHold(boolean other) {
+      return new Group(size, rendezvous, restartCounts, other);
+    }
+  }
 
   /** A host of a world, with its host rank. */
   record Host(int rank, HostNode host) {}
 
-  /** Ranks that were lost in the same way. */
-  record Lost(RankSet ranks, ProcHealth health) {}
+  /** Ranks that have ended in the same way. */
+  record Exit(RankSet ranks, ProcHealth health) {}
 
   /** The loss of a rank, with the reason as text. */
   record Death(int rank, Instant at, String reason) {}

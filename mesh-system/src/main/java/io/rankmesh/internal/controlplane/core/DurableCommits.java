@@ -2,12 +2,9 @@ package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.WorldRecord;
-import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -15,15 +12,17 @@ import java.util.function.Consumer;
  * plane knows everything that others have seen.
  *
  * <p>Effects and replies stay in order. Changes that arrive during a write are stored together in
- * the next write.
+ * the next write, so a record is built once per write, not once per input.
  */
 public final class DurableCommits {
   private final Worlds worlds;
   private final Consumer<List<WorldRecord>> store;
   private final Consumer<List<Effect>> run;
-  private final Map<WorldId, WorldRecord> unsaved = new LinkedHashMap<>();
+
   private final List<Batch> waiting = new ArrayList<>();
   private final List<Batch> saving = new ArrayList<>();
+
+  private Instant latestInput = Instant.EPOCH;
 
   private record Batch(List<Effect> effects, Runnable reply) {}
 
@@ -44,7 +43,7 @@ public final class DurableCommits {
    */
   public void submit(Runnable reply, Instant now) {
     waiting.add(new Batch(worlds.takeEffects(now), reply));
-    worlds.takeRecords(now).forEach(record -> unsaved.put(record.world(), record));
+    latestInput = now;
     if (saving.isEmpty()) {
       next();
     }
@@ -61,11 +60,11 @@ public final class DurableCommits {
   private void next() {
     List<Batch> batches = List.copyOf(waiting);
     waiting.clear();
-    if (unsaved.isEmpty()) {
+    List<WorldRecord> records = worlds.takeRecords(latestInput);
+    if (records.isEmpty()) {
       batches.forEach(this::run);
     } else {
-      List<WorldRecord> records = List.copyOf(unsaved.values());
-      unsaved.clear();
+
       saving.addAll(batches);
       store.accept(records);
     }

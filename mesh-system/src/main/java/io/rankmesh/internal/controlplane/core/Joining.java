@@ -8,6 +8,11 @@ import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState;
+import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
+import io.rankmesh.internal.controlplane.core.state.RankState.Running;
+import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
+import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
@@ -54,19 +59,29 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
       return;
     }
     state.ledger().start(request);
-    world.restarts().handedOver(request.proc().rank().value(), Optional.empty());
-    Optional<ProcSlot> known = world.slot(request.proc());
-    ProcSlot joined = request.slot(known);
-    world.put(joined);
+    int rank = request.proc().rank().value();
+    Optional<RankState> before =
+        world
+            .slot(request.proc())
+            .filter(slot -> slot.start() == request.incarnation().start())
+            .map(ProcSlot::state);
+    if (before.filter(Stopping.class::isInstance).isPresent()) {
+      world.transition(
+          world.slot(request.proc()).orElseThrow(), new Stopping(Optional.of(request)));
+      return; // it needs the control plane to hand over, but is of no use to subscribers
+    } else if (before.filter(RankState::isActive).isPresent()) {
+      world.transition(world.slot(request.proc()).orElseThrow(), new Running(request));
+    } else {
+      world.adopt(request);
+    }
+    world.joined(rank);
     if (state.ledger().isUnreachable(request.member())) {
+      ProcSlot joined = world.slot(request.proc()).orElseThrow();
       world.failures().unreachable(joined.failure(new ProcHealth.Expired(false), now));
     } else {
-      world.failures().reachable(request.proc().rank().value());
+      world.failures().reachable(rank);
     }
-    if (known.filter(slot -> slot.start() == request.incarnation().start()).isEmpty()) {
-      state.changed(world);
-    }
-    if (known.filter(ProcSlot::isAssumed).isEmpty()) {
+    if (before.filter(Unknown.class::isInstance).isEmpty()) {
       state.publish(
           world,
           new WorldEvent.ProcJoined(
@@ -150,8 +165,16 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
     if (isOlder(request) || slot.filter(s -> start < s.start()).isPresent()) {
       return replaced(proc);
     }
-    return slot.filter(s -> s.isLost() && start == s.start())
-        .flatMap(lost -> refuse(proc, lost.stage().doing(), "restart it"));
+    if (slot.filter(s -> s.start() != ProcSlot.NEVER).isEmpty()
+        && world.filter(w -> start < w.goal().generation()).isPresent()) {
+      return refuse(proc, "its rank was removed", STOP_IT);
+    }
+    return slot.filter(s -> start == s.start() && !s.hasProcess() && s.joined().isEmpty())
+        .flatMap(
+            ended ->
+                ended.state() instanceof Pending
+                    ? replaced(proc)
+                    : refuse(proc, ended.state().doing(), "restart it"));
   }
 
   private boolean isOlder(JoinRequest request) {

@@ -3,55 +3,49 @@ package io.rankmesh.internal.controlplane.core;
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.health.Causes;
-import io.rankmesh.internal.controlplane.core.health.Evictions;
-import io.rankmesh.internal.controlplane.core.reconcile.RankPlacement;
-import io.rankmesh.internal.controlplane.core.reconcile.RankRestarts;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
+import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
+import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
+import io.rankmesh.internal.controlplane.core.state.RankState.Running;
+import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
+import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
+import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.SupervisionLedger;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.ProcSupervisionState;
-import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.RankSet;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/** Handles reports on procs from hosts, agents and the cluster, and updates their worlds. */
-record Supervision(
-    MeshState state,
-    Shutdowns shutdowns,
-    Routing routing,
-    RankPlacement placement,
-    RankRestarts restarts,
-    Evictions evictions) {
-  private static final long UNKNOWN_PID = 0;
+/**
+ * Turns reports on procs from hosts, agents and the cluster into the observed state of their ranks.
+ * The reconciler decides what follows from it.
+ */
+record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
 
   /**
    * Resets the eviction deadline of a world that waits for the proc, because the proc's restart is
    * making progress.
    */
-  void procLoading(ProcId proc, long start, String hostNode, String progress, Instant now) {
-    Optional<ProcSlot> waiting =
-        slot(proc, start).filter(slot -> slot.stage() instanceof ProcSlot.Scheduled);
-    if (waiting.isPresent() && !state.isStopping(proc.world())) {
-      WorldState world = state.world(proc.world()).orElseThrow();
-      world.put(waiting.get().at(new ProcSlot.Scheduled(hostNode, progress)));
-      state.cancelEviction(world);
-      evictions.review(world, now);
+  void procLoading(ProcId proc, long start, String progress) {
+    if (starting(proc, start, new Starting(progress, Optional.empty()))
+        && !state.isStopping(proc.world())) {
+      state.cancelEviction(state.world(proc.world()).orElseThrow());
     }
   }
 
@@ -63,10 +57,16 @@ record Supervision(
   }
 
   void procStarted(ProcId proc, long start, String hostNode, long pid) {
-    slot(proc, start)
-        .filter(slot -> slot.stage() instanceof ProcSlot.Scheduled)
-        .map(slot -> slot.at(new ProcSlot.Started(hostNode, pid)))
-        .ifPresent(started -> state.world(proc.world()).orElseThrow().put(started));
+    starting(proc, start, Starting.as(pid, hostNode));
+  }
+
+  /** Records the progress of a start, and returns whether it had no process yet. */
+  private boolean starting(ProcId proc, long start, Starting next) {
+    Optional<ProcSlot> slot =
+        slot(proc, start)
+            .filter(its -> its.state() instanceof Starting before && before.pid().isEmpty());
+    slot.ifPresent(its -> state.world(proc.world()).orElseThrow().transition(its, next));
+    return slot.isPresent();
   }
 
   /** A proc counts as unreachable while its process is unresponsive or its host is unreachable. */
@@ -84,51 +84,13 @@ record Supervision(
         .ifPresent(changed -> healthChanged(changed, now));
   }
 
-  /**
-   * Handles the exit of a process, once per start. The exit of an older start is only added to the
-   * failures of its world.
-   */
+  /** Handles the exit of a process. The exit of an older start is a repeated report. */
   void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
     ProcHealth health =
         exit.isClean() && isProgram(proc)
             ? new ProcHealth.Completed()
             : new ProcHealth.Exited(exit);
-    slot(proc, start)
-        .filter(slot -> !slot.isStopped())
-        .ifPresent(
-            slot -> {
-              WorldState world = state.world(proc.world()).orElseThrow();
-              world
-                  .restarts()
-                  .handedOver(
-                      proc.rank().value(),
-                      Optional.of(new ProcHealth.Restarting(exit.restartableActors()))
-                          .filter(
-                              its -> world.restarts().isRequested(slot) && world.hasRankOf(slot)));
-            });
-    slot(proc, start)
-        .ifPresentOrElse(
-            slot -> lost(slot, health, now), () -> exitedBeforeRestart(proc, start, exit, now));
-  }
-
-  /**
-   * Records the failure of an older start. When all ranks are restarted together, the first report
-   * may come from a rank that failed because of another. The exit of a process that its host has
-   * replaced is not a failure, and has no timestamp.
-   */
-  private void exitedBeforeRestart(ProcId proc, long start, ProcExit exit, Instant now) {
-    Optional<WorldState> world =
-        state
-            .world(proc.world())
-            .filter(w -> !state.isStopping(w.id()) && start > state.newestStartOfStopped(w.id()));
-    Optional<ProcSlot> newer = world.flatMap(w -> w.slot(proc));
-    if (newer.isPresent() && !exit.isClean() && exit.at().isPresent()) {
-      String node = newer.get().host().map(HostNode::node).orElse("");
-      RankFailure failure =
-          RankFailure.ofProc(proc, new ProcHealth.Exited(exit), now, node, UNKNOWN_PID);
-      world.get().failures().addLate(failure);
-      state.changed(world.get());
-    }
+    ended(slot(proc, start).stream().toList(), health, now);
   }
 
   private boolean isProgram(ProcId proc) {
@@ -146,10 +108,12 @@ record Supervision(
   /** Marks procs that the host refuses to start as lost, with the refusal as the reason. */
   void spawnRefused(ProcStarts procs, Refusal refusal, Instant now) {
     ProcExit exit = new ProcExit(new ProcExit.Outcome.NotStarted(refusal.toString()), List.of());
-    procs.stream()
-        .flatMap(proc -> slot(proc.proc(), proc.start()).stream())
-        .filter(slot -> slot.joined().isEmpty())
-        .forEach(slot -> lost(slot, new ProcHealth.Exited(exit), now));
+    List<ProcSlot> refused =
+        procs.stream()
+            .flatMap(proc -> slot(proc.proc(), proc.start()).stream())
+            .filter(slot -> slot.state() instanceof Starting || slot.state() instanceof Unknown)
+            .toList();
+    ended(refused, new ProcHealth.Exited(exit), now);
   }
 
   private Optional<ProcSlot> slot(ProcId proc, long start) {
@@ -159,38 +123,101 @@ record Supervision(
         .filter(slot -> slot.start() == start);
   }
 
-  /** Marks the newest start of a rank as lost. */
-  void lost(ProcSlot slot, ProcHealth health, Instant now) {
-    if (slot.joined().isPresent()) {
-      loseJoined(slot, health, now);
-    } else if (!slot.isLost() && !slot.hasCompleted()) {
-      losePending(slot, health, now);
+  /**
+   * Handles starts that have ended together, by the word of their host or because it is gone. A
+   * proc's own cluster node is downed without waiting for the failure detector.
+   */
+  void ended(List<ProcSlot> slots, ProcHealth health, Instant now) {
+    List<ProcSupervisionState> gone = new ArrayList<>();
+    for (ProcSlot slot : slots) {
+      if (slot.state() instanceof Stopping) {
+        handOver(worldOf(slot), slot, health);
+      }
+      Optional<ProcSupervisionState> last =
+          slot.joined().flatMap(join -> state.ledger().update(slot.proc(), health));
+      last.ifPresent(gone::add);
+      last.map(its -> slot.joined().orElseThrow().member())
+          .filter(node -> !state.hosts().isHost(node.address()))
+          .ifPresent(node -> state.emit(new Effect.DownNode(node)));
+    }
+    routing.procsTerminated(gone);
+    for (ProcSlot slot : slots) {
+      if (slot.state() instanceof Stopping && isStopped(worldOf(slot), health)) {
+        stopped(worldOf(slot), slot, health, now);
+      } else if (slot.hasProcess()) {
+        lost(worldOf(slot), slot, health, now);
+      }
+    }
+  }
+
+  private WorldState worldOf(ProcSlot slot) {
+    return state.world(slot.proc().world()).orElseThrow();
+  }
+
+  /** Only a lease stops a proc whose host is gone. */
+  private static boolean isStopped(WorldState world, ProcHealth health) {
+    return world.respawns() || !(health instanceof ProcHealth.Expired);
+  }
+
+  /** Keeps the restartable actors of a planned stop. A start that never joined passes them on. */
+  private static void handOver(WorldState world, ProcSlot slot, ProcHealth health) {
+    Set<String> actors =
+        health instanceof ProcHealth.Exited exited ? exited.exit().restartableActors() : Set.of();
+    if (world.hasRank(slot.rank()) && isStopped(world, health)) {
+      Optional<ProcHealth.Restarting> next =
+          world
+              .goal()
+              .handedOver(slot.rank())
+              .filter(earlier -> actors.isEmpty())
+              .or(() -> Optional.of(new ProcHealth.Restarting(actors)));
+      world.editGoal(slot.rank(), goal -> goal.isPlanned() ? goal.withHandedOver(next) : goal);
     }
   }
 
   /**
-   * If the proc's own node is a member of the cluster, the node is downed immediately, without
-   * waiting for the failure detector. The node of a host outlives its procs.
+   * Handles the exit of a proc that was asked to stop, which is no failure. In a joint recovery,
+   * though, the proc may have failed on its own before, and be the cause of the loss.
    */
-  private void loseJoined(ProcSlot slot, ProcHealth health, Instant now) {
-    Optional<ProcSupervisionState> lost = state.ledger().update(slot.proc(), health);
-    if (lost.isPresent()) {
-      ClusterNode node = slot.joined().orElseThrow().member();
-      if (!state.hosts().isHost(node.address())) {
-        state.emit(new Effect.DownNode(node));
-      }
-      routing.procsTerminated(List.of(lost.get()));
-      healthChanged(lost.get(), now);
+  private void stopped(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
+    world.transition(slot, new Pending());
+    world.failures().reachable(slot.rank());
+    if (state.isStopping(world.id()) || !world.hasRank(slot.rank())) {
+      return;
+    }
+    Optional<ProcHealth.Restarting> planned = world.goal().handedOver(slot.rank());
+    if (planned.isPresent()) {
+      state.ledger().remove(slot.proc());
+      state.publish(world, new WorldEvent.ProcLost(slot.proc(), planned.get()));
+    } else if (health instanceof ProcHealth.Exited exited
+        && !exited.exit().isClean()
+        && exited.exit().at().isPresent()) {
+      world.failures().addLate(slot.failure(health, now));
     }
   }
 
-  private void losePending(ProcSlot slot, ProcHealth health, Instant now) {
-    ProcSlot lost = slot.at(new ProcSlot.Lost(health, slot.isAssumed()));
-    Optional<WorldState> world = state.world(slot.proc().world());
-    world.ifPresent(its -> its.put(lost));
-    if (world.isPresent() && !state.isStopping(world.get().id())) {
-      failed(world.get(), slot, health, now);
-      newestLost(world.get(), lost, health, now);
+  /** Handles a start that has ended unasked. A removed node has failed when it became silent. */
+  private void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
+    boolean isCompleted = health instanceof ProcHealth.Completed;
+    boolean hadJoined = slot.joined().isPresent() || slot.state() instanceof Unknown;
+    world.transition(
+        slot,
+        isCompleted ? new Completed(slot.joined()) : new Lost(health, slot.joined(), hadJoined));
+    if (state.isStopping(world.id()) || !world.hasRank(slot.rank())) {
+      return;
+    }
+    if (isCompleted) {
+      state.publish(world, new WorldEvent.ProcCompleted(slot.proc()));
+      return;
+    }
+    Optional<Instant> silentSince =
+        world
+            .failures()
+            .unreachableSince(slot.rank())
+            .filter(since -> health instanceof ProcHealth.Expired);
+    world.failures().add(slot.failure(health, silentSince.orElse(now)));
+    state.publish(world, new WorldEvent.ProcLost(slot.proc(), health));
+    if (world.managesSystem() && !world.respawns()) {
+      shutdowns.stopEverything();
     }
   }
 
@@ -221,7 +248,7 @@ record Supervision(
     if (after.isPresent()) {
       publishFailures(known.get(), report);
       if (after.get().health().equals(known.get().health())) {
-        state.world(proc.world()).ifPresent(world -> evictions.review(world, now));
+        state.world(proc.world()).ifPresent(state::wake);
       } else {
         healthChanged(after.get(), now);
       }
@@ -253,107 +280,23 @@ record Supervision(
       shutdowns.stopEverything();
     }
     Optional<WorldState> known = state.world(proc.world());
-    if (known.isEmpty() || state.isStopping(proc.world())) {
-      return;
+    known.ifPresent(state::wake);
+    Optional<ProcSlot> slot =
+        known
+            .flatMap(world -> world.slot(proc))
+            .filter(its -> its.isJoinOf(after) && its.state() instanceof Running);
+    if (slot.isEmpty()) {
+      return; // a proc that is stopping may fall silent or leave the cluster; its host reports the
+      // exit
     }
     WorldState world = known.get();
-    Optional<ProcSlot> slot = world.slot(proc).filter(newest -> newest.isJoinOf(after));
-    if (isLost && slot.isPresent()) {
-      failed(world, slot.get(), after.health(), now);
-      newestLost(world, slot.get(), after.health(), now);
-    } else if (slot.filter(its -> !world.hasRankOf(its)).isEmpty()) {
-      if (slot.isPresent() && !(after.health() instanceof ProcHealth.Alive)) {
-        world.failures().unreachable(slot.get().failure(after.health(), now));
-        state.publish(world, new WorldEvent.ProcLost(proc, after.health()));
-      } else {
-        world.failures().reachable(proc.rank().value());
-      }
-      evictions.review(world, now);
-    }
-  }
-
-  /**
-   * Records the failure of a rank, unless it was stopped on request. A removed node counts as
-   * failed from the time it stopped responding.
-   */
-  private static void failed(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
-    if (!(health instanceof ProcHealth.Completed) && !world.restarts().isRequested(slot)) {
-      Instant at =
-          health instanceof ProcHealth.Expired
-              ? world.failures().unreachableSince(slot.proc().rank().value()).orElse(now)
-              : now;
-      world.failures().add(slot.failure(health, at));
-    }
-  }
-
-  /**
-   * Handles the loss of a rank's newest start. Stops everything if the world manages the system and
-   * does not restart ranks.
-   */
-  private void newestLost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
-    if (world.restarts().isRequested(slot)
-        && world.hasRankOf(slot)
-        && restarts.mayStillRun(world, slot)) {
-      world.restarts().remove(slot.proc().rank().value());
-      failed(world, slot, health, now);
-    }
-    if (world.restarts().isRequested(slot)) {
-      if (health instanceof ProcHealth.Expired && !isHostRemoved(slot)) {
-        return; // the process has left the cluster; its host reports its exit
-      }
-      if (world.hasRankOf(slot)) {
-        restarts.stopped(world, slot);
-        state.publish(
-            world,
-            new WorldEvent.ProcLost(
-                slot.proc(),
-                world
-                    .restarts()
-                    .handedOver(slot.proc().rank().value())
-                    .orElseGet(ProcHealth.Restarting::new)));
-      } else {
-        restarts.removed(world, slot);
-      }
-      evictions.review(world, now);
-      return;
-    }
-    state.changed(world);
-    world.ended(slot.proc().rank().value(), health);
-    if (health instanceof ProcHealth.Completed) {
-      state.publish(world, new WorldEvent.ProcCompleted(slot.proc()));
-      evictions.review(world, now);
-      return;
-    }
-    restarts.lost(world, slot, health, now);
-    state.publish(world, new WorldEvent.ProcLost(slot.proc(), health));
-    evictions.review(world, now);
-    if (world.managesSystem()
-        && world.request().orElseThrow().recovery() instanceof Recovery.Evict) {
-      shutdowns.stopEverything();
-    }
-  }
-
-  private boolean isHostRemoved(ProcSlot slot) {
-    return slot.host().filter(host -> state.isRemoved(host.clusterNode())).isPresent();
-  }
-
-  /**
-   * Checks a proc that another one could not reach. That report alone is not evidence that the proc
-   * is lost: the sender's link may be broken, or the proc slow. The request to start the proc is
-   * therefore resent. Its host ignores the duplicate, but reports again if the process has exited.
-   */
-  void check(ProcId proc) {
-    Optional<WorldState> world = state.world(proc.world()).filter(w -> !state.isStopping(w.id()));
-    Optional<ProcSlot> slot =
-        world
-            .flatMap(w -> w.slot(proc).filter(w::hasRankOf))
-            .filter(s -> !state.ledger().isGone(proc));
-    Optional<HostNode> host = slot.flatMap(ProcSlot::host).filter(state.hosts()::contains);
-    if (host.isPresent()) {
-      int rank = proc.rank().value();
-      RankSet ranks = RankSet.range(rank, rank + 1);
-      placement.spawn(
-          world.get(), host.get(), new ProcStarts(proc.world(), ranks, slot.get().start()));
+    if (isLost) {
+      lost(world, slot.get(), after.health(), now);
+    } else if (after.health() instanceof ProcHealth.Alive) {
+      world.failures().reachable(proc.rank().value());
+    } else if (!state.isStopping(world.id())) {
+      world.failures().unreachable(slot.get().failure(after.health(), now));
+      state.publish(world, new WorldEvent.ProcLost(proc, after.health()));
     }
   }
 }

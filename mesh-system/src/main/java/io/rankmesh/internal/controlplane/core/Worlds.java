@@ -1,17 +1,17 @@
 package io.rankmesh.internal.controlplane.core;
 
 import io.rankmesh.admin.ProcExit;
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.health.Evictions;
 import io.rankmesh.internal.controlplane.core.health.Snapshots;
-import io.rankmesh.internal.controlplane.core.reconcile.HostDrains;
-import io.rankmesh.internal.controlplane.core.reconcile.RankPlacement;
-import io.rankmesh.internal.controlplane.core.reconcile.RankRestarts;
-import io.rankmesh.internal.controlplane.core.reconcile.RequestedRestarts;
-import io.rankmesh.internal.controlplane.core.reconcile.WorldResizes;
+import io.rankmesh.internal.controlplane.core.reconcile.Admission;
+import io.rankmesh.internal.controlplane.core.reconcile.ChangeTracker;
+import io.rankmesh.internal.controlplane.core.reconcile.Drains;
+import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
+import io.rankmesh.internal.controlplane.core.reconcile.Reconciler;
+import io.rankmesh.internal.controlplane.core.reconcile.WorldAdmission;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
@@ -19,6 +19,7 @@ import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.Limits;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
@@ -29,16 +30,11 @@ import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeReply;
-import io.rankmesh.protocol.system.DrainReply;
 import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.Progress;
-import io.rankmesh.protocol.system.ResizeReply;
-import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldComparison;
 import io.rankmesh.protocol.system.WorldRecord;
@@ -46,8 +42,6 @@ import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.protocol.system.WorldSupervisionReply;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,8 +55,8 @@ import java.util.stream.Collectors;
  * Holds all worlds and makes every decision about them; the entry point of the core.
  *
  * <p>Each input, such as "a host has arrived" or "a proc has exited", changes the state and returns
- * the reply to its sender, if there is one. Call {@link #takeEffects} and {@link #takeRecords}
- * after each input. {@link DurableCommits} does that.
+ * the reply to its sender, if there is one. Call {@link #takeEffects} after each input, and {@link
+ * #takeRecords} before running the effects. {@link DurableCommits} does that.
  *
  * <p>Not thread-safe; SystemActor owns the only instance. No call blocks. Results depend only on
  * the arguments and on earlier calls.
@@ -73,44 +67,58 @@ public final class Worlds {
   private final Routing routing;
   private final Shutdowns shutdowns;
   private final Evictions evictions;
-  private final RankPlacement placement;
-  private final RankRestarts restarts;
-  private final RequestedRestarts requests;
-  private final WorldResizes resizes;
-  private final HostDrains drains;
+  private final Launcher launcher;
+  private final ChangeTracker changes;
+  private final Drains drains;
+  private final WorldAdmission creation;
+  private final Admission admission;
+  private final Reconciler reconciler;
   private final Supervision supervision;
   private final Joining joining;
-  private final Takeover takeOver;
+  private final Takeover takeover;
+  private final HostEvents hosts;
 
   public Worlds(Epoch epoch, Limits limits) {
-    this.state = new MeshState(epoch, limits);
+    this(epoch, limits, transition -> {});
+  }
+
+  /**
+   * @param onTransition is told each transition of a rank
+   */
+  Worlds(Epoch epoch, Limits limits, Consumer<Transition> onTransition) {
+    this.state = new MeshState(epoch, limits, onTransition);
     this.snapshots = new Snapshots(state);
     this.routing = new Routing(state);
     this.shutdowns = new Shutdowns(state, routing);
     this.evictions = new Evictions(state, shutdowns);
-    this.placement = new RankPlacement(state, evictions);
-    this.restarts = new RankRestarts(state, placement);
-    this.requests = new RequestedRestarts(state, placement, restarts, evictions);
-    this.resizes = new WorldResizes(state, placement, restarts, evictions);
-    this.drains = new HostDrains(state, placement, restarts, requests, shutdowns);
-    this.supervision = new Supervision(state, shutdowns, routing, placement, restarts, evictions);
+    this.launcher = new Launcher(state);
+    this.changes = new ChangeTracker(state, evictions);
+    this.drains = new Drains(state, launcher, shutdowns);
+    this.creation = new WorldAdmission(state);
+    this.admission = new Admission(state, changes, drains);
+    this.reconciler = new Reconciler(state, launcher, changes, drains, evictions);
+    this.supervision = new Supervision(state, shutdowns, routing);
     this.joining = new Joining(state, routing, shutdowns, evictions);
-    this.takeOver = new Takeover(state, placement, restarts, requests, shutdowns, evictions);
+    this.takeover = new Takeover(state, shutdowns);
+    this.hosts =
+        new HostEvents(
+            state,
+            takeover,
+            creation,
+            launcher,
+            drains,
+            supervision,
+            evictions,
+            shutdowns,
+            routing);
   }
 
   // Results
 
-  /**
-   * Returns the effects since the last call, in order. First starts the ranks that wait for a host,
-   * if one has become available.
-   */
+  /** Reconciles what the last input has changed, and returns the effects since the last call. */
   public List<Effect> takeEffects(Instant now) {
-    if (takeOver.isClusterKnown()) {
-      resizes.placeWaiting();
-      restarts.startWaiting(now);
-    }
-    if (takeOver.isOver()) {
-      drains.advance(now);
+    if (takeover.isClusterKnown()) {
+      reconciler.run(takeover.isOver(), now);
     }
     return state.takeEffects();
   }
@@ -120,14 +128,23 @@ public final class Worlds {
    * that the next control plane knows what was decided.
    */
   public List<WorldRecord> takeRecords(Instant now) {
-    return takeOver.takeRecords(now);
+    return new WorldRecords(state).take(now);
   }
 
   // Takeover
 
   /** Restores the state that the previous control plane has stored. Must be the first call. */
   public void restore(List<WorldRecord> records, Instant now) {
-    takeOver.restore(records, now);
+    takeover.restore(records, now);
+    drains.restartDeadline();
+    for (WorldState world : state.worlds()) {
+      if (world.group().isHeld()) {
+        hosts.hold(world);
+      }
+      if (!world.changes().open().isEmpty()) {
+        changes.restartDeadline(world);
+      }
+    }
   }
 
   /**
@@ -135,12 +152,12 @@ public final class Worlds {
    * timeout has expired.
    */
   public boolean isRestored() {
-    return takeOver.isOver();
+    return takeover.isOver();
   }
 
   /** Completes the restoration. Procs that have not reported by now count as unreachable. */
   public void restoreTimedOut(Instant now) {
-    takeOver.timedOut(now);
+    takeover.timedOut();
   }
 
   // Nodes and hosts
@@ -159,7 +176,7 @@ public final class Worlds {
         .map(HostNode::clusterNode)
         .filter(node -> !present.contains(node))
         .forEach(node -> nodeRemoved(node, now));
-    takeOver.clusterIsKnown();
+    takeover.clusterIsKnown();
   }
 
   /** Sets the version of a host. Ranks move to hosts of the newest version first. */
@@ -174,26 +191,12 @@ public final class Worlds {
    * @return the reason why the host is not used, or empty if it is
    */
   public Optional<Refusal> hostArrived(HostNode host, Instant now) {
-    Optional<HostNode> known = state.hosts().on(host.node());
-    if (state.isRemoved(host.clusterNode())
-        || known.filter(k -> !host.incarnation().isNewerThan(k.incarnation())).isPresent()) {
-      if (takeOver.confirmed(host)) {
-        placement.hostUsable(host.clusterNode(), now);
-      }
-      return Optional.empty();
-    }
-    known.ifPresent(before -> nodeRemoved(before.clusterNode(), now));
-    if (state.isShuttingDown()) {
-      shutdowns.hostArrivedDuringShutdown(host);
-      return Optional.empty();
-    }
-    return placement.hostArrived(host, now);
+    return hosts.arrived(host, now);
   }
 
   /** Handles a node that the failure detector reports as unreachable. */
   public void nodeUnreachable(ClusterNode node, Instant now) {
-    state.hosts().reachable(node, false);
-    supervision.nodeReported(node, new ProcHealth.Expired(false), now);
+    hosts.unreachable(node, now);
   }
 
   /**
@@ -201,12 +204,7 @@ public final class Worlds {
    * both directions may have been lost.
    */
   public void nodeReachable(ClusterNode node, Instant now) {
-    state.hosts().reachable(node, true);
-    if (state.ledger().isUnreachable(node)) {
-      takeOver.reachable(node);
-    }
-    supervision.nodeReported(node, new ProcHealth.Alive(), now);
-    placement.hostUsable(node, now);
+    hosts.reachable(node, now);
   }
 
   /**
@@ -214,36 +212,14 @@ public final class Worlds {
    * forgotten, and the processes that the host started are terminated with it.
    */
   public void nodeRemoved(ClusterNode node, Instant now) {
-    ProcHealth gone = new ProcHealth.Expired(true);
-    takeOver.gone(node);
-    state.removed(node);
-    state.hosts().on(node).ifPresent(host -> hostGone(host, now));
-    supervision.nodeReported(node, gone, now);
-    routing.detachedLost(node);
-    shutdowns.nodeGone(node);
-  }
-
-  private void hostGone(HostNode host, Instant now) {
-    for (WorldState world : state.worlds()) {
-      world
-          .startedBy(host)
-          .forEach(slot -> supervision.lost(slot, new ProcHealth.Expired(true), now));
-      if (world.hosts().isOn(host.node())) {
-        restarts.awaitProgramsKilled(world);
-        evictions.hostGone(world, now);
-        world.hosts().remove(host.node());
-        state.changed(world);
-      }
-    }
-    state.cancelDrain(host);
-    state.hosts().remove(host.node());
+    hosts.removed(node, now);
   }
 
   // Worlds and procs
 
   /** Creates a world. */
   public UpsertWorldReply upsert(WorldRequest request, Instant now) {
-    return placement.upsert(request, now);
+    return creation.upsert(request, now);
   }
 
   /** Compares a request with the existing world of its name. */
@@ -270,15 +246,15 @@ public final class Worlds {
 
   /** Handles a request to start procs that has timed out. */
   public void spawnTimedOut(Effect.SpawnProcs spawn) {
-    placement.spawnTimedOut(spawn);
+    launcher.timedOut(spawn);
   }
 
   /** Starts the programs that have waited for a port on the first host, or fails them. */
   public void portReplied(Effect.FindPort request, FindPortReply reply, Instant now) {
     if (reply instanceof FindPortReply.Found found) {
-      placement.portFound(request, found.port());
+      launcher.portFound(request, found.port());
     } else if (reply instanceof FindPortReply.Refused refused) {
-      placement
+      launcher
           .waitingStarts(request)
           .forEach(starts -> supervision.spawnRefused(starts, refused.refusal(), now));
     }
@@ -286,12 +262,12 @@ public final class Worlds {
 
   /** Handles a request for a port that has timed out. */
   public void portTimedOut(Effect.FindPort request) {
-    placement.portTimedOut(request);
+    launcher.timedOut(request);
   }
 
   /** Handles a report that a host is loading the code of a proc. */
   public void procLoading(ProcId proc, long start, String hostNode, String progress, Instant now) {
-    supervision.procLoading(proc, start, hostNode, progress, now);
+    supervision.procLoading(proc, start, progress);
   }
 
   /** Publishes a host's warning about a program. */
@@ -325,48 +301,21 @@ public final class Worlds {
     return supervision.reported(report, now);
   }
 
-  // Restarts, resizes and drains on request
-
-  /**
-   * Restarts ranks on request.
-   *
-   * @param newestStart ranks with a larger start number were restarted since the request
-   * @param move where the ranks go; empty if they stay on their hosts
-   */
-  public RestartReply restart(
-      WorldId world, RankSet ranks, long newestStart, Optional<Move> move, Instant now) {
-    return requests.restart(world, ranks, newestStart, move, now);
-  }
-
   /** Handles a request to terminate procs that has timed out. */
   public void terminateTimedOut(Effect.TerminateProcs end) {
-    requests.timedOut(end);
+    launcher.timedOut(end);
   }
 
-  /**
-   * Changes the size of a world's outermost dimension, and returns the progress.
-   *
-   * @param before the shape that the caller last saw
-   */
-  public ResizeReply resize(WorldId world, Shape before, int size, Instant now) {
-    return resizes.resize(world, before, size, now);
-  }
-
-  /** Begins, observes or cancels the drain of a host. */
-  public DrainReply drain(String node, Step step, Instant now) {
-    return drains.request(node, step, now);
-  }
-
-  private final InterimChanges changes = new InterimChanges(this);
+  // Changes
 
   /** Checks a change and, if it is admitted, edits the desired state. */
   public ChangeReply apply(String id, Change change, Instant now) {
-    return changes.apply(id, change, now);
+    return admission.apply(id, change, now);
   }
 
   /** Returns the progress towards a generation. */
   public Progress progress(Generation generation) {
-    return changes.progress(generation);
+    return admission.progress(generation);
   }
 
   // Messages
@@ -376,9 +325,15 @@ public final class Worlds {
     routing.resolve(asker, proc, replyTo);
   }
 
-  /** Checks a proc that another proc could not reach. */
+  /**
+   * Checks a proc that another one could not reach. That alone is no evidence of a loss: the
+   * sender's link may be broken, or the proc slow. Its host reports again if it has exited.
+   */
   public void unreachableReported(ProcId proc) {
-    supervision.check(proc);
+    state
+        .world(proc.world())
+        .filter(world -> world.request().isPresent() && !state.isStopping(world.id()))
+        .ifPresent(world -> launcher.repeat(world, world.slot(proc).stream().toList()));
   }
 
   // Stops
@@ -413,7 +368,7 @@ public final class Worlds {
           .hosts()
           .on(result.node())
           .filter(state.drains()::containsKey)
-          .ifPresent(drained -> hostGone(drained, now)); // its node may have other roles
+          .ifPresent(drained -> hosts.gone(drained, now)); // its node may have other roles
     }
   }
 
@@ -432,14 +387,24 @@ public final class Worlds {
    * postponed until hosts and procs have reported and received their requests again.
    */
   public void deadlineExpired(Deadline deadline, Instant now) {
-    if (!takeOver.isOver()) {
+    if (!takeover.isOver()) {
       state.emit(new Effect.StartDeadline(deadline, state.limits().retry()));
     } else if (deadline instanceof Deadline.StopTimeout) {
       shutdowns.deadlineExpired(deadline.world());
-    } else if (deadline instanceof Deadline.ProgramsKilled) {
-      restarts.programsKilled(deadline.world());
-    } else {
-      evictions.deadlineExpired(deadline.world(), now);
+    } else if (deadline.world().equals(WorldId.SYSTEM)) {
+      drains.stalled();
+    } else if (!state.isStopping(deadline.world())) {
+      state.world(deadline.world()).ifPresent(world -> deadlineExpired(deadline, world, now));
+    }
+  }
+
+  private void deadlineExpired(Deadline deadline, WorldState world, Instant now) {
+    if (deadline instanceof Deadline.ProgramsKilled) {
+      world.group(world.group().withHold(false));
+    } else if (deadline instanceof Deadline.Stalled) {
+      changes.stalled(world, now);
+    } else if (!changes.rollBackBeforeEviction(world, now)) {
+      evictions.deadlineExpired(world.id(), now);
     }
   }
 
@@ -448,7 +413,7 @@ public final class Worlds {
    * owns. After a takeover, this is postponed until hosts and procs have reported.
    */
   public void ownerLost(ProcAddress subscriber, String how) {
-    if (takeOver.isOver()) {
+    if (takeover.isOver()) {
       evictions.ownerLost(subscriber, how);
     } else {
       state.emit(new Effect.AwaitOwner(subscriber));

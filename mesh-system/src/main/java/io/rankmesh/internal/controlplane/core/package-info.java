@@ -6,8 +6,8 @@
  * io.rankmesh.internal.controlplane.core.DurableCommits} stores the changes before SystemActor runs
  * the effects and sends the reply.
  *
- * <p>The classes here handle inputs that concern several subjects: a join, a report on a proc, and
- * a takeover. Each subject has a package, which depends only on those after it: {@code reconcile},
- * {@code health}, {@code shutdown}, {@code routing}, {@code state}.
+ * <p>The classes here handle inputs that concern several subjects: a join, a report on a proc or
+ * host, and a takeover. Each subject has a package, which depends only on those after it: {@code
+ * reconcile}, {@code health}, {@code shutdown}, {@code routing}, {@code state}.
  */
 package io.rankmesh.internal.controlplane.core;

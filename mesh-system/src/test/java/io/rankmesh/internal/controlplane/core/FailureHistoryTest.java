@@ -119,7 +119,7 @@ class FailureHistoryTest {
     Instant failed = scene.now;
     scene.passes(Duration.ofMillis(10));
     scene.exits(TRAIN.proc(0), exit(failed.plusMillis(5), "java.io.IOException: Broken pipe"));
-    assertThat(scene.startOf(TRAIN.proc(1))).isGreaterThan(before);
+    assertThat(scene.ended()).containsExactly("p: train[1]");
     scene.passes(Duration.ofSeconds(1));
 
     scene.worlds.procExited(TRAIN.proc(1), before, exit(failed, "java.lang.Error: a"), scene.now);

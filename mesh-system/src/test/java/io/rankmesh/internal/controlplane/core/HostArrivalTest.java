@@ -184,7 +184,7 @@ class HostArrivalTest {
     assertThat(scene.snapshot(TRAIN).hosts()).hasSize(1);
 
     scene.create(TRAIN, 3, 1);
-    assertThat(scene.spawned()).containsExactly("h1: train[1]", "a: train[0]");
+    assertThat(scene.spawned()).containsExactly("a: train[0]", "h1: train[1]");
   }
 
   @Test

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.system.DrainReply;
-import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
+import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -44,7 +44,7 @@ class HostDrainTest {
   @DisplayName("SA-27: the ranks of a drained host move, then it ends and is not missed")
   void theRanksMove() {
     scene.poolHosts("r");
-    assertThat(scene.drain("q", Step.BEGIN)).isInstanceOf(DrainReply.Draining.class);
+    ChangeReply drain = scene.drain("q");
     assertThat(scene.ended()).containsExactly("q: train[2] train[3]");
     endsAndJoins(THIRD);
     assertThat(endedHosts()).isEmpty();
@@ -58,14 +58,14 @@ class HostDrainTest {
 
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
     assertThat(scene.deadlines()).isEmpty();
-    assertThat(scene.drain("q", Step.OBSERVE)).isEqualTo(new DrainReply.NotDraining(false));
+    assertThat(scene.progress(drain)).isEqualTo(Scene.reached());
   }
 
   @Test
   @DisplayName("SA-27: a drained host gets no new ranks, also after the control plane has moved")
   void itGetsNoNewRanks() {
     scene.poolHosts("r");
-    scene.drain("q", Step.BEGIN);
+    scene.drain("q");
     scene.movesControlPlane();
     scene.present("p", "q", "r");
     scene.restoreTimeIsOver();
@@ -84,7 +84,7 @@ class HostDrainTest {
     scene.hasVersion("t", "of an application");
     scene.poolHosts("r", "s", "t");
 
-    scene.drain("q", Step.BEGIN);
+    scene.drain("q");
     endsAndJoins(THIRD);
     endsAndJoins(LAST);
 
@@ -95,7 +95,7 @@ class HostDrainTest {
   @DisplayName("SA-27: an idle host ends at once")
   void anIdleHostEnds() {
     scene.poolHosts("r");
-    scene.drain("r", Step.BEGIN);
+    scene.drain("r");
 
     assertThat(endedHosts()).containsExactly("r");
   }
@@ -107,26 +107,20 @@ class HostDrainTest {
     scene.create(spec(EVAL, 1, 1));
     scene.join(EVAL, 1);
 
-    assertThat(scene.drain("r", Step.BEGIN))
-        .isInstanceOfSatisfying(
-            DrainReply.Refused.class,
-            refused ->
-                assertThat(refused.refusal().reason())
-                    .isEqualTo("eval[0] can't move because its world does not restart lost ranks"));
+    assertThat(Scene.refusal(scene.drain("r")))
+        .contains("eval[0] can't move because its world does not restart lost ranks");
     scene.stop(EVAL);
     scene.removed("r");
-    assertThat(scene.drain("q", Step.BEGIN))
-        .isInstanceOfSatisfying(
-            DrainReply.Refused.class,
-            refused ->
-                assertThat(refused.refusal().reason())
-                    .isEqualTo("no other host has room for train[2-3]"));
+    assertThat(Scene.refusal(scene.drain("q"))).contains("no other host has room for train[2-3]");
   }
 
   @Test
-  @DisplayName("SA-27: by force, the host ends with the ranks that can't move")
+  @DisplayName("SA-27: by force, the host ends after the ranks that can't move")
   void byForce() {
-    scene.drain("q", Step.FORCE);
+    scene.forceDrain("q");
+    assertThat(endedHosts()).isEmpty();
+
+    scene.end(TRAIN, 2, 3);
 
     assertThat(endedHosts()).containsExactly("q");
     assertThat(scene.spawned()).isEmpty();
@@ -135,7 +129,7 @@ class HostDrainTest {
   @Test
   @DisplayName("SA-27: ranks that were stopped by force wait for a host, and are no loss")
   void ranksStoppedByForceWaitForAHost() {
-    scene.drain("q", Step.FORCE);
+    scene.forceDrain("q");
     scene.exits(THIRD, 0);
     scene.exits(LAST, 0);
     scene.removed("q");
@@ -157,7 +151,7 @@ class HostDrainTest {
     scene.poolHosts("r");
     scene.forgetEffects();
 
-    scene.drain("q", Step.FORCE);
+    scene.forceDrain("q");
     assertThat(scene.ended()).containsExactly("q: train[2] train[3]");
     endsAndJoins(THIRD);
     assertThat(endedHosts()).isEmpty();
@@ -171,8 +165,8 @@ class HostDrainTest {
   @DisplayName("SA-27: two hosts are drained one after the other")
   void oneAfterTheOther() {
     scene.poolHosts("r", "s");
-    scene.drain("p", Step.BEGIN);
-    scene.drain("q", Step.BEGIN);
+    scene.drain("p");
+    scene.drain("q");
     assertThat(scene.ended()).containsExactly("p: train[0] train[1]");
     endsAndJoins(TRAIN.proc(0));
     endsAndJoins(TRAIN.proc(1));
@@ -185,8 +179,10 @@ class HostDrainTest {
   @DisplayName("SA-27: a host whose drain is cancelled gets ranks again")
   void itIsCancelled() {
     scene.poolHosts("r");
-    scene.drain("q", Step.BEGIN);
-    assertThat(scene.drain("q", Step.CANCEL)).isEqualTo(new DrainReply.NotDraining(true));
+    ChangeReply drain = scene.drain("q");
+
+    assertThat(scene.progress(scene.cancelDrain("q"))).isEqualTo(Scene.reached());
+    assertThat(scene.failure(drain)).isEqualTo("host on q: its drain was cancelled");
     endsAndJoins(THIRD);
     endsAndJoins(LAST);
     assertThat(endedHosts()).isEmpty();
@@ -200,8 +196,63 @@ class HostDrainTest {
   @Test
   @DisplayName("SA-27: a drain can't be cancelled when the host ends")
   void tooLateToCancel() {
-    scene.drain("q", Step.FORCE);
+    scene.forceDrain("q");
 
-    assertThat(scene.drain("q", Step.CANCEL)).isInstanceOf(DrainReply.Refused.class);
+    scene.end(TRAIN, 2, 3);
+
+    assertThat(Scene.refusal(scene.cancelDrain("q"))).contains("already shutting down");
+  }
+
+  @Test
+  @DisplayName("SA-27: a slow restart in another world does not delay a drain")
+  void otherWorldsDoNotMatter() {
+    scene.poolHosts("r");
+    scene.create(spec(EVAL, 1, 1));
+    scene.join(EVAL, 1);
+    scene.restart(EVAL, 0);
+
+    scene.drain("q");
+    scene.endAndJoin(TRAIN, 2, 3);
+
+    assertThat(endedHosts()).containsExactly("q");
+  }
+
+  @Test
+  @DisplayName("SA-27: a drain is refused if an earlier one needs the room")
+  void earlierDrainsComeFirst() {
+    scene.poolHosts("r");
+    scene.drain("p");
+
+    assertThat(Scene.refusal(scene.drain("q"))).contains("no other host has room for train[2-3]");
+  }
+
+  @Test
+  @DisplayName("SA-27: a drain that loses its room is cancelled, and its ranks return")
+  void itLosesItsRoom() {
+    scene.poolHosts("r");
+    ChangeReply drain = scene.drain("q");
+    scene.removed("r");
+    scene.end(TRAIN, 2, 3);
+    assertThat(endedHosts()).isEmpty();
+
+    scene.stalls(WorldId.SYSTEM);
+
+    assertThat(scene.failure(drain))
+        .startsWith("host on q: its drain was cancelled: world train lacks a host");
+    assertThat(scene.spawned()).containsExactly("q: train[2] train[3]");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-27, SA-21: a lost rank leaves a draining host only after the host has seen it exit")
+  void aLostRankMayStillRun() {
+    scene.poolHosts("r");
+    scene.removed(Given.ownNode(LAST));
+    scene.drain("q");
+    assertThat(scene.spawned()).isEmpty();
+
+    scene.exits(LAST, 143);
+
+    assertThat(scene.spawned()).containsExactly("r: train[3]");
   }
 }

@@ -51,6 +51,8 @@ class MovedControlPlaneTest {
     scene.forgetEffects();
 
     scene.restoreTimeIsOver();
+    assertThat(scene.ended()).containsExactly("q: train[1]");
+    scene.exits(LAST, 143);
 
     assertThat(scene.spawned()).containsExactly("q: train[1]");
   }
@@ -95,8 +97,7 @@ class MovedControlPlaneTest {
 
   @Test
   @DisplayName(
-      "SA-19: a host that announces itself after the restore time still receives its start "
-          + "requests")
+      "SA-19: a host that announces itself after the restore time still receives its requests")
   void aLateHostReceivesItsRequests() {
     scene.movesControlPlane();
     scene.restoreTimeIsOver();
@@ -104,7 +105,7 @@ class MovedControlPlaneTest {
     scene.forgetEffects();
     scene.poolHosts("p");
 
-    assertThat(scene.spawned()).containsExactly("p: train[0]");
+    assertThat(scene.ended()).containsExactly("p: train[0]");
   }
 
   @Test

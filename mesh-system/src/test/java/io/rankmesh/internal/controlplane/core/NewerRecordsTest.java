@@ -35,6 +35,6 @@ class NewerRecordsTest {
 
   private static WorldRecord record(String world, long epoch, long revision) {
     RecordVersion version = new RecordVersion(new Epoch(epoch), revision);
-    return new WorldRecord.Ended(version, new WorldId(world), 1, Instant.EPOCH);
+    return new WorldRecord.Ended(version, new WorldId(world), 1, Instant.EPOCH, List.of());
   }
 }

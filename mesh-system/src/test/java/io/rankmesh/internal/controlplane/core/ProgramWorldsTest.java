@@ -14,8 +14,8 @@ import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
+import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.protocol.system.ResizeReply;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
@@ -90,6 +90,7 @@ class ProgramWorldsTest {
     assertThat(restartCounts()).isEqualTo(Map.of(0, 0, 1, 0, 2, 0, 3, 0));
     join(0, 1, 2, 3);
     scene.exits(LAST, 1);
+    scene.end(TRAIN, 0, 1, 2);
     scene.movesControlPlane();
     scene.poolHosts(P, Q);
     scene.portIsFound(29_501);
@@ -98,6 +99,7 @@ class ProgramWorldsTest {
 
     scene.removed(Q);
     scene.poolHosts("akka://mesh@10.0.0.3:25520");
+    scene.end(TRAIN, 0, 1);
     scene.programsHaveEnded(TRAIN);
     scene.portIsFound(29_502);
 
@@ -272,10 +274,10 @@ class ProgramWorldsTest {
     scene.movesControlPlane();
     join(2, 3);
 
-    scene.resize(TRAIN, 3);
+    ChangeReply resize = scene.resize(TRAIN, 3);
     scene.exits(LAST, 0);
 
-    assertThat(scene.resize(TRAIN, 3)).isEqualTo(new ResizeReply.Resized(List.of(), List.of()));
+    assertThat(scene.progress(resize)).isEqualTo(Scene.reached());
   }
 
   @Test
@@ -307,6 +309,7 @@ class ProgramWorldsTest {
     scene.forgetEffects();
 
     scene.exits(LAST, 1);
+    scene.end(TRAIN, 0, 1, 2);
     scene.portIsFound(29_501);
 
     assertThat(scene.all(Effect.SpawnProcs.class))
@@ -323,6 +326,10 @@ class ProgramWorldsTest {
     scene.forgetEffects();
 
     scene.exits(LAST, 1);
+    assertThat(scene.ended()).containsExactly(P + ": train[1]", Q + ": train[2]");
+    scene.end(TRAIN, 1);
+    assertThat(scene.all(Effect.FindPort.class)).isEmpty();
+    scene.end(TRAIN, 2);
     assertThat(scene.spawned()).isEmpty();
     scene.portIsFound(29_501);
 
@@ -347,6 +354,7 @@ class ProgramWorldsTest {
       scene.passes(Duration.ofSeconds(1));
       scene.exits(TRAIN.proc(rank), 1);
       if (rank < 2) {
+        scene.end(TRAIN, (rank + 1) % 4, (rank + 2) % 4, (rank + 3) % 4);
         scene.portIsFound(29_501 + rank);
         assertThat(scene.spawned()).hasSize(2);
       }
@@ -382,13 +390,14 @@ class ProgramWorldsTest {
     scene.removed(Q);
     assertThat(scene.all(Effect.FindPort.class)).isEmpty();
     scene.poolHosts("akka://mesh@10.0.0.3:25520");
+    scene.end(TRAIN, 0, 1);
     scene.programsHaveEnded(TRAIN);
     scene.portIsFound(29_501);
 
     assertThat(scene.spawned())
         .containsExactly(
             P + ": train[0] train[1]", "akka://mesh@10.0.0.3:25520: train[2] train[3]");
-    assertThat(scene.recordOf(TRAIN).deaths()).hasSize(2);
+    assertThat(scene.recordOf(TRAIN).deaths()).hasSize(1);
   }
 
   @Test
@@ -404,6 +413,27 @@ class ProgramWorldsTest {
 
     scene.programsHaveEnded(TRAIN);
     assertThat(scene.spawned()).containsExactly("akka://mesh@10.0.0.3:25520: train[2] train[3]");
+  }
+
+  @Test
+  @DisplayName(
+      "SA-14, SA-26: after a takeover, a manual restart waits for the programs of a lost host")
+  void theWaitIsStored() {
+    create(new Recovery.Respawn(1, Duration.ofMinutes(1), false));
+    join(0, 1, 2, 3);
+    scene.end(TRAIN, 2);
+    scene.exits(LAST, 1);
+    join(3);
+    scene.removed(Q); // exceeds the limit, so no rank waits to start
+
+    scene.movesControlPlane();
+    scene.poolHosts("akka://mesh@10.0.0.3:25520");
+    scene.restoreTimeIsOver();
+    scene.restart(TRAIN, 3);
+
+    assertThat(scene.spawned()).isEmpty();
+    scene.programsHaveEnded(TRAIN);
+    assertThat(scene.spawned()).containsExactly("akka://mesh@10.0.0.3:25520: train[3]");
   }
 
   @Test

@@ -11,12 +11,12 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.protocol.system.RestartReply;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 /** Restarts and moves of ranks on request (SA-26). */
 class RequestedRestartTest {
   private static final ProcId LAST = TRAIN.proc(3);
-  private static final Optional<Move> ANYWHERE = Optional.of(new Move(Optional.empty()));
 
   private final Scene scene = new Scene();
 
@@ -44,7 +43,7 @@ class RequestedRestartTest {
   @Test
   @DisplayName("SA-26: a rank starts again only when its host has reported the end of the old one")
   void theOldOneEndsFirst() {
-    scene.restart(TRAIN, Optional.empty(), 3);
+    scene.restart(TRAIN, 3);
 
     assertThat(scene.ended()).containsExactly("q: train[3]");
     assertThat(scene.spawned()).isEmpty();
@@ -57,7 +56,7 @@ class RequestedRestartTest {
   @Test
   @DisplayName("SA-26: a proc that has left the cluster may still run, so its rank waits")
   void leavingTheClusterIsNoEnd() {
-    scene.restart(TRAIN, ANYWHERE.filter(any -> false), 3);
+    scene.restart(TRAIN, 3);
     scene.removed(Given.ownNode(LAST));
 
     assertThat(scene.spawned()).isEmpty();
@@ -70,12 +69,12 @@ class RequestedRestartTest {
   @Test
   @DisplayName("SA-26: a requested restart is no failure: it starts no eviction deadline")
   void itIsNoFailure() {
-    scene.restart(TRAIN, Optional.empty(), 3);
+    scene.restart(TRAIN, 3);
     scene.exits(LAST, 0);
     assertThat(scene.snapshot(TRAIN).problems().isEmpty()).isTrue();
     scene.join(LAST, scene.startOf(LAST));
 
-    assertThat(scene.all(Effect.StartDeadline.class)).isEmpty();
+    assertThat(scene.wasThreatened()).isFalse();
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
     assertThat(scene.events())
         .contains(new WorldEvent.ProcLost(LAST, new ProcHealth.Restarting()))
@@ -86,11 +85,13 @@ class RequestedRestartTest {
   @Test
   @DisplayName("SA-26: a new start that fails is a failure")
   void aFailedRestartIsAFailure() {
-    scene.restart(TRAIN, Optional.empty(), 3);
+    ChangeReply restart = scene.restart(TRAIN, 3);
     scene.exits(LAST, 0);
     scene.exits(LAST, 1);
 
-    assertThat(scene.all(Effect.StartDeadline.class)).hasSize(1);
+    assertThat(scene.wasThreatened()).isTrue();
+    assertThat(scene.failure(restart))
+        .isEqualTo("world train: the restart of train[3] failed: it exited with code 1");
   }
 
   @Test
@@ -101,7 +102,7 @@ class RequestedRestartTest {
     scene.create(respawning(TRAIN, 4, 2));
     scene.join(TRAIN, 4);
     for (int i = 0; i < 5; i++) {
-      scene.restart(TRAIN, Optional.empty(), 3);
+      scene.restart(TRAIN, 3);
       endsAndJoins(LAST);
     }
     scene.forgetEffects();
@@ -117,7 +118,7 @@ class RequestedRestartTest {
     scene.exits(LAST, 137);
     assertThat(scene.deadlines()).hasSize(1);
 
-    scene.restart(TRAIN, Optional.empty(), 3);
+    scene.restart(TRAIN, 3);
     assertThat(scene.spawned()).containsExactly("q: train[3]");
     assertThat(scene.deadlines()).isEmpty();
 
@@ -126,17 +127,21 @@ class RequestedRestartTest {
   }
 
   @Test
-  @DisplayName("SA-26: a repeated request restarts no rank again")
+  @DisplayName("SA-26: a repeated request restarts no rank again, even after a takeover")
   void aRepetitionChangesNothing() {
-    long newest = scene.startOf(LAST);
-    scene.restart(TRAIN, Optional.empty(), 3);
-    scene.restart(TRAIN, Optional.empty(), 3);
+    Change restart = new Change.Restart(TRAIN, RankSet.range(3, 4));
+    ChangeReply first = scene.apply("once", restart);
+    assertThat(scene.apply("once", restart)).isEqualTo(first);
     endsAndJoins(LAST);
-
-    var ranks = io.rankmesh.topology.RankSet.range(3, 4);
-    assertThat(scene.worlds.restart(TRAIN, ranks, newest, Optional.empty(), scene.now))
-        .isInstanceOf(RestartReply.Restarting.class);
     assertThat(scene.ended()).hasSize(1);
+
+    scene.movesControlPlane();
+    scene.poolHosts("p", "q");
+    scene.join(TRAIN, 4);
+
+    assertThat(scene.apply("once", restart)).isEqualTo(first);
+    assertThat(scene.progress(first)).isEqualTo(Scene.reached(3));
+    assertThat(scene.ended()).isEmpty();
   }
 
   @Test
@@ -148,7 +153,7 @@ class RequestedRestartTest {
     scene.join(TRAIN, 4);
     scene.forgetEffects();
 
-    scene.restart(TRAIN, Optional.empty(), 3);
+    scene.restart(TRAIN, 3);
     assertThat(scene.ended()).containsExactly("p: train[0] train[1]", "q: train[2] train[3]");
     for (int rank = 0; rank < 3; rank++) {
       scene.exits(TRAIN.proc(rank), 0);
@@ -157,14 +162,14 @@ class RequestedRestartTest {
     scene.exits(LAST, 0);
 
     assertThat(scene.spawned()).containsExactly("p: train[0] train[1]", "q: train[2] train[3]");
-    assertThat(scene.all(Effect.StartDeadline.class)).isEmpty();
+    assertThat(scene.wasThreatened()).isFalse();
   }
 
   @Test
   @DisplayName("SA-26: a rank moves to a spare host, and later restarts use that host")
   void aRankMoves() {
     scene.poolHosts("r");
-    scene.restart(TRAIN, ANYWHERE, 3);
+    scene.move(TRAIN, 3);
     endsAndJoins(LAST);
 
     assertThat(scene.spawned()).containsExactly("r: train[3]");
@@ -177,7 +182,7 @@ class RequestedRestartTest {
       scene.join(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank)));
     }
     scene.forgetEffects();
-    scene.restart(TRAIN, Optional.empty(), 3);
+    scene.restart(TRAIN, 3);
     scene.exits(LAST, 0);
 
     assertThat(scene.ended()).containsExactly("r: train[3]");
@@ -187,21 +192,16 @@ class RequestedRestartTest {
   @Test
   @DisplayName("SA-26: a rank goes to a host that has room, else the move is refused")
   void aHostHasRoomForItsNumberOfProcs() {
-    assertThat(scene.restart(TRAIN, ANYWHERE, 3))
-        .isInstanceOfSatisfying(
-            RestartReply.Refused.class,
-            refused ->
-                assertThat(refused.refusal())
-                    .hasToString(
-                        "world train: no other host has room for train[3]; "
-                            + "start another host, which has room for 2"));
+    assertThat(Scene.refusal(scene.move(TRAIN, 3)))
+        .isEqualTo(
+            "world train: no other host has room for train[3]; start another host, which has room for 2");
     assertThat(scene.effects()).isEmpty();
 
     scene.poolHosts("r");
-    scene.restart(TRAIN, ANYWHERE, 3);
+    scene.move(TRAIN, 3);
     endsAndJoins(LAST);
     scene.forgetEffects();
-    scene.restart(TRAIN, ANYWHERE, 0);
+    scene.move(TRAIN, 0);
     scene.exits(TRAIN.proc(0), 0);
 
     assertThat(scene.spawned()).containsExactly("q: train[0]");
@@ -211,7 +211,7 @@ class RequestedRestartTest {
   @DisplayName("SA-26: a host that all ranks have left is spare again")
   void anEmptyHostIsReleased() {
     scene.poolHosts("r");
-    scene.restart(TRAIN, ANYWHERE, 2, 3);
+    scene.move(TRAIN, 2, 3);
     endsAndJoins(TRAIN.proc(2));
     endsAndJoins(LAST);
 
@@ -222,7 +222,7 @@ class RequestedRestartTest {
   @DisplayName("SA-26: a restart continues under the next control plane")
   void itSurvivesAMove() {
     scene.poolHosts("r");
-    scene.restart(TRAIN, ANYWHERE, 3);
+    scene.move(TRAIN, 3);
     scene.movesControlPlane();
     scene.arrives(Given.poolHost("q"));
 
@@ -235,7 +235,7 @@ class RequestedRestartTest {
   @Test
   @DisplayName("SA-26: a rank that was stopped starts again under the next control plane")
   void aStoppedRankSurvivesAMove() {
-    scene.restart(TRAIN, Optional.empty(), 3);
+    scene.restart(TRAIN, 3);
     scene.unreachable("q");
     scene.exits(LAST, 0);
     assertThat(scene.spawned()).isEmpty();
@@ -243,32 +243,28 @@ class RequestedRestartTest {
     scene.movesControlPlane();
 
     assertThat(scene.spawned()).containsExactly("q: train[3]");
-    assertThat(scene.all(Effect.StartDeadline.class)).isEmpty();
+    assertThat(scene.wasThreatened()).isFalse();
   }
 
   @Test
   @DisplayName("SA-26: a rank without a lease may outlive its lost host, so it is not restarted")
   void theHostIsLost() {
     scene.poolHosts("r");
-    scene.restart(TRAIN, Optional.empty(), 3);
+    scene.restart(TRAIN, 3);
 
     scene.removed("q");
 
     assertThat(scene.spawned()).isEmpty();
     assertThat(scene.deadlines()).hasSize(1);
-    assertThat(scene.restart(TRAIN, Optional.empty(), 2))
-        .asString()
-        .contains("may still be running");
+    assertThat(scene.restart(TRAIN, 2)).asString().contains("may still be running");
     scene.movesControlPlane();
-    assertThat(scene.restart(TRAIN, Optional.empty(), 3))
-        .asString()
-        .contains("may still be running");
+    assertThat(scene.restart(TRAIN, 3)).asString().contains("may still be running");
   }
 
   @Test
   @DisplayName("SA-26: a silent host receives the request again until the proc has ended")
   void theRequestIsRepeated() {
-    scene.restart(TRAIN, Optional.empty(), 3);
+    scene.restart(TRAIN, 3);
     Effect.TerminateProcs end = scene.all(Effect.TerminateProcs.class).get(0);
 
     assertThat(scene.effectsOf(worlds -> worlds.terminateTimedOut(end))).containsExactly(end);

@@ -131,7 +131,7 @@ class RespawnTest {
   @DisplayName("SA-26: a leased rank whose host is lost during its restart starts on another host")
   void theHostIsLostDuringARestart() {
     scene.poolHosts("r");
-    scene.restart(TRAIN, Optional.empty(), 2, 3);
+    scene.restart(TRAIN, 2, 3);
 
     scene.removed("q");
 
@@ -268,21 +268,24 @@ class RespawnTest {
     scene.reachable("q");
     assertThat(scene.spawned())
         .as("notified again, then about the new start")
-        .containsExactly("q: train[2] train[3]", "q: train[3]");
-    assertThat(scene.recordOf(TRAIN).starts())
+        .containsExactly("q: train[2]", "q: train[3]");
+    assertThat(scene.recordOf(TRAIN).ranks().starts())
         .as("SA-19: the next control plane knows of the new start")
         .extracting(ProcStarts::start)
         .contains(scene.startOf(LAST));
   }
 
   @Test
-  @DisplayName("SA-14: a rank whose node was removed is restarted by its host")
+  @DisplayName("SA-14: a rank whose node was removed restarts when its host has stopped it")
   void aRemovedNodeIsReplacedByItsHost() {
     scene.removed(ownNode(LAST));
+    assertThat(scene.ended()).containsExactly("q: train[3]");
+    assertThat(scene.spawned()).isEmpty();
+
+    scene.exits(LAST, 137);
 
     assertThat(scene.spawned()).containsExactly("q: train[3]");
-    scene.exits(LAST, scene.startOf(LAST) - 1, 137);
-    assertThat(scene.spawned()).hasSize(1);
+    assertThat(scene.recordOf(TRAIN).deaths()).hasSize(1);
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.Limits;
+import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -21,15 +22,13 @@ import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcStopResult;
-import io.rankmesh.protocol.system.DrainReply;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.ProcSupervisionState;
-import io.rankmesh.protocol.system.ResizeReply;
-import io.rankmesh.protocol.system.RestartReply;
+import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
@@ -44,6 +43,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,21 +69,24 @@ final class Scene {
           Duration.ofSeconds(4),
           Duration.ofSeconds(1),
           2_000,
-          Duration.ofHours(1));
+          Duration.ofHours(1),
+          Duration.ofSeconds(55));
 
-  Worlds worlds = new Worlds(EPOCH, LIMITS);
+  final Set<Transition> transitions = new HashSet<>();
+  Worlds worlds = new Worlds(EPOCH, LIMITS, transitions::add);
   Instant now = Instant.parse("2026-11-21T12:00:00Z");
   private final List<Effect> effects = new ArrayList<>();
   private final Map<ProcId, Long> starts = new HashMap<>();
   private final Map<WorldId, WorldRecord> records = new TreeMap<>();
   private Epoch epoch = EPOCH;
+  private int requests;
 
   // The control plane
 
   /** Starts the next control plane with the saved records. Earlier effects are discarded. */
   void movesControlPlane() {
     epoch = new Epoch(epoch.value() + 1);
-    worlds = new Worlds(epoch, LIMITS);
+    worlds = new Worlds(epoch, LIMITS, transitions::add);
     effects.clear();
     worlds.restore(List.copyOf(records.values()), now);
     worlds.nodesPresent(recordedHosts(), now);
@@ -201,21 +204,79 @@ final class Scene {
         worlds.stop(new StopScope.Everything(), Optional.of(PROC_TIMEOUT), Optional.empty()));
   }
 
-  /** Requests a restart of ranks, with the newest start number that a snapshot shows. */
-  RestartReply restart(WorldId world, Optional<Move> move, int... ranks) {
-    RankSet some = RankSet.of(Arrays.stream(ranks));
-    long newest =
-        snapshot(world).procs().stream().mapToLong(p -> p.incarnation().start()).max().orElse(0);
-    return keep(worlds.restart(world, some, newest, move, now));
+  ChangeReply apply(String id, Change change) {
+    return keep(worlds.apply(id, change, now));
   }
 
-  /** Changes the size of the outermost dimension. */
-  ResizeReply resize(WorldId world, int size) {
-    return keep(worlds.resize(world, snapshot(world).shape(), size, now));
+  ChangeReply apply(Change change) {
+    return apply("request " + ++requests, change);
   }
 
-  DrainReply drain(String node, Step step) {
-    return keep(worlds.drain(node, step, now));
+  ChangeReply restart(WorldId world, int... ranks) {
+    return apply(new Change.Restart(world, RankSet.of(Arrays.stream(ranks))));
+  }
+
+  ChangeReply move(WorldId world, int... ranks) {
+    return apply(new Change.Move(world, RankSet.of(Arrays.stream(ranks)), Optional.empty()));
+  }
+
+  ChangeReply resize(WorldId world, int size) {
+    return apply(new Change.Resize(world, "d0", size));
+  }
+
+  ChangeReply drain(String node) {
+    return apply(new Change.Drain(node, false));
+  }
+
+  ChangeReply forceDrain(String node) {
+    return apply(new Change.Drain(node, true));
+  }
+
+  ChangeReply cancelDrain(String node) {
+    return apply(new Change.CancelDrain(node));
+  }
+
+  Progress progress(ChangeReply reply) {
+    assertThat(reply).isInstanceOf(ChangeReply.Accepted.class);
+    return worlds.progress(((ChangeReply.Accepted) reply).generation());
+  }
+
+  List<String> remaining(ChangeReply reply) {
+    return ((Progress.Pending) progress(reply)).remaining();
+  }
+
+  String failure(ChangeReply reply) {
+    return ((Progress.Failed) progress(reply)).reason();
+  }
+
+  static String refusal(ChangeReply reply) {
+    return ((ChangeReply.Refused) reply).refusal().toString();
+  }
+
+  static Progress reached(int... ranks) {
+    return new Progress.Reached(RankSet.of(Arrays.stream(ranks)));
+  }
+
+  /** Expires the deadline for the progress of changes, which must be running. */
+  void stalls(WorldId world) {
+    Deadline deadline = new Deadline.Stalled(world);
+    assertThat(EffectQueries.deadlines(effects)).contains(deadline);
+    worlds.deadlineExpired(deadline, now);
+    keep();
+  }
+
+  /** Lets the ranks exit as their hosts were asked to. */
+  void end(WorldId world, int... ranks) {
+    Arrays.stream(ranks).forEach(rank -> exits(world.proc(rank), 0));
+  }
+
+  /** Lets the ranks exit, then joins their next starts. */
+  void endAndJoin(WorldId world, int... ranks) {
+    end(world, ranks);
+    Arrays.stream(ranks)
+        .mapToObj(world::proc)
+        .forEach(
+            proc -> assertThat(join(proc, startOf(proc))).isInstanceOf(JoinReply.Joined.class));
   }
 
   /** Returns the procs that hosts were requested to end, as {@code node: train[0] train[1]}. */
@@ -257,9 +318,17 @@ final class Scene {
     keep();
   }
 
-  /** Returns the deadlines that were started and not cancelled. */
+  /** Returns the deadlines that were started and not cancelled, except those of changes. */
   List<Deadline> deadlines() {
-    return EffectQueries.deadlines(effects);
+    return EffectQueries.deadlines(effects).stream()
+        .filter(deadline -> !(deadline instanceof Deadline.Stalled))
+        .toList();
+  }
+
+  /** Returns whether an eviction deadline was started, even if it was cancelled since. */
+  boolean wasThreatened() {
+    return all(Effect.StartDeadline.class).stream()
+        .anyMatch(start -> start.deadline() instanceof Deadline.Eviction);
   }
 
   /** Answers the last request for a port. */

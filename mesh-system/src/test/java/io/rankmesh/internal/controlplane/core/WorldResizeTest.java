@@ -4,6 +4,8 @@ import static io.rankmesh.internal.controlplane.core.Given.respawning;
 import static io.rankmesh.internal.controlplane.core.Given.spec;
 import static io.rankmesh.internal.controlplane.core.Given.with;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
+import static io.rankmesh.internal.controlplane.core.Scene.reached;
+import static io.rankmesh.internal.controlplane.core.Scene.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.ProcHealth;
@@ -12,27 +14,22 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.Recovery;
-import io.rankmesh.protocol.system.ResizeReply;
-import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Worlds that change their size (SA-28). */
 class WorldResizeTest {
-  private static final ResizeReply COMPLETE = new ResizeReply.Resized(List.of(), List.of());
+
   private static final ProcId LAST = TRAIN.proc(3);
-  private static final Optional<Move> ANYWHERE = Optional.of(new Move(Optional.empty()));
 
   private final Scene scene = new Scene();
 
@@ -63,12 +60,8 @@ class WorldResizeTest {
     return scene.events().stream().map(event -> event.getClass().getSimpleName()).toList();
   }
 
-  private static List<String> remaining(ResizeReply reply) {
-    return ((ResizeReply.Resized) reply).remaining();
-  }
-
-  private static String refusal(ResizeReply reply) {
-    return ((ResizeReply.Refused) reply).refusal().toString();
+  private List<String> remaining(ChangeReply reply) {
+    return scene.remaining(reply);
   }
 
   // Growing
@@ -77,7 +70,8 @@ class WorldResizeTest {
   @DisplayName("SA-28: new ranks start on new hosts, and the others are left alone")
   void grows() {
     scene.poolHosts("r");
-    scene.resize(TRAIN, 6);
+
+    ChangeReply resize = scene.resize(TRAIN, 6);
 
     assertThat(scene.spawned()).containsExactly("r: train[4] train[5]");
     assertThat(scene.all(Effect.SpawnProcs.class).get(0).shape()).isEqualTo(Shape.of(6));
@@ -86,9 +80,9 @@ class WorldResizeTest {
 
     join(4, 5);
 
-    assertThat(scene.resize(TRAIN, 6)).isEqualTo(COMPLETE);
+    assertThat(scene.progress(resize)).isEqualTo(reached(4, 5));
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
-    assertThat(scene.all(Effect.StartDeadline.class)).isEmpty();
+    assertThat(scene.wasThreatened()).isFalse();
     assertThat(eventNames())
         .containsExactly("Resized", "Updating", "ProcJoined", "ProcJoined", "Live");
   }
@@ -110,7 +104,7 @@ class WorldResizeTest {
   void undone() {
     scene.resize(TRAIN, 6);
 
-    assertThat(scene.resize(TRAIN, 4)).isEqualTo(COMPLETE);
+    assertThat(scene.progress(scene.resize(TRAIN, 4))).isEqualTo(reached());
     assertThat(eventNames()).as("no rank has ended").doesNotContain("ProcLost");
     scene.poolHosts("r");
 
@@ -120,17 +114,17 @@ class WorldResizeTest {
   }
 
   @Test
-  @DisplayName("SA-28: the reply gives the reason why a new rank has failed")
+  @DisplayName("SA-28: a resize is rolled back if a new rank fails, and its outcome has the cause")
   void aNewRankFails() {
     scene.poolHosts("r");
-    scene.resize(TRAIN, 6);
+    ChangeReply resize = scene.resize(TRAIN, 6);
+
     scene.exits(TRAIN.proc(5), 3);
 
-    assertThat(((ResizeReply.Resized) scene.resize(TRAIN, 6)).failures())
-        .hasSize(1)
-        .allMatch(cause -> cause.contains("train[5]") && cause.contains("code 3"));
-
-    scene.resize(TRAIN, 4);
+    assertThat(scene.failure(resize))
+        .startsWith("world train: the new ranks did not start, and it keeps the shape d0=4;")
+        .contains("proc train[5] exited with code 3");
+    assertThat(scene.ended()).containsExactly("r: train[4]");
     end(4);
     assertThat(scene.deadlines()).isEmpty();
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
@@ -153,17 +147,17 @@ class WorldResizeTest {
   @DisplayName("SA-28: new ranks get the hosts with room that moved ranks have left")
   void newRanksFillGaps() {
     scene.poolHosts("r");
-    scene.restart(TRAIN, ANYWHERE, 1);
+    scene.move(TRAIN, 1);
     end(1);
     join(1);
-    scene.restart(TRAIN, ANYWHERE, 3);
+    scene.move(TRAIN, 3);
     end(3);
     join(3);
     scene.forgetEffects();
 
     scene.resize(TRAIN, 6);
 
-    assertThat(scene.spawned()).containsExactlyInAnyOrder("q: train[4]", "r: train[5]");
+    assertThat(scene.spawned()).containsExactlyInAnyOrder("r: train[4]", "q: train[5]");
   }
 
   @Test
@@ -171,7 +165,7 @@ class WorldResizeTest {
   void aDrainedHostGetsNoRanks() {
     scene.resize(TRAIN, 3);
     end(3);
-    scene.drain("q", Step.FORCE);
+    scene.forceDrain("q");
     scene.forgetEffects();
 
     scene.resize(TRAIN, 4);
@@ -186,7 +180,9 @@ class WorldResizeTest {
   @Test
   @DisplayName("SA-28: the last ranks end in order, which is no failure, and their host is free")
   void shrinks() {
-    assertThat(remaining(scene.resize(TRAIN, 2)))
+    ChangeReply resize = scene.resize(TRAIN, 2);
+
+    assertThat(remaining(resize))
         .containsExactly("train[2]: is being stopped", "train[3]: is being stopped");
     assertThat(scene.ended()).containsExactly("q: train[2] train[3]");
     assertThat(scene.snapshot(TRAIN).procs()).extracting(ProcInfo::proc).hasSize(2);
@@ -194,10 +190,10 @@ class WorldResizeTest {
     assertThat(idleHosts()).isEmpty();
     end(3);
 
-    assertThat(scene.resize(TRAIN, 2)).isEqualTo(COMPLETE);
+    assertThat(scene.progress(resize)).isEqualTo(reached());
     assertThat(idleHosts()).containsExactly("q");
     assertThat(scene.spawned()).isEmpty();
-    assertThat(scene.all(Effect.StartDeadline.class)).isEmpty();
+    assertThat(scene.wasThreatened()).isFalse();
     assertThat(scene.snapshot(TRAIN).problems().isEmpty()).isTrue();
     assertThat(scene.events())
         .containsExactly(
@@ -212,9 +208,9 @@ class WorldResizeTest {
     scene.resize(TRAIN, 3);
     scene.unreachable(Given.ownNode(LAST));
     scene.removed(Given.ownNode(LAST));
-    scene.restart(TRAIN, Optional.empty(), 0); // causes a review
+    scene.restart(TRAIN, 0); // causes a review
 
-    assertThat(scene.all(Effect.StartDeadline.class)).isEmpty();
+    assertThat(scene.wasThreatened()).isFalse();
     assertThat(eventNames()).containsExactly("Resized");
     end(3);
     assertThat(eventNames()).containsExactly("Resized", "ProcLost");
@@ -229,12 +225,12 @@ class WorldResizeTest {
     scene.join(TRAIN, 4);
     scene.forgetEffects();
 
-    scene.resize(TRAIN, 2);
+    ChangeReply resize = scene.resize(TRAIN, 2);
     scene.exits(TRAIN.proc(2), 137);
     scene.removed("q");
 
     assertThat(scene.spawned()).isEmpty();
-    assertThat(scene.resize(TRAIN, 2)).isEqualTo(COMPLETE);
+    assertThat(scene.progress(resize)).isEqualTo(reached());
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
   }
 
@@ -242,10 +238,10 @@ class WorldResizeTest {
   @DisplayName("SA-28: ranks that were moved or are being moved can be removed")
   void movedRanksAreRemoved() {
     scene.poolHosts("r", "s");
-    scene.restart(TRAIN, ANYWHERE, 3);
+    scene.move(TRAIN, 3);
     end(3);
     join(3);
-    scene.restart(TRAIN, ANYWHERE, 2);
+    scene.move(TRAIN, 2);
     scene.forgetEffects();
 
     scene.resize(TRAIN, 2);
@@ -304,7 +300,7 @@ class WorldResizeTest {
   @Test
   @DisplayName("SA-28, SA-19: the next control plane ends the removed ranks")
   void removalSurvivesAMove() {
-    scene.resize(TRAIN, 2);
+    ChangeReply resize = scene.resize(TRAIN, 2);
     scene.movesControlPlane();
     scene.arrives(Given.poolHost("p"));
     scene.arrives(Given.poolHost("q"));
@@ -313,7 +309,7 @@ class WorldResizeTest {
     assertThat(scene.spawned()).containsExactly("p: train[0] train[1]"); // a repetition
     assertThat(scene.ended()).containsExactly("q: train[2] train[3]");
     end(2, 3);
-    assertThat(scene.resize(TRAIN, 2)).isEqualTo(COMPLETE);
+    assertThat(scene.progress(resize)).isEqualTo(reached());
     assertThat(idleHosts()).containsExactly("q");
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
   }
@@ -321,14 +317,14 @@ class WorldResizeTest {
   @Test
   @DisplayName("SA-28, SA-19: a removed rank that had left the cluster ends after a move, too")
   void aRemovedNodeSurvivesAMove() {
-    scene.resize(TRAIN, 3);
+    ChangeReply resize = scene.resize(TRAIN, 3);
     scene.removed(Given.ownNode(LAST));
     scene.movesControlPlane();
     scene.arrives(Given.poolHost("q"));
     scene.restoreTimeIsOver();
     end(3);
 
-    assertThat(remaining(scene.resize(TRAIN, 3))).noneMatch(line -> line.contains("train[3]"));
+    assertThat(scene.progress(resize)).isEqualTo(reached());
     assertThat(scene.spawned()).noneMatch(line -> line.contains("train[3]"));
   }
 
@@ -358,7 +354,7 @@ class WorldResizeTest {
         .containsExactly("p: train[0] train[1]", "q: train[2] train[3]", "r: train[4] train[5]");
     assertThat(scene.all(Effect.SpawnProcs.class))
         .allMatch(spawn -> spawn.shape().equals(Shape.of(6)));
-    assertThat(scene.all(Effect.StartDeadline.class)).isEmpty();
+    assertThat(scene.wasThreatened()).isFalse();
   }
 
   @Test
@@ -376,74 +372,118 @@ class WorldResizeTest {
     assertThat(scene.spawned()).containsExactly("p: train[0] train[1]");
   }
 
-  // Refusals
+  @Test
+  @DisplayName(
+      "SA-28, SA-24: a joint world keeps running if its growth is rolled back for want of hosts")
+  void aJointWorldIsLeftAlone() {
+    restartsJointly();
+    scene.resize(TRAIN, 6);
+
+    scene.stalls(TRAIN);
+
+    assertThat(scene.ended()).isEmpty();
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  // Rollback
 
   @Test
-  @DisplayName("SA-28: a repeated request changes nothing, and an outdated one is refused")
-  void repeatedAndOutdated() {
-    Shape four = Shape.of(4);
-    scene.resize(TRAIN, 2);
-    scene.effectsOf(worlds -> worlds.resize(TRAIN, four, 2, scene.now));
+  @DisplayName(
+      "SA-28, SA-19: the next control plane rolls back a resize without progress, with no client")
+  void rollbackNeedsNoClient() {
+    ChangeReply resize = scene.resize(TRAIN, 6);
+    scene.movesControlPlane();
+    scene.poolHosts("p", "q");
+    scene.join(TRAIN, 4);
 
-    assertThat(scene.ended()).hasSize(1);
-    assertThat(refusal(scene.worlds.resize(TRAIN, four, 6, scene.now)))
-        .isEqualTo(
-            "world train: its shape is now d0=2, not d0=4, because of another request;"
-                + " try again");
+    scene.stalls(TRAIN);
+
+    assertThat(scene.snapshot(TRAIN).shape()).isEqualTo(Shape.of(4));
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+    assertThat(scene.failure(resize)).contains("no progress for 55000 ms\n  1 more host is needed");
   }
 
   @Test
-  @DisplayName("SA-28: the newer of two requests counts, and the observer of the older is notified")
-  void overridden() {
-    Shape six = Shape.of(6);
-    scene.resize(TRAIN, 6);
-    scene.resize(TRAIN, 4);
+  @DisplayName(
+      "SA-28, SA-13: new ranks that keep failing roll the resize back, and do not evict the world")
+  void rollbackInPlaceOfEviction() {
+    scene.stop(TRAIN);
+    scene.graceIsOver(TRAIN);
+    scene.create(respawning(TRAIN, 4, 2));
+    scene.join(TRAIN, 4);
+    scene.poolHosts("r");
+    ChangeReply resize = scene.resize(TRAIN, 5);
+    scene.exits(TRAIN.proc(4), 1);
 
-    assertThat(refusal(scene.worlds.resize(TRAIN, six, 6, scene.now)))
-        .startsWith("world train: its shape is now d0=4, not d0=6");
+    scene.evictionIsDue(TRAIN);
+    end(4);
+
+    assertThat(scene.failure(resize)).contains("it keeps the shape d0=4");
+    assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  // Overlaps and refusals
+
+  @Test
+  @DisplayName(
+      "SA-28: the newer of two sizes counts, and a rollback returns to the last complete one")
+  void superseded() {
+    ChangeReply six = scene.resize(TRAIN, 6);
+    ChangeReply eight = scene.resize(TRAIN, 8);
+    assertThat(scene.failure(six)).startsWith("world train: its shape is now d0=8, not d0=6");
+    assertThat(remaining(eight)).first().isEqualTo("2 more hosts are needed");
+
+    scene.stalls(TRAIN);
+
     assertThat(scene.snapshot(TRAIN).shape()).isEqualTo(Shape.of(4));
   }
 
   @Test
-  @DisplayName("SA-28: while ranks are added, only a smaller size is possible")
-  void anotherGrowthWaits() {
-    scene.resize(TRAIN, 6);
+  @DisplayName("SA-28: a request for the same size waits with the first, and is refused afterwards")
+  void theSameSize() {
+    ChangeReply first = scene.resize(TRAIN, 3);
+    ChangeReply second = scene.resize(TRAIN, 3);
 
-    assertThat(refusal(scene.resize(TRAIN, 8)))
-        .isEqualTo(
-            "world train: its ranks are still changing (1 more host is needed, train[4] to"
-                + " train[5]: waiting for a host); try again when this is complete, or choose a"
-                + " smaller size");
-    assertThat(scene.snapshot(TRAIN).shape()).isEqualTo(Shape.of(6));
-
-    assertThat(remaining(scene.resize(TRAIN, 5))).hasSize(2);
-  }
-
-  @Test
-  @DisplayName("SA-28: while ranks are removed, no other size is possible")
-  void anotherSizeWaitsForRemovedRanks() {
-    scene.resize(TRAIN, 3);
-
-    for (int size : List.of(2, 4)) {
-      assertThat(refusal(scene.resize(TRAIN, size)))
-          .isEqualTo(
-              "world train: its ranks are still changing (train[3]: is being stopped);"
-                  + " try again when this is complete");
-    }
     end(3);
 
-    assertThat(scene.resize(TRAIN, 2)).isInstanceOf(ResizeReply.Resized.class);
+    assertThat(List.of(first, second)).map(scene::progress).containsOnly(reached());
+    assertThat(refusal(scene.resize(TRAIN, 3))).contains("it already has the shape d0=3");
   }
 
   @Test
-  @DisplayName("SA-28, SA-26: a restart that has failed does not prevent another size")
-  void aFailedRestartIsOver() {
-    scene.restart(TRAIN, Optional.empty(), 1);
-    end(1);
-    assertThat(refusal(scene.resize(TRAIN, 6))).contains("its ranks are still changing");
-    scene.exits(TRAIN.proc(1), 3);
+  @DisplayName("SA-28: while ranks are removed, only a smaller size is possible")
+  void growthWaitsForRemovedRanks() {
+    scene.resize(TRAIN, 3);
 
-    assertThat(scene.resize(TRAIN, 6)).isInstanceOf(ResizeReply.Resized.class);
+    assertThat(refusal(scene.resize(TRAIN, 4)))
+        .isEqualTo(
+            "world train: its ranks are still changing (train[3]: is being stopped); try again when this is complete");
+    assertThat(remaining(scene.resize(TRAIN, 2))).hasSize(2);
+  }
+
+  @Test
+  @DisplayName("SA-28, SA-26: a world grows while one of its ranks restarts")
+  void growsDuringARestart() {
+    scene.poolHosts("r");
+    ChangeReply restart = scene.restart(TRAIN, 1);
+    ChangeReply resize = scene.resize(TRAIN, 5);
+
+    join(4);
+    assertThat(scene.progress(resize)).isEqualTo(reached(4));
+    scene.endAndJoin(TRAIN, 1);
+    assertThat(scene.progress(restart)).isEqualTo(reached(1));
+  }
+
+  @Test
+  @DisplayName("SA-28: a removed rank that may still be running is not added again")
+  void aStrayRankIsNotAddedAgain() {
+    scene.poolHosts("r");
+    scene.removed("q");
+    scene.resize(TRAIN, 2);
+    scene.movesControlPlane();
+
+    assertThat(refusal(scene.resize(TRAIN, 3)))
+        .contains("train[2] was lost with its host and may still be running");
   }
 
   @Test
@@ -451,12 +491,9 @@ class WorldResizeTest {
   void impossibleSizes() {
     assertThat(refusal(scene.resize(TRAIN, 0)))
         .isEqualTo(
-            "world train: size of dimension d0 must be >= 1, was 0; "
-                + "stop the world to remove all its ranks");
-    assertThat(scene.worlds.resize(Scene.EVAL, Shape.of(1), 2, scene.now))
-        .isEqualTo(
-            new ResizeReply.Refused(
-                new Refusal("world eval", "it does not exist", "create it first")));
+            "world train: size of dimension d0 must be >= 1, was 0; stop the world to remove all its ranks");
+    assertThat(refusal(scene.resize(Scene.EVAL, 2)))
+        .isEqualTo("world eval: it does not exist; create it first");
     assertThat(scene.effects()).isEmpty();
   }
 }

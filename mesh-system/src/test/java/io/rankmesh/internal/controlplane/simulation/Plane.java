@@ -7,19 +7,13 @@ import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.system.DrainReply;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.JoinReply;
-import io.rankmesh.protocol.system.ResizeReply;
-import io.rankmesh.protocol.system.RestartReply;
 import io.rankmesh.protocol.system.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -204,23 +198,8 @@ final class Plane {
     commit(() -> replyTo.accept(reply));
   }
 
-  void onRestart(
-      WorldId world,
-      RankSet ranks,
-      long newestStart,
-      Optional<Move> move,
-      Consumer<RestartReply> replyTo) {
-    RestartReply reply = worlds.restart(world, ranks, newestStart, move, now());
-    commit(() -> replyTo.accept(reply));
-  }
-
-  void onResize(WorldId world, Shape before, int size, Consumer<ResizeReply> replyTo) {
-    ResizeReply reply = worlds.resize(world, before, size, now());
-    commit(() -> replyTo.accept(reply));
-  }
-
-  void onDrain(String host, Step step, Consumer<DrainReply> replyTo) {
-    DrainReply reply = worlds.drain(host, step, now());
+  void onChange(String id, Change change, Consumer<ChangeReply> replyTo) {
+    ChangeReply reply = worlds.apply(id, change, now());
     commit(() -> replyTo.accept(reply));
   }
 

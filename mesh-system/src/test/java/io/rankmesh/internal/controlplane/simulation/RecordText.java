@@ -33,9 +33,13 @@ final class RecordText {
           + ", hosts "
           + world.hosts().stream().map(h -> h.rank() + "=" + h.host().node()).toList()
           + ", starts "
-          + world.starts().stream().map(s -> s.ranks() + "#" + s.start() % 10_000_000).toList()
+          + world.ranks().starts().stream()
+              .map(s -> s.ranks() + "#" + s.start() % 10_000_000)
+              .toList()
           + ", lost "
-          + world.lost()
+          + world.ranks().ended()
+          + ", goal "
+          + world.goal()
           + ", deaths "
           + world.deaths()
           + ", eviction "

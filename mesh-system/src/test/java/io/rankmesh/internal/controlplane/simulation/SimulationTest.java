@@ -50,9 +50,9 @@ class SimulationTest {
         .contains(
             "StartDeadline", "CancelDeadline", "TerminateSystem", "Created", "Live", "Unhealthy")
         .contains("ProcJoined", "ProcLost", "Stopped", "Evicted", "evicted while calm")
-        .contains("TerminateProcs", "restart: Restarting", "move: Restarting", "move: Refused")
-        .contains("Resized", "grow: Resized", "grow: Refused", "shrink: Resized")
-        .contains("drain BEGIN: Draining", "drain BEGIN: Refused", "drain FORCE: Draining")
+        .contains("TerminateProcs", "restart: Accepted", "move: Accepted", "move: Refused")
+        .contains(
+            "Resized", "grow: Accepted", "shrink: Accepted", "drain: Accepted", "drain: Refused")
         .contains("restored", "restore time over", "superseded", "records from hosts");
     assertThat(lost).as("runs that lost all copies").isLessThan(count / 20);
   }

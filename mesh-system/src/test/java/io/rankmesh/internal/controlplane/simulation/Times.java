@@ -55,7 +55,8 @@ final class Times {
           Duration.ofSeconds(5),
           Duration.ofSeconds(1),
           2_000,
-          Duration.ofHours(1));
+          Duration.ofHours(1),
+          Duration.ofSeconds(55));
 
   /** The time from the last message of a node to its removal, if there is a majority. */
   static final long SILENCE_TO_REMOVAL = DETECTION_MOST + REMOVAL_MOST + 2 * TICK;

@@ -2,9 +2,8 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.StopScope;
-import io.rankmesh.protocol.system.SystemMessage.DrainHost.Step;
-import io.rankmesh.protocol.system.SystemMessage.RestartRanks.Move;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.RankSet;
@@ -96,48 +95,38 @@ final class User {
     Shape after = world.shape().withOutermostSize(size);
     mesh.checker.worlds.resizeWanted(world.world(), after);
     String what = after.size() > world.shape().size() ? "grow" : "shrink";
-    ask(
-        what + " " + world.world() + " to " + after + " at " + mesh.clock.now(),
-        (plane, question) ->
-            plane.onResize(
-                world.world(),
-                world.shape(),
-                size,
-                reply -> replied(plane, question, () -> heard(what, reply))));
+    change(what, new Change.Resize(world.world(), after.dimensions().get(0).name(), size));
   }
 
   private void restart(WorldSnapshot world) {
     int rank = (int) mesh.clock.between(0, world.shape().size() - 1);
     RankSet ranks = RankSet.range(rank, (int) mesh.clock.between(rank + 1, world.shape().size()));
-    long newest =
-        world.procs().stream().mapToLong(proc -> proc.incarnation().start()).max().orElse(0);
-    Optional<Move> move =
-        mesh.clock.chance(0.5) ? Optional.of(new Move(Optional.empty())) : Optional.empty();
     mesh.checker.worlds.restartWanted(world.world());
-    String name = "restart " + world.world() + " " + ranks + " " + move;
-    ask(
-        name + " at " + mesh.clock.now(),
-        (plane, question) ->
-            plane.onRestart(
-                world.world(),
-                ranks,
-                newest,
-                move,
-                reply ->
-                    replied(
-                        plane, question, () -> heard(move.isEmpty() ? "restart" : "move", reply))));
+    if (mesh.clock.chance(0.5)) {
+      change("move", new Change.Move(world.world(), ranks, Optional.empty()));
+    } else {
+      change("restart", new Change.Restart(world.world(), ranks));
+    }
   }
 
   private void drain(String host) {
-    Step step = mesh.clock.any(List.of(Step.BEGIN, Step.BEGIN, Step.FORCE, Step.CANCEL));
     mesh.checker.worlds.drainWanted();
+    change(
+        "drain",
+        mesh.clock.any(
+            List.of(
+                new Change.Drain(host, false),
+                new Change.Drain(host, false),
+                new Change.Drain(host, true),
+                new Change.CancelDrain(host))));
+  }
+
+  private void change(String what, Change change) {
     ask(
-        "drain " + host + " " + step + " at " + mesh.clock.now(),
+        change + " at " + mesh.clock.now(),
         (plane, question) ->
-            plane.onDrain(
-                host,
-                step,
-                reply -> replied(plane, question, () -> heard("drain " + step, reply))));
+            plane.onChange(
+                question, change, reply -> replied(plane, question, () -> heard(what, reply))));
   }
 
   private void heard(String what, Object reply) {

@@ -146,6 +146,7 @@ final class WorldChecker {
       history.kept.ifPresent(
           record ->
               record
+                  .ranks()
                   .starts()
                   .forEach(s -> newestStartOfStopped.merge(record.world(), s.start(), Math::max)));
       if (!history.isStopWanted) {
@@ -220,7 +221,15 @@ final class WorldChecker {
   }
 
   private static long newestStart(WorldHistory history, SimulatedProc proc) {
-    return history.kept.orElseThrow().starts().stream()
+    WorldRecord.Created kept = history.kept.orElseThrow();
+    if (kept.goal().restarts().stream()
+        .anyMatch(
+            restart ->
+                restart.ranks().contains(proc.id().rank().value())
+                    && restart.goal().minStart() > proc.start.start())) {
+      return Long.MAX_VALUE;
+    }
+    return kept.ranks().starts().stream()
         .filter(starts -> starts.ranks().contains(proc.id().rank().value()))
         .mapToLong(ProcStarts::start)
         .max()

@@ -3,13 +3,18 @@ package io.rankmesh.internal.controlplane.core.health;
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
+import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.WorldRecord.Death;
 import io.rankmesh.rootcause.FailureHistory;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -40,17 +45,88 @@ public final class Causes {
     return new WorldProblems(
         problems.problems(),
         failures.omitted(),
-        problems.first().flatMap(first -> world.restarts().used(world, first.rank())),
+        problems.first().flatMap(first -> restartsUsed(world, first.rank())),
         world.evictionAt(),
-        world.restarts().abandoned());
+        abandoned(world));
+  }
+
+  private static Optional<WorldProblems.Restarts> restartsUsed(WorldState world, int rank) {
+    return world
+        .respawn()
+        .filter(limits -> !world.budget().of(rank, limits).isEmpty())
+        .map(
+            limits ->
+                new WorldProblems.Restarts(
+                    Math.min(world.budget().of(rank, limits).size(), limits.maxRestarts()),
+                    limits.maxRestarts(),
+                    limits.window()));
+  }
+
+  /** Returns the ranks that have exceeded the restart limit. */
+  private static RankSet abandoned(WorldState world) {
+    return world.respawns() ? world.ranks().in(Failed.class) : RankSet.none();
   }
 
   /** Describes the failures, followed by the ranks that were abandoned or have not rejoined. */
   static List<String> of(WorldState world, Collection<ProcSupervisionState> unhealthy) {
     List<String> causes = new ArrayList<>(problems(world).lines());
-    causes.addAll(world.restarts().givenUp(world));
-    causes.addAll(world.restarts().awaited(world, ranks(unhealthy)));
+    abandoned(world).stream()
+        .mapToObj(rank -> givenUp(world, rank))
+        .distinct()
+        .forEach(causes::add);
+    Set<Integer> explained = ranks(unhealthy);
+    world
+        .goal()
+        .restarting()
+        .filter(rank -> !explained.contains(rank))
+        .mapToObj(world.ranks()::get)
+        .flatMap(Optional::stream)
+        .filter(slot -> slot.joined().isEmpty() && !(slot.state() instanceof Ended))
+        .forEach(slot -> causes.add(awaited(world, slot)));
+    world
+        .goal()
+        .rollback()
+        .ifPresent(before -> causes.add("it is growing from " + before + " to " + world.shape()));
     return first(MAX_LINES + 1, causes);
+  }
+
+  private static String givenUp(WorldState world, int rank) {
+    List<Death> deaths = deaths(world, rank);
+    String reasons =
+        deaths.stream()
+            .map(
+                death ->
+                    (world.restartsJointly() ? "proc " + world.id().proc(death.rank()) + " " : "")
+                        + death.reason())
+            .distinct()
+            .collect(Collectors.joining("; "));
+    return world.restartsJointly()
+        ? "world %s has exceeded its restart limit: %s".formatted(world.id(), reasons)
+        : "proc %s has exceeded its restart limit: it died %s times: %s"
+            .formatted(world.id().proc(rank), deaths.size(), reasons);
+  }
+
+  private static String awaited(WorldState world, ProcSlot slot) {
+    Optional<String> since =
+        deaths(world, slot.rank()).stream()
+            .filter(death -> death.rank() == slot.rank())
+            .reduce((earlier, later) -> later)
+            .filter(death -> !world.goal().of(slot.rank()).orElseThrow().isPlanned())
+            .map(death -> " since it " + death.reason());
+    String joined = slot.start() == ProcSlot.NEVER ? "joined yet" : "rejoined";
+    return "proc %s has not %s%s: %s"
+        .formatted(slot.proc(), joined, since.orElse(""), slot.state().doing());
+  }
+
+  private static List<Death> deaths(WorldState world, int rank) {
+    return world.respawn().map(limits -> world.budget().of(rank, limits)).orElse(List.of());
+  }
+
+  /** Returns the lines as the indented continuation of an error. */
+  public static String indented(List<String> lines) {
+    return lines.stream()
+        .map(line -> "\n  " + line.replace("\n", "\n  "))
+        .collect(Collectors.joining());
   }
 
   /** Returns the first lines of a long list, followed by the number of omitted lines. */

@@ -7,9 +7,17 @@ import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
+import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
+import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
+import io.rankmesh.internal.controlplane.core.state.RankState.Running;
+import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
+import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
+import io.rankmesh.internal.controlplane.core.state.RankTable;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.OutputSelection.OfReader;
+import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.ProcAddress;
@@ -35,10 +43,15 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    * other programs run to completion.
    */
   public void review(WorldState world, Instant now) {
-    if (state.isStopping(world.id())) {
+    if (world.request().isEmpty() || state.isStopping(world.id())) {
       return;
     }
-    if (world.refresh(unhealthy(world).findAny().isEmpty() && !world.hasLost(), now)) {
+    WorldStatus status = status(world, now);
+    if (status.getClass() != world.status().getClass()) {
+      world.status(status);
+      if (status instanceof WorldStatus.Live) {
+        world.failures().recovered(now);
+      }
       state.changed(world);
       state.publish(world, event(world));
       if (world.status().isOver()) {
@@ -49,19 +62,47 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     if (world.status().isOver()) {
       return;
     }
-    if (world.restartsJointly() && world.restarts().hasGivenUp()) {
+    if (world.restartsJointly() && world.ranks().count(Failed.class) > 0) {
       shutdowns.evict(world, causes(world)); // the other ranks can't continue alone
       return;
     }
     boolean hasLost =
         unhealthy(world).anyMatch(proc -> !(proc.health() instanceof ProcHealth.Alive));
-    if (!hasLost && !world.hasLost() && !world.restarts().isInProgress()) {
+    if (!hasLost && !hasLostRanks(world)) {
       state.cancelEviction(world);
-    } else if (world.isSupervised()
+    } else if (world.request().get().lifecycle() != ProcLifecycle.DETACHED
         && !world.hasIndependentRanks()
         && world.evictionAt().isEmpty()) {
       startDeadline(world, recoveryTime(world), now);
     }
+  }
+
+  /**
+   * A rank that is stopping as planned keeps a world LIVE until it exits, but does not make it so.
+   */
+  private WorldStatus status(WorldState world, Instant now) {
+    RankTable ranks = world.ranks();
+    int size = world.shape().size();
+    int completed = ranks.count(Completed.class);
+    if (world.runsPrograms()
+        && completed + ranks.count(Failed.class) == size
+        && !ranks.hasLeaving()) {
+      return completed == size ? new WorldStatus.Completed() : new WorldStatus.Failed();
+    }
+    int stopping = world.status() instanceof WorldStatus.Live ? ranks.count(Stopping.class) : 0;
+    boolean isWhole =
+        ranks.count(Running.class) + ranks.count(Unknown.class) + completed + stopping == size;
+    if (hasLostRanks(world) || unhealthy(world).findAny().isPresent()) {
+      return new WorldStatus.Unhealthy(now);
+    }
+    return isWhole
+        ? new WorldStatus.Live()
+        : world.status().isUp() ? new WorldStatus.Updating() : new WorldStatus.Unhealthy(now);
+  }
+
+  private static boolean hasLostRanks(WorldState world) {
+    return world.ranks().count(Lost.class) + world.ranks().count(Failed.class) > 0
+        || world.goal().isRecovering();
   }
 
   private Duration recoveryTime(WorldState world) {
@@ -100,7 +141,11 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       StopScope world = new StopScope.Worlds(List.of(id));
       shutdowns.stop(world, Optional.empty(), Optional.empty());
     } else if (expired
-        .filter(world -> waitsForLease(world) || mayWaitForDebugger(world))
+        .filter(
+            world ->
+                waitsForLease(world)
+                    || waitsForStop(world)
+                    || canRecover(world) && world.isDebugged())
         .isPresent()) {
       startDeadline(expired.get(), recoveryTime(expired.get()), now);
     } else {
@@ -118,10 +163,14 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
             .anyMatch(host -> state.ledger().isUnreachable(host.clusterNode()));
   }
 
-  /** A debugged rank waits for its debugger after a restart too. */
-  private boolean mayWaitForDebugger(WorldState world) {
+  /** A proc that uses its grace period may keep the lost ranks from starting. */
+  private boolean waitsForStop(WorldState world) {
+    RankTable ranks = world.ranks();
     return canRecover(world)
-        && world.request().flatMap(request -> request.environment().debuggedRank()).isPresent();
+        && (world.restartsJointly() && ranks.hasLeaving()
+            || ranks.in(Stopping.class).stream()
+                .anyMatch(
+                    rank -> world.goal().of(rank).filter(goal -> !goal.isPlanned()).isPresent()));
   }
 
   /** Gives a world the full timeout to replace the ranks of a host that it has waited for. */
@@ -133,7 +182,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
 
   private boolean canRecover(WorldState world) {
     return world.respawns()
-        && !world.restarts().hasGivenUp()
+        && world.ranks().count(Failed.class) == 0
         && !world.status().isOver()
         && !state.isStopping(world.id());
   }
@@ -169,9 +218,14 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     return Causes.of(world, unhealthy(world).toList());
   }
 
-  /** Returns the unhealthy procs, except those that are being removed. */
+  /** Returns the unhealthy procs, except those that were asked to stop. */
   private Stream<ProcSupervisionState> unhealthy(WorldState world) {
     return state.ledger().unhealthy(world.id()).stream()
-        .filter(proc -> world.slot(proc.proc()).map(world::hasRankOf).orElse(true));
+        .filter(
+            proc ->
+                world
+                    .slot(proc.proc())
+                    .filter(slot -> slot.state() instanceof Stopping || !world.hasRank(slot.rank()))
+                    .isEmpty());
   }
 }

@@ -9,10 +9,13 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +23,7 @@ import java.util.Set;
 
 /** Creates snapshots of the worlds for users and tools. */
 public record Snapshots(MeshState state) {
+  private static final String NO_HOST = new Pending().doing();
 
   public List<WorldSnapshot> matching(SnapshotFilter filter) {
     return state.worlds().stream()
@@ -36,12 +40,19 @@ public record Snapshots(MeshState state) {
         .forEach(
             (rank, host) ->
                 hosts.add(
-                    new HostInfo(HostId.of(world.id(), rank), host.node(), world.ranksOn(rank))));
+                    new HostInfo(
+                        HostId.of(world.id(), rank),
+                        host.node(),
+                        RankSet.of(
+                            world.ranks().on(rank).stream()
+                                .mapToInt(ProcSlot::rank)
+                                .filter(world::hasRank)))));
+    Labels procLabels = world.request().map(WorldRequest::procLabels).orElse(Labels.none());
     List<ProcInfo> procs = new ArrayList<>();
-    List<ProcSlot> slots = world.slots();
+    List<ProcSlot> slots = world.ranks().inShape();
     for (ProcSlot slot : slots) {
       slot.joined()
-          .map(proc -> info(proc, world.labelsOf(proc)))
+          .map(proc -> info(proc, procLabels.and(proc.labels())))
           .filter(info -> filter.matchesProc(info.labels()))
           .ifPresent(procs::add);
     }
@@ -77,19 +88,19 @@ public record Snapshots(MeshState state) {
    * Returns the pending ranks in order. Adjacent ranks with the same state share one entry, so that
    * worlds with millions of ranks stay small.
    */
-  public static List<PendingRanks> pending(WorldState world, List<ProcSlot> slots) {
+  private static List<PendingRanks> pending(WorldState world, List<ProcSlot> slots) {
     List<PendingRanks> runs = new ArrayList<>();
     int next = 0;
     for (ProcSlot slot : slots) {
       int rank = slot.proc().rank().value();
-      addRun(runs, world, next, rank - next, ProcSlot.NO_HOST);
+      addRun(runs, world, next, rank - next, NO_HOST);
       if (slot.joined().isEmpty()) {
-        addRun(runs, world, rank, 1, slot.stage().doing());
+        addRun(runs, world, rank, 1, slot.state().doing());
       }
       next = rank + 1;
     }
     if (world.shape().isKnown()) {
-      addRun(runs, world, next, world.shape().size() - next, ProcSlot.NO_HOST);
+      addRun(runs, world, next, world.shape().size() - next, NO_HOST);
       return runs;
     }
     return List.of();
@@ -103,7 +114,7 @@ public record Snapshots(MeshState state) {
     }
     int last = runs.size() - 1;
     Set<String> restarting =
-        world.restarts().handedOver(first).map(ProcHealth.Restarting::actors).orElse(Set.of());
+        world.goal().handedOver(first).map(ProcHealth.Restarting::actors).orElse(Set.of());
     if (last >= 0
         && continues(runs.get(last), first, doing)
         && runs.get(last).restarting().equals(restarting)) {

@@ -81,7 +81,7 @@ public record Routing(MeshState state) {
     unbind(
         state.addresses().subscribersOf(world.id()),
         world.id(),
-        world.allSlots().stream()
+        world.ranks().all().stream()
             .flatMap(slot -> state.ledger().state(slot.proc()).stream())
             .toList());
   }
@@ -109,7 +109,7 @@ public record Routing(MeshState state) {
   private Optional<ProcLost> restarting(ProcId proc) {
     return state
         .world(proc.world())
-        .flatMap(world -> world.restarts().handedOver(proc.rank().value()))
+        .flatMap(world -> world.goal().handedOver(proc.rank().value()))
         .map(health -> health.loss(proc));
   }
 

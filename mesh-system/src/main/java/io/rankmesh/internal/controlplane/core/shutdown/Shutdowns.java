@@ -120,6 +120,14 @@ public final class Shutdowns {
   }
 
   private void stop(WorldState world, Ending ending) {
+    String how =
+        ending
+            .evictedFor()
+            .map(
+                causes ->
+                    "evicted before the change was complete:\n  " + String.join("\n  ", causes))
+            .orElse("stopped before the change was complete");
+    world.changes().fail(any -> true, "world " + world.id() + ": it was " + how);
     WorldShutdown shutdown = begin(world.id(), ending, false);
     state.cancelEviction(world);
     stopProcs(world, shutdown);
@@ -144,7 +152,7 @@ public final class Shutdowns {
   /** Asks the procs to stop, or their host if they run in its JVM. */
   private void stopProcs(WorldState world, WorldShutdown shutdown) {
     Map<HostNode, List<ProcStart>> insideHosts = new LinkedHashMap<>();
-    for (ProcSlot slot : world.allSlots()) {
+    for (ProcSlot slot : world.ranks().all()) {
       if (slot.joined().isPresent() && !state.ledger().isGone(slot.proc())) {
         if (slot.isInsideHost()) {
           shutdown.awaitProc(slot.joined().get());
@@ -166,6 +174,7 @@ public final class Shutdowns {
   private void stopHosts(Optional<Duration> gracePeriod) {
     if (!state.isShuttingDown()) {
       Ending ending = new Ending(Optional.empty(), true, gracePeriod);
+      state.hostChanges().fail(any -> true, "mesh: it was stopped before the drain was complete");
       WorldShutdown system = begin(WorldId.SYSTEM, ending, false);
       for (HostNode host : state.hosts().all()) {
         system.awaitHost(host.clusterNode());

@@ -10,16 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All hosts that have announced themselves, with the number of worlds that use each. */
+/** All hosts that have announced themselves, with the worlds that use each. */
 public final class HostPool {
   /** Orders hosts by number of worlds, then by address. Worlds take the first one. */
   private static final Comparator<Entry> BY_LOAD =
-      Comparator.comparingInt((Entry entry) -> entry.load).thenComparing(e -> e.host.node());
+      Comparator.comparingInt((Entry entry) -> entry.worlds.size())
+          .thenComparing(e -> e.host.node());
 
   /** Maximum number of hosts that an error lists. */
   private static final int MAX_LISTED = 20;
@@ -30,9 +32,12 @@ public final class HostPool {
   private final Map<ClusterNode, Version> versions = new HashMap<>();
   private final NavigableSet<Entry> spare = new TreeSet<>(BY_LOAD);
 
+  /** How many of the spare hosts each world uses. */
+  private final Map<WorldId, Integer> usedSpares = new HashMap<>();
+
   private static final class Entry {
     final HostNode host;
-    int load;
+    final Set<WorldId> worlds = new TreeSet<>();
     boolean reachable = true;
     boolean draining;
 
@@ -82,7 +87,7 @@ public final class HostPool {
     Entry entry = byNode.remove(node);
     if (entry != null) {
       versions.remove(entry.host.clusterNode());
-      spare.remove(entry);
+      delist(entry);
     }
   }
 
@@ -116,11 +121,6 @@ public final class HostPool {
     change(host.node(), entry -> entry.draining = draining);
   }
 
-  /** Returns the hosts that any world may use, the least used one first. */
-  public Stream<HostNode> spare() {
-    return spare.stream().map(entry -> entry.host);
-  }
-
   /** Returns all hosts, ordered by node. */
   public List<HostNode> all() {
     return byNode.values().stream()
@@ -142,7 +142,7 @@ public final class HostPool {
   /** Returns the nodes of hosts that no world uses, in order. */
   public List<String> idle() {
     return byNode.values().stream()
-        .filter(entry -> entry.load == 0)
+        .filter(entry -> entry.worlds.isEmpty())
         .map(entry -> entry.host.node())
         .sorted()
         .toList();
@@ -159,45 +159,53 @@ public final class HostPool {
         .toList();
   }
 
-  /** Returns whether any world may use the host: it is reachable and not dedicated. */
-  public boolean isForAnyWorld(HostNode host) {
-    return byNode.get(host.node()).isForAnyWorld();
+  /** Returns the spare hosts that the world does not use yet, the least used one first. */
+  public Stream<HostNode> spareFor(WorldId world) {
+    return spare.stream()
+        .filter(entry -> !entry.worlds.contains(world))
+        .limit(spare.size() - usedSpares.getOrDefault(world, 0)) // saves a search in vain
+        .map(entry -> entry.host);
   }
 
-  /** Returns the least used host that is available to any world and not yet used by this one. */
-  public Optional<HostNode> spareFor(WorldState world) {
-    for (Entry entry : spare) {
-      if (!world.hosts().isOn(entry.host.node())) {
-        return Optional.of(entry.host);
-      }
-    }
-    return Optional.empty();
+  /** Returns the worlds that use this incarnation of the host, ordered by name. */
+  List<WorldId> worldsOn(HostNode host) {
+    return contains(host) ? List.copyOf(byNode.get(host.node()).worlds) : List.of();
   }
 
-  public void use(HostNode host) {
-    change(host.node(), entry -> entry.load++);
-  }
-
-  /**
-   * Releases a host after a world has stopped. Does nothing if a newer host runs on the node,
-   * because the world did not use that one.
-   */
-  public void release(HostNode host) {
+  /** Sets whether a world uses the host. Does nothing if a newer host runs on the node. */
+  void used(HostNode host, WorldId world, boolean isUsed) {
     if (contains(host)) {
-      change(host.node(), entry -> entry.load = Math.max(0, entry.load - 1));
+      Entry entry = byNode.get(host.node());
+      boolean isSpare = spare.remove(entry);
+      boolean hasChanged = isUsed ? entry.worlds.add(world) : entry.worlds.remove(world);
+      if (isSpare) {
+        spare.add(entry);
+        count(world, !hasChanged ? 0 : isUsed ? 1 : -1);
+      }
     }
   }
 
   private void change(String node, Consumer<Entry> how) {
     Entry entry = byNode.get(node);
-    spare.remove(entry);
+    delist(entry);
     how.accept(entry);
     enlist(entry);
   }
 
   private void enlist(Entry entry) {
-    if (entry.isForAnyWorld()) {
-      spare.add(entry);
+    if (entry.isForAnyWorld() && spare.add(entry)) {
+      entry.worlds.forEach(world -> count(world, 1));
     }
+  }
+
+  private void delist(Entry entry) {
+    if (spare.remove(entry)) {
+      entry.worlds.forEach(world -> count(world, -1));
+    }
+  }
+
+  private void count(WorldId world, int by) {
+    usedSpares.merge(world, by, Integer::sum);
+    usedSpares.remove(world, 0);
   }
 }

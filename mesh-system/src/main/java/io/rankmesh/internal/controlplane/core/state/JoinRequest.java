@@ -1,13 +1,11 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
-import java.util.Optional;
 
 /**
  * The request of a proc to join. It also describes the proc after it has joined.
@@ -63,15 +61,5 @@ public record JoinRequest(
   /** Returns the node of the proc, which need not be a member of the cluster. */
   ClusterNode ownNode() {
     return new ClusterNode(node, incarnation.nodeUid());
-  }
-
-  /**
-   * Returns the slot of the joined proc. The host that started the proc is taken from the known
-   * slot.
-   */
-  public ProcSlot slot(Optional<ProcSlot> known) {
-    Optional<HostNode> host =
-        known.filter(slot -> slot.start() == incarnation.start()).flatMap(ProcSlot::host);
-    return new ProcSlot(proc, incarnation.start(), host, new ProcSlot.Joined(this));
   }
 }

@@ -14,6 +14,7 @@ import java.time.Duration;
  *     and procs have reported
  * @param processesPerHost how many procs of a world a host may run as separate processes
  * @param worldRetention how long a world is kept after all its programs have exited
+ * @param changeTimeout how long a change may make no progress, apart from grace periods
  */
 public record Limits(
     Duration stopMargin,
@@ -21,7 +22,8 @@ public record Limits(
     Duration gracePeriod,
     Duration retry,
     int processesPerHost,
-    Duration worldRetention) {
+    Duration worldRetention,
+    Duration changeTimeout) {
   /** Returns how long a world may lack a rank. Before a joint restart, the other ranks stop. */
   public Duration recoveryTime(WorldRequest world) {
     boolean isJoint = world.recovery() instanceof Recovery.Respawn respawn && respawn.isJoint();

@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.ClusterNode;
@@ -12,13 +13,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The state of the control plane that all decisions share, and the effects of the current input.
@@ -38,12 +42,18 @@ public final class MeshState {
   private final AddressBook addresses = new AddressBook();
   private final HostPool hosts = new HostPool();
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
-  private final Map<WorldId, Long> stoppedWorlds = new Latest<>();
+  private final Map<WorldId, StoppedWorld> stoppedWorlds = new Latest<>();
   private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
+  private final ChangeLog hostChanges = newLog(WorldId.SYSTEM);
+  private final NavigableSet<WorldId> awake = new TreeSet<>();
+  private final Set<WorldId> needHosts = new HashSet<>();
+  private final Consumer<Transition> onTransition;
   private Set<WorldId> changed = new TreeSet<>();
   private List<Effect> effects = new ArrayList<>();
-  private long lastStart;
+  private long newestNumber;
   private long lastRevision;
+
+  private record StoppedWorld(long newestStart, ChangeLog changes) {}
 
   private static final class Latest<K, V> extends LinkedHashMap<K, V> {
     private static final long serialVersionUID = 1;
@@ -54,13 +64,18 @@ public final class MeshState {
     }
   }
 
-  public MeshState(Epoch epoch, Limits limits) {
+  public MeshState(Epoch epoch, Limits limits, Consumer<Transition> onTransition) {
+    this.onTransition = onTransition;
     this.epoch = epoch;
     this.limits = limits;
   }
 
   public Epoch epoch() {
     return epoch;
+  }
+
+  Consumer<Transition> onTransition() {
+    return onTransition;
   }
 
   public Limits limits() {
@@ -124,6 +139,43 @@ public final class MeshState {
     return new RecordVersion(epoch, lastRevision);
   }
 
+  // Work for the reconciler
+
+  /** Schedules a world for the reconciler. */
+  public void wake(WorldState world) {
+    awake.add(world.id());
+  }
+
+  /** Returns the next world that the reconciler has to look at. */
+  public Optional<WorldState> takeAwake() {
+    while (!awake.isEmpty()) {
+      Optional<WorldState> world = world(awake.pollFirst());
+      if (world.isPresent()) {
+        return world;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Sets whether the world is woken when a host becomes usable. */
+  public void needsHosts(WorldState world, boolean needs) {
+    if (needs) {
+      needHosts.add(world.id());
+    } else {
+      needHosts.remove(world.id());
+    }
+  }
+
+  /** Wakes the worlds that need hosts. */
+  public void hostUsable() {
+    needHosts.forEach(id -> worlds.get(id).queue().retryPlacement());
+  }
+
+  /** Wakes the worlds that may have planned with this host. */
+  public void hostUnusable(HostNode host) {
+    worldsOn(host).forEach(world -> world.queue().retryAll());
+  }
+
   // Worlds
 
   /** Returns all worlds, ordered by name. */
@@ -136,17 +188,64 @@ public final class MeshState {
   }
 
   public WorldState worldOrAwaiting(WorldId id) {
-    return worlds.computeIfAbsent(id, WorldState::new);
+    return world(id)
+        .orElseGet(
+            () -> {
+              WorldState world = new WorldState(this, id, changes(id).orElseGet(() -> newLog(id)));
+              worlds.put(id, world);
+              return world;
+            });
+  }
+
+  /** Returns the worlds that use a host, ordered by name. */
+  public List<WorldState> worldsOn(HostNode host) {
+    return hosts.worldsOn(host).stream().map(worlds::get).toList();
+  }
+
+  /** Gives a host rank of a world to a host. */
+  public void use(WorldState world, int hostRank, HostNode host) {
+    hosts.used(host, world.id(), true);
+    world.hosts().add(hostRank, host);
+    if (world.firstHost().equals(Optional.of(host))) {
+      world.group(world.group().withRendezvous(Optional.empty()));
+    }
+    changed(world);
+  }
+
+  public void release(WorldState world, HostNode host) {
+    hosts.used(host, world.id(), false);
+    world.hosts().remove(host);
+    changed(world);
+  }
+
+  /** Returns the changes of the worlds with this name or, for {@code system}, of the hosts. */
+  public Optional<ChangeLog> changes(WorldId id) {
+    return id.equals(WorldId.SYSTEM)
+        ? Optional.of(hostChanges)
+        : world(id)
+            .map(WorldState::changes)
+            .or(() -> Optional.ofNullable(stoppedWorlds.get(id)).map(StoppedWorld::changes));
+  }
+
+  public ChangeLog hostChanges() {
+    return hostChanges;
+  }
+
+  private ChangeLog newLog(WorldId id) {
+    return new ChangeLog(() -> changed.add(id));
   }
 
   /** Removes a world with its slots, addresses and supervision, and releases its hosts. */
   public void remove(WorldState world) {
     changed(world);
+    long newestStart =
+        world.ranks().from(0).mapToLong(ProcSlot::start).max().orElse(ProcSlot.NEVER);
+    worldStopped(world.id(), Math.max(newestStart, world.goal().generation()));
     worlds.remove(world.id());
-    worldStopped(world.id(), world.newestStart());
+    needHosts.remove(world.id());
     ledger.remove(world.id());
     addresses.unbind(world.id());
-    world.hosts().byRank().values().forEach(hosts::release);
+    world.hosts().byRank().values().forEach(host -> hosts.used(host, world.id(), false));
   }
 
   public void cancelEviction(WorldState world) {
@@ -195,6 +294,7 @@ public final class MeshState {
 
   public void drain(HostNode host, boolean isForced) {
     hosts.draining(host, true);
+    hostUnusable(host);
     if (!Optional.of(isForced).equals(Optional.ofNullable(drains.put(host, isForced)))) {
       changed.add(WorldId.SYSTEM);
     }
@@ -206,6 +306,8 @@ public final class MeshState {
       changed.add(WorldId.SYSTEM);
       if (hosts.contains(host)) {
         hosts.draining(host, false);
+        worldsOn(host).forEach(world -> world.releaseIfEmpty(host));
+        hostUsable();
       }
     }
   }
@@ -222,26 +324,33 @@ public final class MeshState {
 
   /** Records that a world has stopped, with the newest start number of its procs. */
   public void worldStopped(WorldId world, long newestStart) {
-    stoppedWorlds.merge(world, newestStart, Math::max);
-    startUsed(newestStart);
+    long newest = Math.max(newestStart, newestStartOfStopped(world));
+    stoppedWorlds.put(
+        world, new StoppedWorld(newest, changes(world).orElseGet(() -> newLog(world))));
+    numberUsed(newestStart);
   }
 
   /** Returns the newest start number of the stopped worlds with this name, or -1. */
   public long newestStartOfStopped(WorldId world) {
-    return stoppedWorlds.getOrDefault(world, -1L);
+    return stoppedWorlds.containsKey(world) ? stoppedWorlds.get(world).newestStart() : -1;
   }
 
   /**
-   * Returns a new start number: the current time in milliseconds, but always larger than all
-   * earlier numbers, because clocks can go back and world names are reused.
+   * Returns a new start number or generation: the current time in milliseconds, but always larger
+   * than all earlier numbers, because clocks can go back and world names are reused.
    */
-  public long nextStart(Instant now) {
-    lastStart = Math.max(now.toEpochMilli(), lastStart + 1);
-    return lastStart;
+  public long nextNumber(Instant now) {
+    newestNumber = Math.max(now.toEpochMilli(), newestNumber + 1);
+    return newestNumber;
   }
 
-  /** Records a start number that an earlier control plane has used. */
-  public void startUsed(long start) {
-    lastStart = Math.max(lastStart, start);
+  /** Returns a number that no start or generation exceeds. */
+  long newestNumber() {
+    return newestNumber;
+  }
+
+  /** Records a number that a proc or an earlier control plane has used. */
+  public void numberUsed(long number) {
+    newestNumber = Math.max(newestNumber, number);
   }
 }

@@ -3,6 +3,9 @@ package io.rankmesh.internal.controlplane.core.state;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.StackTrace;
+import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
+import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
+import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.ProcLifecycle;
@@ -10,93 +13,48 @@ import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The state of one rank: where it was scheduled, whether its process runs, and who joined.
+ * One rank: its assignment and its state.
  *
+ * @param hostRank the host rank to which it belongs; empty for a proc that joined by itself
  * @param start number of the newest start; joins and reports of older starts are ignored
- * @param host the host that was asked to start the rank; empty for a proc that joined by itself
+ * @param host the host that was asked for that start
+ * @param lostStart number of the newest start that was lost, not stopped as planned
  */
-public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage stage) {
-  /** Start number of a new rank that has not been started yet. */
+public record ProcSlot(
+    ProcId proc,
+    Optional<Integer> hostRank,
+    long start,
+    Optional<HostNode> host,
+    long lostStart,
+    RankState state) {
+  /** The start number of a rank that was never started, or never lost. */
   public static final long NEVER = 0;
 
-  public static final String NO_HOST = "waiting for a host";
-
-  /** The progress of the rank. */
-  public sealed interface Stage {
-    /** Returns a description for errors that list the state of each rank. */
-    String doing();
+  static ProcSlot pending(ProcId proc) {
+    return new ProcSlot(proc, Optional.empty(), NEVER, Optional.empty(), NEVER, new Pending());
   }
 
-  /** A host was asked to start the rank. */
-  public record Scheduled(String hostNode, String doing) implements Stage {
-    public Scheduled(String hostNode) {
-      this(hostNode, "scheduled on " + hostNode + ", no process reported yet");
-    }
+  public int rank() {
+    return proc.rank().value();
   }
 
-  /** The process of the rank is running. */
-  public record Started(String hostNode, long pid) implements Stage {
-    @Override
-    public String doing() {
-      return "started as pid " + pid + " on " + hostNode + ", not joined yet";
-    }
-  }
-
-  /** The agent of the proc has joined. */
-  record Joined(JoinRequest request) implements Stage {
-    @Override
-    public String doing() {
-      return "joined from " + request.node() + " as pid " + request.pid();
-    }
-  }
-
-  /** The rank is new, or was stopped on request, and waits to start. */
-  public record Stopped() implements Stage {
-    @Override
-    public String doing() {
-      return NO_HOST;
-    }
-  }
-
-  /** The program of the rank had completed before the failover. */
-  public record Completed() implements Stage {
-    @Override
-    public String doing() {
-      return "has completed";
-    }
-  }
-
-  /** The proc had joined the previous control plane and is expected to join this one. */
-  public record Assumed() implements Stage {
-    @Override
-    public String doing() {
-      return "has not rejoined since the control plane failover";
-    }
-  }
-
-  /**
-   * The proc was lost before it joined this control plane.
-   *
-   * @param hadJoined whether it had joined the previous control plane
-   */
-  public record Lost(ProcHealth health, boolean hadJoined) implements Stage {
-    @Override
-    public String doing() {
-      return (hadJoined ? "lost: it " : "lost before it joined: it ") + health;
-    }
-  }
-
-  public ProcSlot at(Stage next) {
-    return new ProcSlot(proc, start, host, next);
+  public ProcStart procStart() {
+    return new ProcStart(proc, start);
   }
 
   /** Returns the proc that has joined, if any. */
   public Optional<JoinRequest> joined() {
-    return stage instanceof Joined joined ? Optional.of(joined.request()) : Optional.empty();
+    return state.joined();
+  }
+
+  /** Returns whether a process may run that is not known to be lost. */
+  public boolean hasProcess() {
+    return state.isActive() || state instanceof Stopping;
   }
 
   /** Returns whether the proc has joined from its host's own JVM. */
@@ -105,35 +63,19 @@ public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage s
         && joined().filter(proc -> proc.ownNode().equals(host.get().clusterNode())).isPresent();
   }
 
-  public boolean isLost() {
-    return stage instanceof Lost;
-  }
-
-  public boolean isStopped() {
-    return stage instanceof Stopped;
-  }
-
-  public boolean hasCompleted() {
-    return stage instanceof Completed;
-  }
-
   /** Returns the request to join on behalf of a started program whose agent can't. */
   public Optional<JoinRequest> lateJoin() {
-    return host.filter(its -> stage instanceof Started)
+    return host.filter(its -> state instanceof Starting starting && starting.pid().isPresent())
         .map(
             its ->
                 new JoinRequest(
                     proc,
                     new Incarnation(start, its.incarnation().nodeUid()),
                     its.node(),
-                    ((Started) stage).pid(),
+                    pid(),
                     its.agent(),
                     Labels.none(),
                     ProcLifecycle.MANAGED_BY_SYSTEM));
-  }
-
-  public boolean isAssumed() {
-    return stage instanceof Assumed;
   }
 
   /** Returns the failure of this start. */
@@ -156,9 +98,8 @@ public record ProcSlot(ProcId proc, long start, Optional<HostNode> host, Stage s
 
   /** Returns the process ID, or 0 if no process has been reported. */
   private long pid() {
-    return stage instanceof Started started
-        ? started.pid()
-        : joined().map(JoinRequest::pid).orElse(0L);
+    return (state instanceof Starting starting ? starting.pid() : joined().map(JoinRequest::pid))
+        .orElse(0L);
   }
 
   /** Returns whether this incarnation of the proc has joined and is the newest one of the rank. */

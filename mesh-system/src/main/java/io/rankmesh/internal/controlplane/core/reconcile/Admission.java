@@ -1,0 +1,324 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.internal.controlplane.core.health.Causes;
+import io.rankmesh.internal.controlplane.core.state.ChangeLog;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeRecord;
+import io.rankmesh.protocol.system.ChangeReply;
+import io.rankmesh.protocol.system.Generation;
+import io.rankmesh.protocol.system.Progress;
+import io.rankmesh.protocol.system.RankGoal.Cause;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Checks a {@link Change} and edits the desired state. It starts and stops nothing, and a refusal
+ * changes nothing.
+ */
+public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
+  /** Maximum number of ranks that a refusal lists. */
+  private static final int MAX_LISTED = 20;
+
+  /** The result of a check. */
+  sealed interface Verdict {}
+
+  record Refuse(Refusal refusal) implements Verdict {
+    Refuse(WorldId world, String reason, String next) {
+      this(new Refusal("world " + world, reason, next));
+    }
+  }
+
+  /**
+   * @param change the change as it is stored
+   * @param ranks the ranks that run anew when it is complete
+   */
+  record Admit(Change change, RankSet ranks, Runnable edit) implements Verdict {}
+
+  /** Applies a change, or returns the generation that an earlier request with this id has got. */
+  public ChangeReply apply(String id, Change change, Instant now) {
+    WorldId subject = subject(change);
+    Optional<ChangeRecord> earlier = state.changes(subject).flatMap(log -> log.withId(id));
+    if (earlier.isPresent()) {
+      return new ChangeReply.Accepted(new Generation(subject, earlier.get().generation()));
+    }
+    Verdict verdict = check(subject, change);
+    if (!(verdict instanceof Admit admit)) {
+      return new ChangeReply.Refused(((Refuse) verdict).refusal());
+    }
+    long generation = state.nextNumber(now);
+    admit.edit().run();
+    Optional<Progress> outcome =
+        change instanceof Change.CancelDrain
+            ? Optional.of(new Progress.Reached(RankSet.none()))
+            : Optional.empty();
+    state
+        .changes(subject)
+        .orElseThrow()
+        .add(new ChangeRecord(id, generation, admit.change(), admit.ranks(), outcome));
+    state.world(subject).ifPresent(world -> changes.begin(world, generation, admit.ranks()));
+    return new ChangeReply.Accepted(new Generation(subject, generation));
+  }
+
+  /** Returns the outcome of a change, or what it waits for. */
+  public Progress progress(Generation generation) {
+    WorldId id = generation.world();
+    String subject = id.equals(WorldId.SYSTEM) ? "mesh" : "world " + id;
+    Optional<ChangeLog> log = state.changes(id);
+    Optional<ChangeRecord> change = log.flatMap(its -> its.withGeneration(generation.value()));
+    if (change.isEmpty()) {
+      return new Progress.Failed(
+          subject + ": the outcome of the change is no longer stored; check `mesh top`");
+    } else if (change.get().outcome().isPresent()) {
+      return change.get().outcome().get();
+    } else if (change.get().change() instanceof Change.Drain drain) {
+      return new Progress.Pending(drains.remaining(drain));
+    }
+    ChangeLog.Open open =
+        log.get().open().stream()
+            .filter(its -> its.record().equals(change.get()))
+            .findFirst()
+            .orElseThrow();
+    return new Progress.Pending(changes.remaining(state.world(id).orElseThrow(), open));
+  }
+
+  private static WorldId subject(Change change) {
+    if (change instanceof Change.Restart restart) {
+      return restart.world();
+    } else if (change instanceof Change.Move move) {
+      return move.world();
+    }
+    return change instanceof Change.Resize resize ? resize.world() : WorldId.SYSTEM;
+  }
+
+  private Verdict check(WorldId id, Change change) {
+    if (state.changes(id).filter(log -> log.open().size() >= ChangeLog.MAX_CHANGES).isPresent()) {
+      return new Refuse(id, ChangeLog.MAX_CHANGES + " changes are in progress", "try again later");
+    } else if (change instanceof Change.Drain drain) {
+      return drains.check(drain);
+    } else if (change instanceof Change.CancelDrain cancel) {
+      return drains.check(cancel);
+    }
+    Optional<WorldState> world = state.world(id).filter(its -> its.request().isPresent());
+    if (world.isEmpty()) {
+      return new Refuse(id, "it does not exist", "create it first");
+    } else if (state.isStopping(id)) {
+      return new Refuse(id, "it is being stopped", "create it again");
+    } else if (world.get().status().isOver()) {
+      return new Refuse(id, "its programs have exited", "create it again");
+    } else if (change instanceof Change.Restart restart) {
+      return check(world.get(), restart.ranks(), slots -> restart(world.get(), restart, slots));
+    } else if (change instanceof Change.Move move) {
+      return check(world.get(), move.ranks(), slots -> move(world.get(), move, slots));
+    }
+    return resize(world.get(), (Change.Resize) change);
+  }
+
+  // Restarts and moves
+
+  /** Checks that the selected ranks can restart, before the checks of the particular change. */
+  private static Verdict check(
+      WorldState world, RankSet selected, Function<List<ProcSlot>, Verdict> next) {
+    int size = world.shape().size();
+    if (selected.end() > size) {
+      return new Refuse(
+          world.id(), "there are no ranks " + selected, "choose from 0 to " + (size - 1));
+    }
+    RankSet ranks = selected.isEmpty() ? RankSet.range(0, size) : selected;
+    OptionalInt unplaced =
+        ranks.stream().filter(rank -> world.ranks().get(rank).isEmpty()).findFirst();
+    if (unplaced.isPresent()) {
+      return refuse(
+          world, List.of(world.id().proc(unplaced.getAsInt()) + " is waiting for a host"));
+    }
+    List<ProcSlot> slots = world.ranks().get(ranks);
+    Optional<ProcSlot> stray = slots.stream().filter(world::mayStillRun).findFirst();
+    if (stray.isPresent()) {
+      return mayStillRun(stray.get().proc());
+    }
+    List<String> foreign =
+        foreign((world.restartsJointly() ? world.ranks().inShape() : slots).stream());
+    return foreign.isEmpty() ? next.apply(slots) : refuse(world, foreign);
+  }
+
+  /** A manual restart gives the ranks their full restart limit, and replaces their recovery. */
+  private Verdict restart(WorldState world, Change.Restart restart, List<ProcSlot> slots) {
+    RankSet ranks = restarted(world, slots);
+    return new Admit(
+        restart,
+        ranks,
+        () -> {
+          world.outdate(slots, Cause.RESTART);
+          for (ProcSlot slot : world.restartsJointly() ? world.ranks().inShape() : slots) {
+            world.respawn().ifPresent(limits -> world.budget().reset(slot.rank(), limits));
+            world.editGoal(
+                slot.rank(), goal -> goal.isPlanned() ? goal : goal.withCause(Cause.RESTART));
+            if (state.ledger().isGone(slot.proc())) {
+              state.ledger().remove(slot.proc());
+            }
+          }
+        });
+  }
+
+  private Verdict move(WorldState world, Change.Move move, List<ProcSlot> slots) {
+    Optional<HostNode> wanted = move.node().flatMap(state.hosts()::named);
+    if (move.node().isPresent() && wanted.isEmpty()) {
+      return drains.noSuchHost(move.node().get());
+    }
+    List<String> obstacles = new ArrayList<>();
+    for (ProcSlot slot : slots) {
+      if (slot.state() instanceof Ended && !world.goal().isOutdated(slot)) {
+        obstacles.add(slot.proc() + " has terminated and can only be restarted");
+      } else if (wanted.isPresent() && slot.hostRank().flatMap(world.hosts()::at).equals(wanted)) {
+        obstacles.add(slot.proc() + " already runs on this host");
+      }
+    }
+    if (!obstacles.isEmpty()) {
+      return refuse(world, obstacles);
+    }
+    Map<Integer, Placement.Target> plan =
+        Placement.ofMove(state, world, slots, host -> wanted.orElse(host).equals(host));
+    if (plan.size() < slots.size()) {
+      List<String> homeless =
+          slots.stream()
+              .filter(slot -> !plan.containsKey(slot.rank()))
+              .map(slot -> slot.proc().toString())
+              .toList();
+      String host =
+          wanted.map(its -> "the host on " + its.node() + " has no").orElse("no other host has");
+      int max = world.request().orElseThrow().procsPerHost();
+      return new Refuse(
+          world.id(),
+          host + " room for " + listed(homeless),
+          "start another host, which has room for " + max);
+    }
+    return new Admit(
+        new Change.Move(move.world(), move.ranks(), wanted.map(HostNode::node)),
+        restarted(world, slots),
+        () -> {
+          world.outdate(slots, Cause.MOVE);
+          Placement.reserve(world, plan);
+        });
+  }
+
+  private static RankSet restarted(WorldState world, List<ProcSlot> slots) {
+    return world.restartsJointly()
+        ? RankSet.range(0, world.shape().size())
+        : RankSet.of(slots.stream().mapToInt(ProcSlot::rank));
+  }
+
+  // Resizes
+
+  private Verdict resize(WorldState world, Change.Resize resize) {
+    Shape current = world.shape();
+    List<String> names = current.dimensions().stream().map(its -> its.name()).toList();
+    if (!names.get(0).equals(resize.dimension())) {
+      return new Refuse(
+          world.id(),
+          names.contains(resize.dimension())
+              ? "resizing " + resize.dimension() + " would renumber its ranks"
+              : "it has no dimension " + resize.dimension(),
+          "only the outermost dimension of %s can be resized, which is %s"
+              .formatted(current, names.get(0)));
+    }
+    try {
+      return resize(world, resize, current.withOutermostSize(resize.size()));
+    } catch (IllegalArgumentException e) {
+      String next =
+          resize.size() < 1 ? "stop the world to remove all its ranks" : "choose a smaller size";
+      return new Refuse(world.id(), e.getMessage(), next);
+    }
+  }
+
+  /** A request for the size that the world is about to get waits with the earlier one. */
+  private Verdict resize(WorldState world, Change.Resize resize, Shape shape) {
+    Shape current = world.shape();
+    Shape stable = world.goal().rollback().orElse(current);
+    int size = shape.size();
+    RankSet ranks = RankSet.range(world.restartsJointly() ? 0 : stable.size(), size);
+    if (shape.equals(current)) {
+      return world.changes().open().stream().anyMatch(open -> ChangeTracker.isResize(open.record()))
+          ? new Admit(resize, ranks, () -> {})
+          : new Refuse(world.id(), "it already has the shape " + shape, "choose a different size");
+    }
+    if (size > current.size() && world.ranks().hasLeaving()) {
+      String lines = listed(ChangeTracker.leaving(world).toList());
+      return new Refuse(
+          world.id(),
+          "its ranks are still changing (" + lines + ")",
+          "try again when this is complete");
+    }
+    Optional<Integer> stray = world.goal().strayRank().filter(rank -> rank < size);
+    if (stray.isPresent()) {
+      return mayStillRun(world.id().proc(stray.get()));
+    }
+    List<String> foreign = foreign(world.ranks().from(size));
+    if (!foreign.isEmpty()) {
+      return new Refuse(world.id(), listed(foreign), "stop these procs first");
+    }
+    Optional<Refusal> tooMany =
+        WorldAdmission.tooManyOnOneHost(
+            world.request().orElseThrow().withShape(shape), state.limits());
+    if (tooMany.isPresent()) {
+      return new Refuse(tooMany.get());
+    }
+    return new Admit(
+        resize,
+        ranks,
+        () -> {
+          world
+              .changes()
+              .fail(
+                  ChangeTracker::isResize,
+                  "world %s: its shape is now %s, not %s, because of another request"
+                      .formatted(world.id(), shape, current));
+          world.resize(shape, Optional.of(stable).filter(its -> its.size() < size));
+          world
+              .hosts()
+              .byRank()
+              .tailMap(current.size() / world.request().orElseThrow().procsPerHost())
+              .keySet()
+              .forEach(hostRank -> WorldAdmission.offerOwnRanks(world, hostRank));
+        });
+  }
+
+  // Refusals
+
+  /** Returns a line for each running proc that no host can stop. */
+  private static List<String> foreign(Stream<ProcSlot> slots) {
+    return slots
+        .filter(slot -> slot.state().isActive() && slot.host().isEmpty())
+        .map(slot -> slot.proc() + " was not started by a host")
+        .toList();
+  }
+
+  private static Refuse mayStillRun(ProcId proc) {
+    return new Refuse(
+        proc.world(),
+        proc + " was lost with its host and may still be running, because it has no lease",
+        "stop the world and create it again; only ranks of worlds with respawn have a lease");
+  }
+
+  private static Refuse refuse(WorldState world, List<String> obstacles) {
+    return new Refuse(world.id(), listed(obstacles), "select other ranks, or try again later");
+  }
+
+  private static String listed(List<String> all) {
+    return String.join(", ", Causes.first(MAX_LISTED, all));
+  }
+}

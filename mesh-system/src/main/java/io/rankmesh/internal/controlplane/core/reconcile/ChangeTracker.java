@@ -1,0 +1,273 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.internal.controlplane.core.health.Causes;
+import io.rankmesh.internal.controlplane.core.health.Evictions;
+import io.rankmesh.internal.controlplane.core.state.ChangeLog;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
+import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
+import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
+import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
+import io.rankmesh.internal.controlplane.core.state.RankState.Running;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeRecord;
+import io.rankmesh.protocol.system.Progress;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides when the changes of a world are complete or have failed, and rolls back a resize whose
+ * new ranks do not start. An outcome is stored and never changes.
+ */
+public record ChangeTracker(MeshState state, Evictions evictions) {
+  static boolean isResize(ChangeRecord change) {
+    return change.change() instanceof Change.Resize;
+  }
+
+  /** Begins to track a change that was admitted. Some of its ranks may be running already. */
+  void begin(WorldState world, long generation, RankSet ranks) {
+    world.generation(generation);
+    if (!ranks.isEmpty()) {
+      int first = ranks.runs().get(0);
+      world
+          .ranks()
+          .from(first)
+          .mapToInt(ProcSlot::rank)
+          .takeWhile(rank -> rank < ranks.end())
+          .filter(ranks::contains)
+          .forEach(world.queue()::add);
+    }
+    state.wake(world);
+    restartDeadline(world);
+  }
+
+  /** Gives the changes of the world their whole timeout. */
+  public void restartDeadline(WorldState world) {
+    state.emit(new Effect.StartDeadline(new Deadline.Stalled(world.id()), timeout(world)));
+  }
+
+  private Duration timeout(WorldState world) {
+    boolean onlyAdds = !world.goal().isRestarting() && !world.ranks().hasLeaving();
+    return state.limits().changeTimeout().plus(onlyAdds ? Duration.ZERO : state.gracePeriod(world));
+  }
+
+  /** Compares the changes in progress with the ranks that have changed. */
+  void observe(WorldState world, RankSet dirty, Instant now) {
+    List<ChangeLog.Open> changes = world.changes().open();
+    boolean hasProgress = false;
+    for (ChangeLog.Open change : changes) {
+      boolean isResize = isResize(change.record());
+      for (int rank : dirty.stream().toArray()) {
+        if (change.awaited().contains(rank) && world.changes().isOpen(change)) {
+          observe(world, change, rank, now);
+          hasProgress = true;
+        }
+      }
+      hasProgress |= isResize && dirty.end() > world.shape().size();
+      if (change.awaited().isEmpty()
+          && !(isResize && world.ranks().hasLeaving())
+          && world.changes().isOpen(change)) {
+        world.changes().reach(change);
+        if (isResize) {
+          world.commitShape();
+        }
+      }
+    }
+    if (!changes.isEmpty() && world.changes().open().isEmpty()) {
+      state.emit(new Effect.CancelDeadline(new Deadline.Stalled(world.id())));
+    } else if (hasProgress) {
+      restartDeadline(world);
+    }
+  }
+
+  private void observe(WorldState world, ChangeLog.Open open, int rank, Instant now) {
+    ChangeRecord change = open.record();
+    ProcId proc = world.id().proc(rank);
+    Optional<ProcSlot> slot = world.ranks().get(rank);
+    if (!world.hasRank(rank)) {
+      fail(world, change, proc + " was removed by a resize before it had restarted");
+    } else if (slot.isEmpty()) {
+      return;
+    } else if (runsAnew(world, change, slot.get())) {
+      open.awaited().remove(rank);
+      Optional<String> node = slot.get().host().map(HostNode::node);
+      if (change.change() instanceof Change.Move move
+          && moves(move, rank)
+          && !move.node().or(() -> node).equals(node)) {
+        fail(
+            world,
+            change,
+            proc
+                + " runs on "
+                + node.orElse("no host")
+                + " instead, because of a later change or failure");
+      }
+    } else if (slot.get().state() instanceof Failed failed
+        && !world.goal().isOutdated(slot.get())) {
+      if (isResize(change)) {
+        failResize(world, "a rank has failed", evictions.causes(world), now);
+      } else {
+        fail(world, change, "the restart of " + proc + " failed: it " + failed.health());
+      }
+    } else if (change.change() instanceof Change.Move move
+        && moves(move, rank)
+        && slot.get().start() < change.generation()
+        && world.hosts().at(world.nextHostRank(rank)).isEmpty()) {
+      fail(
+          world,
+          change,
+          "the new host of " + proc + " was lost; the rank restarts on any host with room");
+    }
+  }
+
+  private static boolean moves(Change.Move move, int rank) {
+    return move.ranks().isEmpty() || move.ranks().contains(rank);
+  }
+
+  /** A program that runs on its own has started, whatever its exit code will be. */
+  private static boolean runsAnew(WorldState world, ChangeRecord change, ProcSlot slot) {
+    boolean isNew =
+        isResize(change)
+            ? !world.restartsJointly()
+                || world.group().size() == world.shape().size() && !world.goal().isOutdated(slot)
+            : slot.start() > change.generation();
+    return isNew
+        && (slot.state() instanceof Running
+            || slot.state() instanceof Completed
+            || slot.state() instanceof Ended ended
+                && ended.hadJoined()
+                && world.hasIndependentRanks());
+  }
+
+  // Failures
+
+  /** Fails the changes of a world that have made no progress. The goals of its ranks remain. */
+  public void stalled(WorldState world, Instant now) {
+    if (world.isDebugged()) {
+      return;
+    }
+    String reason = "no progress for " + timeout(world).toMillis() + " ms";
+    for (ChangeLog.Open change : world.changes().open()) {
+      List<String> lines = remaining(world, change);
+      if (!isResize(change.record())) {
+        fail(
+            world,
+            change.record(),
+            "not all ranks have restarted, but they will when they can; "
+                + reason
+                + Causes.indented(lines));
+      } else if (world.changes().isOpen(change)) {
+        failResize(world, reason, lines, now);
+      }
+    }
+  }
+
+  /** Rolls back a resize in place of an eviction, and returns whether there was one. */
+  public boolean rollBackBeforeEviction(WorldState world, Instant now) {
+    boolean rollsBack =
+        world.goal().rollback().isPresent()
+            && world.evictionAt().isPresent()
+            && !world.isDebugged();
+    if (rollsBack) {
+      failResize(world, "the world has not recovered in time", evictions.causes(world), now);
+    }
+    return rollsBack;
+  }
+
+  private void failResize(WorldState world, String reason, List<String> lines, Instant now) {
+    Optional<Shape> rollback = world.goal().rollback();
+    String outcome =
+        rollback
+            .map(
+                shape ->
+                    "the new ranks did not start, and it keeps the shape "
+                        + shape
+                        + "; start the missing hosts or fix the cause, then try again")
+            .orElse(
+                "it has the shape "
+                    + world.shape()
+                    + ", but not all of its ranks are ready; start the missing hosts, or choose a smaller size");
+    world
+        .changes()
+        .fail(
+            ChangeTracker::isResize,
+            "world " + world.id() + ": " + outcome + ": " + reason + Causes.indented(lines));
+    if (rollback.isPresent()) {
+      world.generation(state.nextNumber(now));
+      world.resize(rollback.get(), Optional.empty());
+      state.cancelEviction(world); // the remaining ranks get the whole time to recover
+    }
+  }
+
+  private static void fail(WorldState world, ChangeRecord change, String reason) {
+    world.changes().fail(change::equals, "world " + world.id() + ": " + reason);
+  }
+
+  // Progress
+
+  /** Returns what a change waits for: a line for each of the first ranks, or for adjacent ones. */
+  List<String> remaining(WorldState world, ChangeLog.Open change) {
+    List<String> lines = new ArrayList<>();
+    int procsPerHost = world.request().orElseThrow().procsPerHost();
+    long homeless = (long) world.ranks().countUnplaced() + world.queue().needHost().size();
+    long hosts = (homeless + procsPerHost - 1) / procsPerHost;
+    if (hosts > 0) {
+      lines.add(hosts == 1 ? "1 more host is needed" : hosts + " more hosts are needed");
+    }
+    int max = Progress.Pending.MAX_LINES - 3;
+    if (isResize(change.record())) {
+      leaving(world).limit(max).forEach(lines::add);
+    }
+    change.awaited().toSet().stream()
+        .limit(max)
+        .mapToObj(world.ranks()::get)
+        .flatMap(Optional::stream)
+        .forEach(slot -> lines.add(slot.proc() + ": " + doing(world, slot)));
+    world
+        .ranks()
+        .unplaced()
+        .findFirst()
+        .ifPresent(
+            first ->
+                lines.add(
+                    new PendingRanks(
+                            world.id().proc(first),
+                            world.ranks().countUnplaced(),
+                            new Pending().doing(),
+                            Set.of())
+                        .toString()));
+    int ranks = change.awaited().size() + world.ranks().countLeaving();
+    if (ranks > max) {
+      lines.add(0, ranks + " ranks remain");
+    }
+    return lines;
+  }
+
+  static Stream<String> leaving(WorldState world) {
+    return world
+        .ranks()
+        .from(world.shape().size())
+        .map(slot -> slot.proc() + ": " + slot.state().doing());
+  }
+
+  static String doing(WorldState world, ProcSlot slot) {
+    if (world.queue().readyToStart().contains(slot.rank())) {
+      return "waiting for other procs to stop";
+    }
+    return slot.state() instanceof Running ? "waiting to stop" : slot.state().doing();
+  }
+}

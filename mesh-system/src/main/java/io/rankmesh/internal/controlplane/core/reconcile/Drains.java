@@ -1,0 +1,288 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.internal.controlplane.core.health.Causes;
+import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
+import io.rankmesh.internal.controlplane.core.state.ChangeLog;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
+import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
+import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.HostMessage.Extent;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.ChangeRecord;
+import io.rankmesh.protocol.system.Progress;
+import io.rankmesh.protocol.system.RankGoal.Cause;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Converges draining hosts to their goal: moves their ranks by editing the goals of these ranks,
+ * then shuts each host down. A world leaves one host at a time, and never waits for another world.
+ */
+public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
+  // Admission
+
+  Admission.Verdict check(Change.Drain drain) {
+    return check(
+        drain.node(),
+        host -> {
+          boolean isDraining = state.drains().containsKey(host);
+          List<String> obstacles = drain.isForced() || isDraining ? List.of() : obstacles(host);
+          if (!obstacles.isEmpty()) {
+            return refuse(
+                host.node(),
+                String.join("; ", obstacles),
+                "start another host, or force the drain to stop the ranks");
+          }
+          return new Admission.Admit(
+              new Change.Drain(host.node(), drain.isForced()),
+              RankSet.none(),
+              () -> {
+                state.drain(host, drain.isForced() || state.drains().getOrDefault(host, false));
+                restartDeadline();
+              });
+        });
+  }
+
+  Admission.Verdict check(Change.CancelDrain cancel) {
+    return check(
+        cancel.node(),
+        host ->
+            shutdowns.isShuttingDown(host)
+                ? refuse(host.node(), "it is drained and already shutting down", "restart it")
+                : new Admission.Admit(cancel, RankSet.none(), () -> cancel(host, "")));
+  }
+
+  private Admission.Verdict check(String node, Function<HostNode, Admission.Verdict> next) {
+    Optional<HostNode> host = state.hosts().named(node);
+    if (host.isEmpty()) {
+      return noSuchHost(node);
+    }
+    return state.isShuttingDown()
+        ? refuse(host.get().node(), "the whole mesh is being stopped", "nothing to do")
+        : next.apply(host.get());
+  }
+
+  Admission.Verdict noSuchHost(String node) {
+    return refuse(node, "there is no such host", state.hosts().description());
+  }
+
+  private static Admission.Verdict refuse(String node, String reason, String next) {
+    return new Admission.Refuse(new Refusal("host on " + node, reason, next));
+  }
+
+  /** Returns why ranks can't leave the host, with one line for each world that has such ranks. */
+  private List<String> obstacles(HostNode host) {
+    List<String> obstacles = new ArrayList<>();
+    for (WorldState world : state.worldsOn(host)) {
+      List<ProcSlot> own = toMove(world, host);
+      if (!own.isEmpty() && !state.isStopping(world.id())) {
+        List<ProcSlot> all = new ArrayList<>(); // earlier drains need room, too
+        state.drains().keySet().stream()
+            .takeWhile(other -> !other.equals(host))
+            .forEach(other -> all.addAll(toMove(world, other)));
+        all.addAll(own);
+        Set<Integer> placed = plan(world, all, host).keySet();
+        RankSet stuck =
+            RankSet.of(
+                own.stream().mapToInt(ProcSlot::rank).filter(rank -> !placed.contains(rank)));
+        String ranks = world.id() + "[" + stuck + "]";
+        if (!stuck.isEmpty()) {
+          obstacles.add(
+              world.respawns()
+                  ? "no other host has room for " + ranks
+                  : ranks + " can't move because its world does not restart lost ranks");
+        }
+      }
+    }
+    return Causes.first(Progress.Pending.MAX_LINES, obstacles);
+  }
+
+  /** Returns the ranks whose next start would be on the host. */
+  private static List<ProcSlot> toMove(WorldState world, HostNode host) {
+    return world.hosts().rankOf(host).stream()
+        .flatMap(
+            hostRank ->
+                Stream.concat(
+                        world.ranks().on(hostRank).stream(),
+                        world.ranks().get(world.goal().reservedOn(hostRank)).stream())
+                    .filter(
+                        slot ->
+                            world.hasRank(slot.rank())
+                                && world.nextHostRank(slot.rank()) == hostRank))
+        .filter(slot -> slot.host().isPresent() || !slot.hasProcess())
+        .filter(slot -> !(slot.state() instanceof Ended) || world.goal().isOutdated(slot))
+        .toList();
+  }
+
+  /** Only worlds that restart lost ranks are prepared for a move. */
+  private Map<Integer, Placement.Target> plan(
+      WorldState world, List<ProcSlot> slots, HostNode from) {
+    return world.respawns()
+        ? Placement.ofMove(state, world, slots, host -> !host.equals(from))
+        : Map.of();
+  }
+
+  // Convergence
+
+  /** Moves the next ranks of a world off draining hosts. Returns whether it has such a host. */
+  boolean evacuate(WorldState world) {
+    boolean isDraining = false;
+    for (Map.Entry<HostNode, Boolean> drain : state.drains().entrySet()) {
+      if (world.hosts().rankOf(drain.getKey()).isPresent()) {
+        isDraining = true;
+        if (world.queue().dirty().isEmpty() && !isMoving(world, drain.getValue())) {
+          evacuate(world, drain.getKey(), drain.getValue());
+        }
+      }
+    }
+    return isDraining;
+  }
+
+  private void evacuate(WorldState world, HostNode host, boolean isForced) {
+    List<ProcSlot> active =
+        toMove(world, host).stream().filter(slot -> slot.state().isActive()).toList();
+    Map<Integer, Placement.Target> plan = plan(world, active, host);
+    if (!plan.isEmpty()) {
+      world.outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
+      Placement.reserve(world, plan);
+    } else if (isForced && world.respawns() && !active(world, host).isEmpty()) {
+      world.outdate(active(world, host), Cause.RESTART); // they wait for another host
+      launcher.stop(world, active(world, host));
+    } else {
+      world.releaseIfEmpty(host);
+    }
+  }
+
+  /** A forced drain does not wait for moves that wait for a host. */
+  private static boolean isMoving(WorldState world, boolean isForced) {
+    return world.goal().isMoving()
+        && (!isForced
+            || world.ranks().count(Stopping.class) + world.ranks().count(Starting.class) > 0);
+  }
+
+  private static List<ProcSlot> withProcess(WorldState world, HostNode host) {
+    return world.ranks().on(world.hosts().rankOf(host).orElseThrow()).stream()
+        .filter(slot -> slot.hasProcess() && slot.host().isPresent())
+        .toList();
+  }
+
+  private static List<ProcSlot> active(WorldState world, HostNode host) {
+    return withProcess(world, host).stream().filter(slot -> slot.state().isActive()).toList();
+  }
+
+  /** Shuts down the hosts whose ranks run elsewhere. By force, ranks that can't move are lost. */
+  void shutDownDrainedHosts() {
+    state
+        .drains()
+        .forEach(
+            (host, isForced) -> {
+              if (!shutdowns.isShuttingDown(host)
+                  && state.worldsOn(host).stream()
+                      .allMatch(world -> hasLeft(world, host, isForced))) {
+                state.worldsOn(host).forEach(world -> launcher.terminate(active(world, host)));
+                shutdowns.shutDownHost(host, Extent.HOST, Optional.empty());
+              }
+            });
+  }
+
+  private boolean hasLeft(WorldState world, HostNode host, boolean isForced) {
+    if (state.isStopping(world.id())) {
+      return withProcess(world, host).isEmpty();
+    }
+    boolean mayLose = isForced && !world.respawns();
+    return !isMoving(world, isForced)
+        && withProcess(world, host).stream().allMatch(slot -> mayLose && slot.state().isActive());
+  }
+
+  // Outcomes
+
+  /** Completes the drain of a host that has shut down or is lost. */
+  public void hostGone(HostNode host) {
+    ChangeLog log = state.hostChanges();
+    log.open().stream().filter(change -> isDrainOf(host, change.record())).forEach(log::reach);
+    state.cancelDrain(host);
+  }
+
+  /** Cancels the drains whose ranks have lost their room, and checks the others again later. */
+  public void stalled() {
+    for (HostNode host : List.copyOf(state.drains().keySet())) {
+      if (!state.drains().get(host) && !shutdowns.isShuttingDown(host)) {
+        List<String> obstacles = new ArrayList<>(obstacles(host));
+        state.worldsOn(host).stream()
+            .filter(
+                world ->
+                    !state.isStopping(world.id())
+                        && world.goal().isMoving()
+                        && Reconciler.lacksHosts(world))
+            .forEach(world -> obstacles.add("world " + world.id() + " lacks a host"));
+        if (!obstacles.isEmpty()) {
+          cancel(
+              host,
+              ": " + String.join("; ", obstacles) + "; start another host, then drain it again");
+        }
+      }
+    }
+    restartDeadline();
+  }
+
+  public void restartDeadline() {
+    if (!state.drains().isEmpty()) {
+      state.emit(
+          new Effect.StartDeadline(
+              new Deadline.Stalled(WorldId.SYSTEM), state.limits().changeTimeout()));
+    }
+  }
+
+  private void cancel(HostNode host, String reason) {
+    state
+        .hostChanges()
+        .fail(
+            change -> isDrainOf(host, change),
+            "host on " + host.node() + ": its drain was cancelled" + reason);
+    state.cancelDrain(host);
+  }
+
+  private static boolean isDrainOf(HostNode host, ChangeRecord change) {
+    return change.change() instanceof Change.Drain drain && drain.node().equals(host.node());
+  }
+
+  /** Returns what a drain waits for: the ranks on its host, and those that are moving. */
+  List<String> remaining(Change.Drain drain) {
+    List<String> lines = new ArrayList<>();
+    Optional<HostNode> host = state.hosts().on(drain.node());
+    for (WorldState world : host.map(state::worldsOn).orElse(List.of())) {
+      boolean isStopping = state.isStopping(world.id());
+      Stream<ProcSlot> moving =
+          world.goal().isMoving()
+              ? world.goal().restarting().mapToObj(world.ranks()::get).flatMap(Optional::stream)
+              : Stream.empty();
+      Stream.concat(moving, withProcess(world, host.get()).stream())
+          .distinct()
+          .forEach(
+              slot ->
+                  lines.add(
+                      slot.proc()
+                          + ": "
+                          + (isStopping
+                              ? "its world is being stopped"
+                              : ChangeTracker.doing(world, slot))));
+    }
+    return lines.isEmpty()
+        ? List.of("the host is shutting down")
+        : Causes.first(Progress.Pending.MAX_LINES, lines);
+  }
+}

@@ -1,0 +1,174 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.internal.controlplane.core.state.HostPool;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.RankGoal;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Selects hosts for ranks: at creation, and for restarts, moves, drains and resizes. It changes
+ * nothing, so admission checks use the same plan as the reconciler.
+ *
+ * <ol>
+ *   <li>A rank stays with its host rank. If that has no host, the least used spare one takes it, so
+ *       the ranks of a lost host stay together.
+ *   <li>A rank that must leave, or whose host is draining or full, goes to the first host with
+ *       room: the newest version first, because the others are drained next in an upgrade; then the
+ *       hosts of the world before spare ones.
+ *   <li>Without a spare host, rule 2 applies only if ranks have moved before. Otherwise the rank
+ *       waits, and the world keeps its regular layout.
+ * </ol>
+ */
+final class Placement {
+  private final MeshState state;
+  private final WorldState world;
+  private final Map<Integer, Target> plan = new LinkedHashMap<>();
+  private final Map<Integer, Integer> addedLoad = new HashMap<>();
+  private final Map<Integer, HostNode> addedHosts = new HashMap<>();
+  private final Map<HostNode, Integer> addedHostRanks = new HashMap<>();
+  private final Iterator<HostNode> spares;
+  private Optional<List<HostNode>> candidates = Optional.empty();
+
+  /** The host for the next start of a rank, with the host rank that it has or gets. */
+  record Target(int hostRank, HostNode host) {}
+
+  private Placement(MeshState state, WorldState world) {
+    this.state = state;
+    this.world = world;
+    this.spares = state.hosts().spareFor(world.id()).iterator();
+  }
+
+  /** Returns the targets of those of the ranks for which there is room. */
+  static Map<Integer, Target> of(MeshState state, WorldState world, Collection<Integer> ranks) {
+    Placement placement = new Placement(state, world);
+    ranks.forEach(placement::place);
+    return placement.plan;
+  }
+
+  /** Returns targets for the ranks that were never placed, up to the first without room. */
+  static Map<Integer, Target> ofUnplaced(MeshState state, WorldState world) {
+    Placement placement = new Placement(state, world);
+    Iterator<Integer> ranks = world.ranks().unplaced().iterator();
+    boolean hasRoom = true;
+    while (hasRoom && ranks.hasNext()) {
+      hasRoom = placement.place(ranks.next());
+    }
+    return placement.plan;
+  }
+
+  /** Returns targets other than their current hosts, among the permitted ones. */
+  static Map<Integer, Target> ofMove(
+      MeshState state,
+      WorldState world,
+      Collection<ProcSlot> slots,
+      Predicate<HostNode> isPermitted) {
+    Placement placement = new Placement(state, world);
+    for (ProcSlot slot : slots) {
+      Optional<HostNode> current = slot.hostRank().flatMap(world.hosts()::at);
+      placement.placeAnywhere(
+          slot.rank(), isPermitted.and(host -> !current.equals(Optional.of(host))));
+    }
+    return placement.plan;
+  }
+
+  private boolean place(int rank) {
+    int own = world.nextHostRank(rank);
+    Optional<HostNode> host = hostAt(own);
+    if (hasRoom(own, rank) && host.filter(state.drains()::containsKey).isEmpty()) {
+      Optional<HostNode> chosen = host.or(this::nextSpare);
+      chosen.ifPresent(its -> add(rank, own, its));
+      if (chosen.isPresent() || !world.hasMovedRanks()) {
+        return chosen.isPresent();
+      }
+    }
+    return placeAnywhere(rank, any -> true);
+  }
+
+  private boolean placeAnywhere(int rank, Predicate<HostNode> isPermitted) {
+    for (HostNode host : candidates()) {
+      Optional<Integer> hostRank =
+          world.hosts().rankOf(host).or(() -> Optional.ofNullable(addedHostRanks.get(host)));
+      if (isPermitted.test(host) && hostRank.filter(its -> !hasRoom(its, rank)).isEmpty()) {
+        add(rank, hostRank.orElseGet(this::freeHostRank), host);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void add(int rank, int hostRank, HostNode host) {
+    if (hostAt(hostRank).isEmpty()) {
+      addedHosts.put(hostRank, host);
+      addedHostRanks.put(host, hostRank);
+    }
+    if (!isCounted(hostRank, rank)) {
+      addedLoad.merge(hostRank, 1, Integer::sum);
+    }
+    plan.put(rank, new Target(hostRank, host));
+  }
+
+  private Optional<HostNode> hostAt(int hostRank) {
+    return world.hosts().at(hostRank).or(() -> Optional.ofNullable(addedHosts.get(hostRank)));
+  }
+
+  private boolean hasRoom(int hostRank, int rank) {
+    return isCounted(hostRank, rank)
+        || load(hostRank) < world.request().orElseThrow().procsPerHost();
+  }
+
+  private boolean isCounted(int hostRank, int rank) {
+    Optional<Integer> here = Optional.of(hostRank);
+    return world.ranks().get(rank).flatMap(ProcSlot::hostRank).equals(here)
+        || world.goal().of(rank).flatMap(RankGoal::hostRank).equals(here);
+  }
+
+  private int load(int hostRank) {
+    return world.load(hostRank) + addedLoad.getOrDefault(hostRank, 0);
+  }
+
+  private Optional<HostNode> nextSpare() {
+    while (spares.hasNext()) {
+      HostNode host = spares.next();
+      if (!addedHostRanks.containsKey(host)) {
+        return Optional.of(host);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the lowest host rank that no rank has by its number or otherwise. */
+  private int freeHostRank() {
+    int next = world.request().orElseThrow().hostsNeeded();
+    while (hostAt(next).isPresent() || load(next) > 0) {
+      next++;
+    }
+    return next;
+  }
+
+  private List<HostNode> candidates() {
+    if (candidates.isEmpty()) {
+      HostPool pool = state.hosts();
+      Stream<HostNode> own = world.hosts().byRank().values().stream().filter(pool::isUsable);
+      candidates =
+          Optional.of(
+              Stream.concat(own, pool.spareFor(world.id())).sorted(pool.newestFirst()).toList());
+    }
+    return candidates.get();
+  }
+
+  /** Reserves the targets of a plan. */
+  static void reserve(WorldState world, Map<Integer, Target> plan) {
+    plan.forEach((rank, target) -> world.assign(rank, target.hostRank(), target.host()));
+  }
+}

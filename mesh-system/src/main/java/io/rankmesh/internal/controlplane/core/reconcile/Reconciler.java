@@ -1,0 +1,226 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.controlplane.core.health.Causes;
+import io.rankmesh.internal.controlplane.core.health.Evictions;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankRuns;
+import io.rankmesh.internal.controlplane.core.state.RankState;
+import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
+import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
+import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
+import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
+import io.rankmesh.internal.controlplane.core.state.RankState.Running;
+import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
+import io.rankmesh.internal.controlplane.core.state.WorkQueue;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.system.RankGoal.Cause;
+import io.rankmesh.protocol.system.WorldRecord.Death;
+import io.rankmesh.topology.RankSet;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Converges the ranks of all worlds to their goals. Nothing else starts or stops a single rank.
+ *
+ * <p>It is level-triggered: a decision depends on the state of a rank and on its goal, never on the
+ * input that changed them. So operations and failures may overlap in any order, and a new control
+ * plane continues by looking at each rank once. It looks only at the ranks in the {@link
+ * WorkQueue}, so the cost of an input does not depend on the size of a world.
+ */
+public record Reconciler(
+    MeshState state, Launcher launcher, ChangeTracker changes, Drains drains, Evictions evictions) {
+  /**
+   * Reconciles the worlds that have changed.
+   *
+   * @param areHostsKnown whether all hosts have reported after a takeover, so that drains continue
+   */
+  public void run(boolean areHostsKnown, Instant now) {
+    for (Optional<WorldState> next = state.takeAwake();
+        next.isPresent();
+        next = state.takeAwake()) {
+      WorldState world = next.get();
+      if (world.request().isPresent() && !state.isStopping(world.id())) {
+        reconcile(world, now);
+        boolean isDraining = areHostsKnown && drains.evacuate(world);
+        state.needsHosts(world, isDraining || lacksHosts(world));
+        evictions.review(world, now);
+      }
+    }
+    if (areHostsKnown) {
+      drains.shutDownDrainedHosts();
+    }
+  }
+
+  /** Each step makes its ranks dirty again, until all have reached their goals or must wait. */
+  private void reconcile(WorldState world, Instant now) {
+    WorkQueue queue = world.queue();
+    do {
+      RankSet dirty = queue.dirty().take();
+      changes.observe(world, dirty, now);
+      List<ProcSlot> toStop = new ArrayList<>();
+      List<Integer> toPlace =
+          dirty.stream()
+              .filter(rank -> world.hasRank(rank) && world.ranks().get(rank).isEmpty())
+              .boxed()
+              .collect(Collectors.toList());
+      for (ProcSlot slot : world.ranks().get(dirty)) {
+        switch (step(world, slot)) {
+          case NONE -> {}
+          case FORGET_GOAL -> world.setGoal(slot.rank(), Optional.empty());
+          case RECOVER -> recover(world, slot, now);
+          case RESET -> reset(world, slot);
+          case PLACE -> toPlace.add(slot.rank());
+          case STOP -> toStop.add(slot);
+          case REMOVE -> remove(world, slot);
+        }
+      }
+      launcher.stop(world, toStop);
+      place(world, toPlace);
+      if (queue.dirty().isEmpty()) {
+        launch(world, now);
+      }
+    } while (!queue.dirty().isEmpty());
+  }
+
+  private enum Step {
+    NONE,
+    FORGET_GOAL,
+    RECOVER,
+    RESET,
+    PLACE,
+    STOP,
+    REMOVE
+  }
+
+  /** Returns the next step of a rank toward its goal. The first match counts. */
+  private Step step(WorldState world, ProcSlot slot) {
+    RankState observed = slot.state();
+    boolean isOutdated = world.goal().isOutdated(slot);
+    boolean hasHost = slot.host().filter(state.hosts()::contains).isPresent();
+    if (observed instanceof Stopping) {
+      return Step.NONE; // until its host reports the exit
+    }
+    if (!world.hasRank(slot.rank())) {
+      return hasHost && (observed.isActive() || isExitUnconfirmed(slot)) ? Step.STOP : Step.REMOVE;
+    }
+    if (observed instanceof Lost && (!isOutdated || world.mayStillRun(slot))) {
+      return Step.RECOVER;
+    }
+    if (observed instanceof Pending) {
+      return Step.PLACE;
+    }
+    if (!isOutdated) {
+      return observed instanceof Running || observed instanceof Ended
+          ? Step.FORGET_GOAL
+          : Step.NONE;
+    }
+    if (observed.isActive()) {
+      return hasHost
+          ? Step.PLACE
+          : Step.FORGET_GOAL; // no host can stop a proc that joined by itself
+    }
+    if (hasHost && isExitUnconfirmed(slot)) {
+      return Step.STOP;
+    }
+    boolean isPlanned = world.goal().of(slot.rank()).orElseThrow().isPlanned();
+    return observed instanceof Lost && !isPlanned ? Step.PLACE : Step.RESET;
+  }
+
+  /** Returns whether the proc only counts as lost because it is silent or has left the cluster. */
+  private static boolean isExitUnconfirmed(ProcSlot slot) {
+    return slot.state() instanceof Ended ended
+        && (ended.health() instanceof ProcHealth.Expired
+            || ended.health() instanceof ProcHealth.ConnectionFailure);
+  }
+
+  /** Applies the recovery policy to a lost rank: it becomes outdated, or it has failed. */
+  private static void recover(WorldState world, ProcSlot slot, Instant now) {
+    if (world.respawns() && world.goal().isOutdated(slot)) {
+      return; // lost together with another rank, whose joint restart includes it
+    }
+    Lost lost = (Lost) slot.state();
+    Death death = new Death(slot.rank(), now, Causes.cut(lost.health().toString()));
+    if (world.respawn().filter(limits -> world.budget().spend(death, limits)).isPresent()) {
+      world.outdate(List.of(slot), Cause.RECOVERY);
+    } else {
+      world.setGoal(slot.rank(), Optional.empty());
+      world.transition(slot, new Failed(lost.health(), lost.joined(), lost.hadJoined()));
+    }
+  }
+
+  /** Prepares a rank that has ended for a restart. Its exit no longer makes the world unhealthy. */
+  private void reset(WorldState world, ProcSlot slot) {
+    world.transition(slot, new Pending());
+    state.ledger().remove(slot.proc());
+  }
+
+  private void remove(WorldState world, ProcSlot slot) {
+    state.ledger().remove(slot.proc());
+    state.addresses().unbind(slot.proc());
+    world.remove(slot);
+    if (slot.start() != ProcSlot.NEVER) {
+      state.publish(world, new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Removed()));
+    }
+  }
+
+  /** Reserves hosts for the next starts, so that no rank is stopped with nowhere to go. */
+  private void place(WorldState world, List<Integer> ranks) {
+    WorkQueue queue = world.queue();
+    Map<Integer, Placement.Target> plan =
+        ranks.isEmpty() ? Map.of() : Placement.of(state, world, ranks);
+    Placement.reserve(world, plan);
+    for (int rank : ranks) {
+      if (!queue.dirty().contains(rank)) {
+        queueFor(world, rank, Optional.ofNullable(plan.get(rank))).add(rank);
+      }
+    }
+    if (queue.takeMayHaveRoom()) {
+      queue.needHost().take().stream().forEach(queue::add);
+      Placement.reserve(world, Placement.ofUnplaced(state, world));
+    }
+  }
+
+  private RankRuns queueFor(WorldState world, int rank, Optional<Placement.Target> target) {
+    WorkQueue queue = world.queue();
+    if (target.filter(its -> state.hosts().isUsable(its.host())).isEmpty()) {
+      return queue.needHost();
+    }
+    return world.ranks().get(rank).orElseThrow().hasProcess()
+        ? queue.readyToStop()
+        : queue.readyToStart();
+  }
+
+  /**
+   * Stops and starts the ranks that are ready. A joint restart has two barriers: no rank stops
+   * before all have a host, and none starts before all have stopped.
+   */
+  private void launch(WorldState world, Instant now) {
+    WorkQueue queue = world.queue();
+    boolean isResized = world.group().size() != world.shape().size();
+    boolean isJoint = world.restartsJointly() && (isResized || world.goal().isRestarting());
+    if (isJoint && lacksHosts(world)) {
+      return;
+    }
+    if (isJoint && isResized) {
+      world.group(world.group().withSize(world.shape().size()));
+      world.outdate(List.of(), Cause.RESTART);
+      return;
+    }
+    launcher.stop(world, world.ranks().get(queue.readyToStop().take()));
+    boolean isStopping = world.ranks().count(Stopping.class) > 0 || world.ranks().hasLeaving();
+    if (!world.group().isHeld() && !(isJoint && isStopping)) {
+      launcher.start(world, world.ranks().get(queue.readyToStart().take()), now);
+    }
+  }
+
+  static boolean lacksHosts(WorldState world) {
+    return world.ranks().hasUnplaced() || !world.queue().needHost().isEmpty();
+  }
+}

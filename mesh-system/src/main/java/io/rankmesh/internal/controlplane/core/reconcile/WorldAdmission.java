@@ -1,0 +1,165 @@
+package io.rankmesh.internal.controlplane.core.reconcile;
+
+import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Limits;
+import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.Refusal;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.UpsertWorldReply;
+import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Admits new worlds, and the hosts that were started for them. */
+public record WorldAdmission(MeshState state) {
+  /** Limit for procs inside a host's JVM. Any {@link RankSet} of them fits into one message. */
+  private static final int MAX_LOCAL_PROCS_PER_HOST = 100_000;
+
+  // Worlds
+
+  public UpsertWorldReply upsert(WorldRequest request, Instant now) {
+    Optional<WorldState> known = state.world(request.world());
+    boolean isStopping = state.isStopping(request.world());
+    if (!isStopping
+        && known
+            .flatMap(WorldState::request)
+            .filter(its -> its.id().equals(request.id()))
+            .isPresent()) {
+      return new UpsertWorldReply.Accepted(request.world()); // the reply was lost
+    }
+    Optional<Refusal> refusal =
+        isStopping ? Optional.of(stopping(request.world())) : refusal(request, known);
+    if (refusal.isPresent()) {
+      return new UpsertWorldReply.Refused(refusal.get());
+    }
+    WorldState world = state.worldOrAwaiting(request.world());
+    world.request(request);
+    world.status(new WorldStatus.Unhealthy(now));
+    world.group(world.group().withSize(request.shape().size()));
+    request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
+    state.publish(world, new WorldEvent.Created(world.id(), request.shape()));
+    // These hosts have served an evicted world of this name, or their rank was taken.
+    for (HostNode host : state.hosts().dedicatedTo(world.id())) {
+      int hostRank = host.dedicated().orElseThrow().rank().value();
+      if (world.hosts().at(hostRank).isEmpty()) {
+        state.use(world, hostRank, host);
+      }
+    }
+    world.hosts().byRank().keySet().forEach(hostRank -> offerOwnRanks(world, hostRank));
+    return new UpsertWorldReply.Accepted(world.id());
+  }
+
+  /** A host that was started for the world gets its ranks even while lower ones lack a host. */
+  static void offerOwnRanks(WorldState world, int hostRank) {
+    world.request().ifPresent(request -> request.ranksOf(hostRank).forEach(world.queue()::add));
+  }
+
+  /** Returns why the world can't be created; empty if it can. */
+  private Optional<Refusal> refusal(WorldRequest request, Optional<WorldState> known) {
+    Shape shape = request.shape();
+    if (request.world().isReserved()) {
+      return refuse(
+          request.world(),
+          "the name is reserved for hosts, the control plane and clients",
+          "choose a name other than system or user that does not start with \"host\"");
+    }
+    if (!shape.isKnown()) {
+      return refuse(
+          request.world(), "its shape is unknown", "give it a shape such as host=2,slot=4");
+    }
+    if (request.procsPerHost() < 1) {
+      return refuse(
+          request.world(),
+          "procs per host is " + request.procsPerHost(),
+          "give each host at least one proc");
+    }
+    Optional<Refusal> tooMany = tooManyOnOneHost(request, state.limits());
+    if (tooMany.isPresent()) {
+      return tooMany;
+    }
+    if (known.flatMap(WorldState::request).isPresent()) {
+      return refuse(request.world(), "it already exists", "stop it first, or choose another name");
+    }
+    return known
+        .flatMap(world -> world.ranks().from(shape.size()).findFirst())
+        .flatMap(
+            slot ->
+                refuse(
+                    request.world(),
+                    slot.proc() + " has joined and is outside the shape " + shape,
+                    "use a shape that holds every joined rank"));
+  }
+
+  /** Returns a refusal if a host would get more ranks than it may run. */
+  static Optional<Refusal> tooManyOnOneHost(WorldRequest request, Limits limits) {
+    int maxOnOneHost = Math.min(request.procsPerHost(), request.shape().size());
+    boolean local = request.environment() instanceof Environment.Local;
+    int max = local ? MAX_LOCAL_PROCS_PER_HOST : limits.processesPerHost();
+    return maxOnOneHost <= max
+        ? Optional.empty()
+        : refuse(
+            request.world(),
+            "a host would get " + maxOnOneHost + (local ? " LOCAL procs" : " procs"),
+            "give each host at most " + max);
+  }
+
+  static Optional<Refusal> refuse(WorldId world, String reason, String next) {
+    return Optional.of(new Refusal("world " + world, reason, next));
+  }
+
+  private static Refusal stopping(WorldId world) {
+    return new Refusal("world " + world, "it is being stopped", "try again when it has stopped");
+  }
+
+  // Hosts
+
+  /**
+   * Adds a new host. A refused host is kept, but no world uses it.
+   *
+   * @return the reason why the host is refused, if it is
+   */
+  public Optional<Refusal> hostArrived(HostNode host) {
+    Optional<Refusal> refusal = host.dedicated().flatMap(id -> refusal(id, host));
+    state.hosts().add(host);
+    if (refusal.isPresent()) {
+      state.emit(new Effect.RefuseHost(host, refusal.get()));
+    } else if (host.dedicated().isPresent()) {
+      HostId id = host.dedicated().get();
+      WorldState world = state.worldOrAwaiting(id.serves());
+      state.use(world, id.rank().value(), host);
+      offerOwnRanks(world, id.rank().value());
+    }
+    state.hostUsable();
+    return refusal;
+  }
+
+  private Optional<Refusal> refusal(HostId id, HostNode host) {
+    String subject = "host " + id + " on " + host.node();
+    if (id.serves().isReserved()) {
+      return Optional.of(
+          new Refusal(
+              subject,
+              "the world name " + id.serves() + " is reserved",
+              "start it as a host of another world"));
+    }
+    if (state.isStopping(id.serves())) {
+      return Optional.of(stopping(id.serves()));
+    }
+    return state
+        .world(id.serves())
+        .flatMap(world -> world.hosts().at(id.rank().value()))
+        .map(
+            first ->
+                new Refusal(
+                    subject,
+                    "the host on " + first.node() + " already has this name",
+                    "start it with another host rank"));
+  }
+}

@@ -1,0 +1,112 @@
+package io.rankmesh.internal.controlplane.core.state;
+
+import io.rankmesh.protocol.system.ChangeRecord;
+import io.rankmesh.protocol.system.Progress;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The recent changes of a world or of the hosts, with their outcomes. The log of a world is passed
+ * on to the next world of its name, so that a late request or poll finds its change.
+ */
+public final class ChangeLog {
+  /** Limits the size of the record. Further changes are refused while so many are in progress. */
+  public static final int MAX_CHANGES = 256;
+
+  private static final int MAX_REASON_CHARACTERS = 2_000;
+
+  /** Older changes are forgotten after {@link #KEPT_FOR}, which outlasts the retries of clients. */
+  private static final int ALWAYS_KEPT = 16;
+
+  private static final Duration KEPT_FOR = Duration.ofMinutes(30);
+
+  private final Map<Long, ChangeRecord> all = new LinkedHashMap<>();
+  private final Map<Long, Open> open = new LinkedHashMap<>();
+  private final Runnable changed;
+
+  /**
+   * A change in progress.
+   *
+   * @param awaited those of its ranks that do not run anew yet
+   */
+  public record Open(ChangeRecord record, RankRuns awaited) {}
+
+  /**
+   * @param changed marks the record that contains the log
+   */
+  ChangeLog(Runnable changed) {
+    this.changed = changed;
+  }
+
+  public Optional<ChangeRecord> withId(String id) {
+    return all.values().stream().filter(change -> change.id().equals(id)).findFirst();
+  }
+
+  public Optional<ChangeRecord> withGeneration(long generation) {
+    return Optional.ofNullable(all.get(generation));
+  }
+
+  /** Returns the changes in progress, oldest first. */
+  public List<Open> open() {
+    return List.copyOf(open.values());
+  }
+
+  public boolean isOpen(Open change) {
+    return open.containsKey(change.record().generation());
+  }
+
+  /** Adds a change. Its generation is a time in milliseconds. */
+  public void add(ChangeRecord change) {
+    all.put(change.generation(), change);
+    if (change.outcome().isEmpty()) {
+      open.put(change.generation(), new Open(change, RankRuns.of(change.ranks())));
+    }
+    for (Iterator<ChangeRecord> older = all.values().iterator(); older.hasNext(); ) {
+      ChangeRecord old = older.next();
+      boolean isRecent = change.generation() - old.generation() < KEPT_FOR.toMillis();
+      if (old.outcome().isPresent() && all.size() > (isRecent ? MAX_CHANGES : ALWAYS_KEPT)) {
+        older.remove();
+      }
+    }
+    changed.run();
+  }
+
+  public void reach(Open change) {
+    close(change.record(), new Progress.Reached(change.record().ranks()));
+  }
+
+  /** Fails the selected changes that are in progress. */
+  public void fail(Predicate<ChangeRecord> selected, String reason) {
+    String cut =
+        reason.length() <= MAX_REASON_CHARACTERS
+            ? reason
+            : reason.substring(0, MAX_REASON_CHARACTERS) + " ...";
+    open().stream()
+        .map(Open::record)
+        .filter(selected)
+        .forEach(change -> close(change, new Progress.Failed(cut)));
+  }
+
+  private void close(ChangeRecord change, Progress outcome) {
+    if (open.remove(change.generation()) != null) {
+      all.put(
+          change.generation(),
+          new ChangeRecord(
+              change.id(),
+              change.generation(),
+              change.change(),
+              change.ranks(),
+              Optional.of(outcome)));
+      changed.run();
+    }
+  }
+
+  public List<ChangeRecord> toRecord() {
+    return List.copyOf(all.values());
+  }
+}

@@ -1,0 +1,51 @@
+package io.rankmesh.internal.controlplane.core.state;
+
+import io.rankmesh.protocol.system.Recovery.Respawn;
+import io.rankmesh.protocol.system.WorldRecord.Death;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The losses that count toward the restart limit of one world. Planned stops are not among them.
+ */
+public final class RestartBudget {
+  /** By rank; the ranks of a world that restarts jointly share one list. */
+  private final Map<Integer, List<Death>> deaths = new TreeMap<>();
+
+  private static int key(int rank, Respawn limits) {
+    return limits.isJoint() ? 0 : rank;
+  }
+
+  /** Records a loss, and returns whether the rank may restart. */
+  public boolean spend(Death death, Respawn limits) {
+    List<Death> counted =
+        deaths.computeIfAbsent(key(death.rank(), limits), key -> new ArrayList<>());
+    // An earlier death is in the future if the wall clock was set back.
+    counted.removeIf(
+        old -> Duration.between(old.at(), death.at()).abs().compareTo(limits.window()) > 0);
+    counted.add(death);
+    return counted.size() <= limits.maxRestarts();
+  }
+
+  public void reset(int rank, Respawn limits) {
+    deaths.remove(key(rank, limits));
+  }
+
+  /** Returns the losses that count toward the limit of a rank, oldest first. */
+  public List<Death> of(int rank, Respawn limits) {
+    return deaths.getOrDefault(key(rank, limits), List.of());
+  }
+
+  public List<Death> toRecord() {
+    return deaths.values().stream().flatMap(List::stream).toList();
+  }
+
+  public void restore(List<Death> before, Respawn limits) {
+    before.forEach(
+        death ->
+            deaths.computeIfAbsent(key(death.rank(), limits), key -> new ArrayList<>()).add(death));
+  }
+}
