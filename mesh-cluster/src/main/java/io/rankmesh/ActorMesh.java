@@ -23,7 +23,7 @@ import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.supervision.MemberSpawner;
-import io.rankmesh.internal.supervision.MeshSupervisor;
+import io.rankmesh.internal.supervision.SupervisorHandle;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
@@ -77,8 +77,8 @@ public final class ActorMesh<M> {
   /** State that a mesh shares with all its slices. */
   record Shared(String name, Slice whole, Sender sender, Optional<Owned> owned) {}
 
-  /** State that exists only on the node that spawned the actor mesh. */
-  record Owned(MemberSpawner spawner, MeshSupervisor.Handle supervisor) {}
+  /** State that exists only on the node that owns the actor mesh. */
+  record Owned(MemberSpawner spawner, SupervisorHandle supervisor, boolean isAdopted) {}
 
   /** Sends messages to all actors that have the same name. */
   static final class Sender {
@@ -112,7 +112,7 @@ public final class ActorMesh<M> {
     }
 
     /** Records that this node has started members, which its supervisor may restart. */
-    void onSpawned(Slice members, MeshSupervisor.Handle supervisor) {
+    void onSpawned(Slice members, SupervisorHandle supervisor) {
       balancer.include(members.baseRanks());
       supervisor.onRestarted(replacement -> balancer.include(IntStream.of(replacement.rank())));
     }
@@ -134,6 +134,14 @@ public final class ActorMesh<M> {
   /** Returns the name of the actor on each rank. */
   public String name() {
     return shared.name();
+  }
+
+  /**
+   * Returns true if {@link WorldSlice#adoptOrSpawn} has taken over existing members. Members that
+   * it had to restart are reported to {@link #onReplaced}.
+   */
+  public boolean isAdopted() {
+    return shared.owned().filter(Owned::isAdopted).isPresent();
   }
 
   public Shape shape() {
@@ -408,7 +416,8 @@ public final class ActorMesh<M> {
    * stop within {@code mesh.client.stop-timeout} are interrupted. A member that ignores the
    * interrupt keeps running and is reported as such.
    *
-   * @return the outcome for each member
+   * @return the outcome for each member; fails with {@link MeshFailure} if another application has
+   *     adopted the mesh from this owner
    */
   public CompletableFuture<StopReport> stop() {
     CompletableFuture<StopReport> stopped =
@@ -453,15 +462,19 @@ public final class ActorMesh<M> {
     return spawner
         .resize(owned.supervisor())
         .thenApply(
-            done -> resized.mesh(name(), Optional.of(new Owned(spawner, owned.supervisor()))));
+            done ->
+                resized.mesh(
+                    name(),
+                    Optional.of(new Owned(spawner, owned.supervisor(), owned.isAdopted()))));
   }
 
   /**
    * Completes when the actor mesh has failed according to its {@link FailurePolicy} and all members
-   * have been stopped. Never completes if it stops normally.
+   * have been stopped, or when another application has adopted it ({@link
+   * MeshFailure#isSuperseded}). Never completes if it stops normally.
    *
    * @return fails with {@link MeshException} if the ActorSystem terminates first
-   * @throws IllegalStateException if another node or application spawned the actor mesh
+   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
    */
   public CompletableFuture<MeshFailure> whenFailed() {
     return supervisor().failure().copy();
@@ -471,7 +484,7 @@ public final class ActorMesh<M> {
    * Calls the listener once per member failure, starting with past failures.
    *
    * @param listener called on an actor's thread; must not block
-   * @throws IllegalStateException if another node or application spawned the actor mesh
+   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
    */
   public void onFailure(Consumer<MemberFailure> listener) {
     supervisor().onFailure(listener);
@@ -484,7 +497,7 @@ public final class ActorMesh<M> {
    * {@link #onReplaced} are called before the future completes.
    *
    * @return empty if the actor mesh has terminated; see {@link #whenFailed}
-   * @throws IllegalStateException if another node or application spawned the actor mesh
+   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
    */
   public CompletableFuture<List<MemberFailure>> failures() {
     return supervisor().failures(world.watch());
@@ -499,10 +512,12 @@ public final class ActorMesh<M> {
    * workers.onReplaced(replaced -> workers.at(replaced.rank()).cast(new Init(state)));
    * }</pre>
    *
-   * <p>Add the listener right after the spawn, because earlier replacements are not reported.
+   * <p>Add the listener right after the spawn, because earlier replacements are not reported. For a
+   * member that an adoption has found down, a late listener is still called, but no longer comes
+   * first.
    *
    * @param listener called on an actor's thread; must not block. An exception is only logged.
-   * @throws IllegalStateException if another node or application spawned the actor mesh
+   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
    */
   public void onReplaced(Consumer<MemberReplacement> listener) {
     supervisor().onReplaced(listener);
@@ -523,7 +538,7 @@ public final class ActorMesh<M> {
    *
    * @param initializer receives a slice with the successor alone; called on an actor's thread, and
    *     must not block
-   * @throws IllegalStateException if another node or application spawned the actor mesh
+   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
    */
   public void onReplacedAsync(
       BiFunction<MemberReplacement, ActorMesh<M>, ? extends CompletionStage<?>> initializer) {
@@ -539,13 +554,13 @@ public final class ActorMesh<M> {
    * context.watch(mesh.lifecycleRef())}. A watcher that does not handle the {@code Terminated}
    * signal fails as well, which escalates a member's failure from owner to owner.
    *
-   * @throws IllegalStateException if another node or application spawned the actor mesh
+   * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
    */
   public ActorRef<?> lifecycleRef() {
     return supervisor().ref();
   }
 
-  private MeshSupervisor.Handle supervisor() {
+  private SupervisorHandle supervisor() {
     return owned().supervisor();
   }
 
@@ -556,7 +571,7 @@ public final class ActorMesh<M> {
             () ->
                 new IllegalStateException(
                     this
-                        + ": only the node that spawned an actor mesh is notified of its failures"));
+                        + ": only the node that spawned an actor mesh is notified of its failures; take it over with adoptOrSpawn"));
   }
 
   @Override

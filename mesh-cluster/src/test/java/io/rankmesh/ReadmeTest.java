@@ -28,7 +28,8 @@ class ReadmeTest {
         source("SlicesExample.java"),
         source("OwnerExample.java"),
         source("RespawnExample.java"),
-        source("ResizeExample.java"));
+        source("ResizeExample.java"),
+        Path.of("../integration-tests/src/test/java/io/rankmesh/it/takeover/Service.java"));
     Documentation.assertJavaIsPartOf("docs/how-to/move-data.md", source("DataExample.java"));
     Documentation.assertJavaIsPartOf("docs/how-to/run-programs.md", source("ProgramsExample.java"));
   }

@@ -191,6 +191,7 @@ public final class SentCast {
             Optional.empty(),
             outcome.isPresent() || flight.initialization.isPresent(),
             flight.initialization.isPresent() ? Purpose.INITIALIZE : Purpose.DELIVER,
+            flight.initialization.flatMap(its -> its.owner),
             asked.map(Asked::ask));
     casts.send(part.to().node(), envelope, part.messages(), flight);
     flight.hopDone();

@@ -392,6 +392,7 @@ class LocalFanoutTest {
             Optional.empty(),
             false,
             CastEnvelope.Purpose.DELIVER,
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -1,7 +1,9 @@
 package io.rankmesh.internal.ask;
 
+import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
+import io.rankmesh.MeshFailure;
 import io.rankmesh.Reply;
 import io.rankmesh.StopReport;
 import io.rankmesh.actor.FailureKind;
@@ -20,6 +22,7 @@ import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
+import io.rankmesh.protocol.proc.MemberState;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -111,7 +115,7 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
 
   /**
    * Stops the actor on these ranks, and returns the messages that this node holds for it. Returns
-   * one outcome per rank, in rank order.
+   * one outcome per rank, in rank order. Fails with {@link MeshFailure} if the owner is superseded.
    *
    * <p>The request follows the messages that were sent to the actor before. An actor that hangs can
    * hold those up, so a rank that does not reply in time gets a second request, which overtakes
@@ -189,6 +193,9 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
       return new Reply.Failure<>(failure.kind(), failure.cause());
     }
     StopActorResult result = ((Reply.Value<StopActorResult>) reply).value();
+    if (result instanceof StopActorResult.Superseded superseded) {
+      throw new MeshFailure(superseded.actor(), superseded.by().claimant());
+    }
     if (result instanceof StopActorResult.Timeout) {
       return new Reply.Value<>(StopReport.Outcome.STILL_RUNNING);
     }
@@ -209,6 +216,17 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
             stopped ->
                 StopReport.of(
                     stopped.replies(), i -> world.id().proc(chosen[i]).actor(name, 0), timeout));
+  }
+
+  /** Returns what these agents know about the member and its owner. */
+  public CompletableFuture<Gathered<MemberState>> members(Recipients agents, Duration timeout) {
+    return members(agents, replyTo -> new MeshAgentMessage.GetMember(name, replyTo), timeout);
+  }
+
+  /** Sends these agents a request to which they reply with the state of the member. */
+  public CompletableFuture<Gathered<MemberState>> members(
+      Recipients agents, Function<ActorRef<MemberState>, ProcMessage> request, Duration timeout) {
+    return ask(agents, new AskMessages.OfAll<>(MemberState.class, request), timeout);
   }
 
   /** Returns the status of the actor according to the agents of these ranks, in rank order. */

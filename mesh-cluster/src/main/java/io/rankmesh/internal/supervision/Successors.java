@@ -7,21 +7,31 @@ import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import io.rankmesh.protocol.time.AwakeClock;
+import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the owner's initializers for each successor. Used by the supervisor's thread only. */
 public final class Successors {
+  private static final Logger LOG = LoggerFactory.getLogger(MeshSupervisor.class);
+
   private final List<Initializer> initializers = new ArrayList<>();
+  private final Duration timeout;
+
+  /** The latest successor of each member that an adoption has found down, once it has one. */
+  private final Map<ActorId, Optional<Successor>> foundDown = new TreeMap<>();
+
+  private record Successor(MemberReplacement replacement, Initialization initialization) {}
 
   /** Sends a successor the state that it needs before any other message. Must not block. */
   public interface Initializer {
@@ -29,28 +39,42 @@ public final class Successors {
     CompletionStage<?> initialize(MemberReplacement replacement, Initialization initialization);
   }
 
-  /**
-   * The way to the successors of a mesh. No function blocks or throws.
-   *
-   * @param open opens the successor on a rank to all senders
-   * @param timeout how long an initialization may take
-   */
-  record Calls(
-      Function<MeshMember, Initialization> begin,
-      IntFunction<CompletableFuture<?>> open,
-      Duration timeout) {}
+  /** Creates the successors of a mesh; {@code timeout} limits each initialization. */
+  Successors(Duration timeout, List<ActorId> down) {
+    this.timeout = timeout;
+    down.forEach(actor -> foundDown.put(actor, Optional.empty()));
+  }
 
+  /** An owner can't add an initializer before its adoption, so a late one still runs for those. */
   void add(Initializer initializer) {
     initializers.add(initializer);
+    foundDown.values().stream()
+        .flatMap(Optional::stream)
+        .forEach(past -> runLate(initializer, past));
+  }
+
+  private static void runLate(Initializer initializer, Successor past) {
+    past.initialization()
+        .run(
+            () ->
+                start(initializer, past.replacement(), past.initialization())
+                    .whenComplete(
+                        (done, failure) -> {
+                          if (failure != null) {
+                            LOG.error(
+                                "{}: its initialization has failed: {}",
+                                past.replacement().actor(),
+                                text(failure));
+                          }
+                        }));
   }
 
   /**
    * Completes when all initializers have finished and the successor has begun to handle their
    * messages. Fails with the reason otherwise.
    */
-  CompletableFuture<Done> initialize(
-      MemberReplacement replacement, MeshMember member, Calls calls) {
-    Initialization initialization = calls.begin().apply(member);
+  CompletableFuture<Done> initialize(MemberReplacement replacement, Initialization initialization) {
+    foundDown.replace(replacement.actor(), Optional.of(new Successor(replacement, initialization)));
     CompletableFuture<Optional<String>> error = new CompletableFuture<>();
     List<CompletableFuture<?>> stages = new ArrayList<>();
     initialization.run(
@@ -61,8 +85,8 @@ public final class Successors {
             (done, failure) -> error.complete(Optional.ofNullable(failure).map(Successors::text)));
     String late =
         "it did not finish within %s ms, the limit of mesh.client.advanced.spawn-timeout"
-            .formatted(calls.timeout().toMillis());
-    AwakeClock.after(calls.timeout()).thenRun(() -> error.complete(Optional.of(late)));
+            .formatted(timeout.toMillis());
+    AwakeClock.after(timeout).thenRun(() -> error.complete(Optional.of(late)));
     return error.thenApply(why -> finish(initialization, why));
   }
 

@@ -12,7 +12,6 @@ import io.rankmesh.MemberFailure;
 import io.rankmesh.Restarts;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.TerminationCause;
-import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import io.rankmesh.internal.supervision.MeshSupervision.Next;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,17 +101,9 @@ class MeshSupervisionTest {
 
     mesh.changed(List.of(Events.failed(failure(2, "a", "bang", 12))));
 
-    assertThat(mesh.afterFailures()).isEqualTo(Next.FAIL);
+    assertThat(mesh.afterFailures()).isEqualTo(Next.STOP_REST);
+    assertThat(mesh.afterStop()).isEqualTo(Next.FAIL);
     assertThat(mesh.failure().failures()).hasSize(3);
-  }
-
-  @Test
-  @DisplayName("AM-7: FAIL_MESH fails immediately if no member is left to stop")
-  void withNothingLeftToStopItFailsAtOnce() {
-    MeshSupervision mesh = mesh(FailurePolicy.FAIL_MESH);
-    mesh.changed(List.of(lost(0, KILLED), lost(1, KILLED), lost(2, KILLED)));
-
-    assertThat(mesh.afterFailures()).isEqualTo(Next.FAIL);
   }
 
   @Test
@@ -186,8 +177,7 @@ class MeshSupervisionTest {
             .mapToObj(i -> new MeshMember(rank(i).actor("a", 0), at(10), 1))
             .toList();
     MeshSupervision mesh =
-        new MeshSupervision(
-            "train.a", FailurePolicy.FAIL_RANK, Duration.ofSeconds(30), members, LIMIT, () -> 0);
+        new MeshSupervision("train.a", FailurePolicy.FAIL_RANK, members, LIMIT, () -> 0);
     mesh.worldTerminated(EVICTED);
 
     assertThat(mesh.failure())
@@ -198,23 +188,12 @@ class MeshSupervisionTest {
     assertThat(mesh.failure().failures()).hasSize(500);
   }
 
-  @Test
-  @DisplayName("AM-6, PA-11: a renewal after the lease has expired returns the delay")
-  void aLateRenewalReturnsItsDelay() {
-    MeshSupervision mesh = mesh(FailurePolicy.FAIL_MESH);
-    long start = Long.MAX_VALUE - 5; // System.nanoTime can start at any value
-    assertThat(mesh.renewed(start)).isEmpty();
-    assertThat(mesh.renewed(start + Duration.ofSeconds(30).toNanos())).isEmpty();
-    assertThat(mesh.renewed(start + Duration.ofSeconds(61).toNanos()))
-        .contains(Duration.ofSeconds(31));
-  }
-
   private static MeshSupervision mesh(FailurePolicy policy) {
     List<MeshMember> members =
         IntStream.range(0, 3)
             .mapToObj(i -> new MeshMember(rank(i).actor("a", 0), at(10), 1))
             .toList();
-    return new MeshSupervision("train.a", policy, Duration.ofSeconds(30), members, LIMIT, () -> 0);
+    return new MeshSupervision("train.a", policy, members, LIMIT, () -> 0);
   }
 
   private static Instant at(long second) {

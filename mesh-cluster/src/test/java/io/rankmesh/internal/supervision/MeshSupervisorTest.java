@@ -84,10 +84,11 @@ class MeshSupervisorTest {
     assertThat(mesh.failure).isNotDone();
 
     mesh.fail(2);
+    mesh.stops.expectMessage("stop"); // acknowledges the failures, so that no adopter finds them
+    mesh.stopped.complete(Done.getInstance());
 
     mesh.watch.expectTerminated(supervisor);
     assertThat(mesh.failure.join().failures()).hasSize(3);
-    mesh.stops.expectNoMessage(Duration.ZERO);
   }
 
   @Test

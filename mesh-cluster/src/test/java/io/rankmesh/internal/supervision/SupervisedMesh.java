@@ -21,13 +21,14 @@ import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.link.core.Holds.Running;
-import io.rankmesh.internal.supervision.MeshSupervision.MeshMember;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -49,10 +50,52 @@ public final class SupervisedMesh {
   public final TestProbe<MemberFailure> reported;
   public final TestProbe<MemberReplacement> replaced;
   public final TestProbe<Start> starts;
+  public volatile CompletableFuture<Boolean> confirmation = CompletableFuture.completedFuture(true);
   private ActorRef<WorldWatch.News> news;
 
   /** A request to restart a member. */
   public record Start(ProcId proc, CompletableFuture<MeshMember> started) {}
+
+  private final class Calls implements MemberCalls {
+    @Override
+    public Consumer<Duration> renewal() {
+      return renewals.ref()::tell;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> confirm(List<MeshMember> witnesses) {
+      return confirmation;
+    }
+
+    @Override
+    public CompletableFuture<List<MeshMember>> start(List<ProcId> procs) {
+      throw new AssertionError("the mesh is not resized");
+    }
+
+    @Override
+    public CompletableFuture<MeshMember> restart(ProcId proc, long incarnation) {
+      CompletableFuture<MeshMember> start = new CompletableFuture<>();
+      starts.ref().tell(new Start(proc, start));
+      return start;
+    }
+
+    @Override
+    public Initialization initialization(MeshMember member) {
+      return new Initialization(
+          member.actor(), new Running("n", member.incarnation()), Shape.of(3), Optional.empty());
+    }
+
+    @Override
+    public CompletableFuture<?> open(MeshMember successor) {
+      return CompletableFuture.completedFuture(Done.getInstance());
+    }
+
+    @Override
+    public CompletableFuture<?> stop() {
+      stops.ref().tell("stop");
+      return stopped;
+    }
+  }
 
   public SupervisedMesh(ActorTestKit kit) {
     this.kit = kit;
@@ -76,27 +119,14 @@ public final class SupervisedMesh {
         new MeshSupervisor.Settings(
             "train.a",
             members,
+            List.of(),
             ownership,
             ownership.restarts().orElse(new Restarts(3, Duration.ofMinutes(5))),
             LEASE,
             RETRY,
+            LEASE,
             new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>(), new Losses()),
-            renewals.ref()::tell,
-            () -> {
-              stops.ref().tell("stop");
-              return stopped;
-            },
-            proc -> {
-              CompletableFuture<MeshMember> start = new CompletableFuture<>();
-              starts.ref().tell(new Start(proc, start));
-              return start;
-            },
-            new Successors.Calls(
-                member ->
-                    new Initialization(
-                        member.actor(), new Running("n", member.incarnation()), Shape.of(3)),
-                rank -> CompletableFuture.completedFuture(Done.getInstance()),
-                LEASE)),
+            new Calls()),
         failure,
         new CompletableFuture<>());
   }

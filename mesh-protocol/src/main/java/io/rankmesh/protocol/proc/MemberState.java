@@ -23,7 +23,7 @@ public record MemberState(
     ABSENT,
     /** The name was claimed for a new mesh, whose spawn has not arrived. */
     NEW,
-    /** The previous proc of the rank was stopped on request, and the successor is awaited. */
+    /** The member was stopped on request, and its successor is awaited or not yet open. */
     RESTARTING,
     RUNNING,
     /** The member has stopped on request or by itself. */

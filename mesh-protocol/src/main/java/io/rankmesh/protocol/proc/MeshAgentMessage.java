@@ -10,6 +10,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
@@ -140,14 +141,14 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * repetition is harmless.
    *
    * @param members ranks of the actor mesh
-   * @param isNew whether the sender has found no mesh, and will spawn one
+   * @param newRanks those on which the mesh was never spawned, so that the sender will
    * @param expiresAfter new lease of the member
    */
   record Claim(
       String actorName,
       Owner owner,
       Slice members,
-      boolean isNew,
+      RankSet newRanks,
       boolean isRestartable,
       Duration expiresAfter,
       ActorRef<MemberState> replyTo)

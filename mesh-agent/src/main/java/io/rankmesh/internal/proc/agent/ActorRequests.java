@@ -129,13 +129,9 @@ record ActorRequests(
   }
 
   private void grant(Claim claim, ActorId actor) {
+    boolean isNew = claim.newRanks().contains(actor.owner().rank().value());
     if (owners.claim(
-        actor,
-        claim.owner(),
-        claim.members(),
-        claim.isNew(),
-        claim.expiresAfter(),
-        setup.awakeTime())) {
+        actor, claim.owner(), claim.members(), isNew, claim.expiresAfter(), setup.awakeTime())) {
       ledger.adopted(actor, claim.isRestartable());
     }
     claim.replyTo().tell(owners.state(actor));

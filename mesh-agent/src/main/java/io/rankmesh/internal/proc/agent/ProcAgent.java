@@ -100,6 +100,7 @@ public final class ProcAgent {
     configuration = new Configuration(setup.proc(), setup.mode());
     int retention = setup.settings().terminatedRetention();
     ActorOwners owners = new ActorOwners(retention);
+    setup.expected().forEach(name -> owners.expect(setup.proc().actor(name, 0)));
     messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf(), owners);
     ledger = new ActorLedger(setup.proc(), retention, events);
     actors = new ActorLifecycle(context, timers, setup, ledger, owners, messaging, mayRun);

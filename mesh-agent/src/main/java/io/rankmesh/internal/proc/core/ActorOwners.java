@@ -21,7 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * all earlier ones, and a new owner finds what it needs to adopt the actor.
  *
  * <p>A request without an owner applies to any actor. Of the names without a running actor, only
- * the most recent ones are kept. Only {@link #expiry} may be called from other threads.
+ * the most recent ones are kept. Only {@link #expiry} and {@link #successorOf} may be called from
+ * other threads.
  */
 public final class ActorOwners {
   private final int retention;
@@ -39,12 +40,18 @@ public final class ActorOwners {
     Optional<Member> member = Optional.empty();
     String cause = "";
     Instant since = Instant.EPOCH;
-    Optional<Owner> owner = Optional.empty();
+    boolean isClosed; // a successor that its owner has not opened yet
+    volatile Optional<Owner> owner = Optional.empty();
     Optional<Lease> lease = Optional.empty();
     volatile Optional<LeaseExpired> expiry = Optional.empty();
 
     MemberState state() {
-      return new MemberState(stage, member, cause, since, owner);
+      return new MemberState(
+          isClosed && stage == Stage.RUNNING ? Stage.RESTARTING : stage,
+          member,
+          cause,
+          since,
+          owner);
     }
 
     boolean obeys(Optional<Owner> requester) {
@@ -64,7 +71,12 @@ public final class ActorOwners {
 
   /** Returns the owner that fences the requester, if any. */
   public Optional<Owner> successorOf(ActorId actor, Optional<Owner> requester) {
-    return requester.flatMap(state(actor)::successorOf);
+    return find(actor).owner.filter(newest -> requester.filter(newest::supersedes).isPresent());
+  }
+
+  /** Records that the previous proc of this rank ran the actor when it was stopped on request. */
+  public void expect(ActorId actor) {
+    entries.computeIfAbsent(actor, name -> new Entry()).stage = Stage.RESTARTING;
   }
 
   /** Records an owner of the name, unless a newer one is known. */
@@ -80,12 +92,15 @@ public final class ActorOwners {
   /**
    * Gives the member to an owner that has been {@linkplain #fence recorded}, with a new lease.
    *
-   * @param isNew whether the owner has found no mesh, and will spawn one
+   * @param isNew whether the mesh was never spawned on this rank
    * @return whether the owner now has a running member here
    */
   public boolean claim(
       ActorId actor, Owner owner, Slice ranks, boolean isNew, Duration lease, Instant awakeTime) {
     Entry entry = find(actor);
+    if (entry.state().successorOf(owner).isPresent()) {
+      return false;
+    }
     if (isNew && (entry.stage == Stage.ABSENT || entry.stage == Stage.STOPPED)) {
       entry.stage = Stage.NEW;
       entry.member = Optional.empty();
@@ -99,8 +114,9 @@ public final class ActorOwners {
   }
 
   /** Records the start of an actor, which has neither an owner nor a lease yet. */
-  public void started(ActorId actor, Instant now) {
+  public void started(ActorId actor, boolean isClosed, Instant now) {
     Entry entry = new Entry();
+    entry.isClosed = isClosed;
     entry.stage = Stage.RUNNING;
     entry.since = now;
     entry.owner = find(actor).owner;
@@ -112,6 +128,11 @@ public final class ActorOwners {
   public void enroll(ActorId actor, Owner owner, String actorType, Slice ranks) {
     find(actor).member = Optional.of(new Member(owner.mesh(), actorType, ranks));
     fence(actor, owner);
+  }
+
+  /** Records that a successor has been initialized. Until then, a new owner replaces it. */
+  public void opened(ActorId actor) {
+    find(actor).isClosed = false;
   }
 
   /** Sets the lease of a running actor, which expires unless it is renewed. */
@@ -149,14 +170,17 @@ public final class ActorOwners {
     return find(actor).expiry;
   }
 
-  /** Records a request to stop an actor. It also acknowledges a failure or an expired lease. */
-  public void stopRequested(ActorId actor, Optional<Owner> requester) {
+  /**
+   * Records a request to stop an actor. Unless a successor follows, it also acknowledges a failure
+   * or an expired lease.
+   */
+  public void stopRequested(ActorId actor, Optional<Owner> requester, boolean isReplaced) {
     Entry entry = find(actor);
-    if (entry.obeys(requester)) {
+    if (entry.obeys(requester) || entry.stage == Stage.RESTARTING) {
       entry.stage =
           switch (entry.stage) {
-            case RUNNING -> Stage.STOPPED;
-            case FAILED, EXPIRED -> Stage.ABSENT;
+            case RUNNING -> isReplaced ? Stage.RESTARTING : Stage.STOPPED;
+            case FAILED, EXPIRED, RESTARTING -> isReplaced ? entry.stage : Stage.ABSENT;
             default -> entry.stage;
           };
     }

@@ -158,7 +158,7 @@ public final class ActorLifecycle {
     }
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
-    owners.started(actor, setup.now());
+    owners.started(actor, origin.isSuccessor(), setup.now());
     if (origin.isSuccessor()) {
       messaging.expect(actor);
     }
@@ -262,7 +262,7 @@ public final class ActorLifecycle {
       stop.replyTo().tell(new StopActorResult.Superseded(actor, successor.get()));
       return;
     }
-    owners.stopRequested(actor, stop.owner());
+    owners.stopRequested(actor, stop.owner(), stop.isReplaced());
     if (ledger.isRunning(actor, stop.owner().map(Owner::mesh))) {
       beginStop(stop);
     } else {
@@ -277,6 +277,7 @@ public final class ActorLifecycle {
   public void open(OpenActor open) {
     if (owners.successorOf(open.actor(), open.owner()).isEmpty()
         && ledger.isRunning(open.actor(), open.owner().map(Owner::mesh))) {
+      owners.opened(open.actor());
       messaging.forget(open.actor());
     }
     open.replyTo().tell(new Ack());

@@ -24,6 +24,7 @@ import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
+import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.wire.PayloadCodec;
@@ -226,6 +227,11 @@ public final class ProcMessaging implements LinkedProc {
   @Override
   public Optional<InboundPort> findEvenIfClosed(PortId port) {
     return Optional.ofNullable(ports.get(port));
+  }
+
+  @Override
+  public boolean isSuperseded(ActorId actor, Owner owner) {
+    return leases.successorOf(actor, Optional.of(owner)).isPresent();
   }
 
   @Override

@@ -75,7 +75,7 @@ class ActorOwnersTest {
       owners.fence(A, other);
       assertThat(owners.claim(A, other, RANKS, false, DAY, T0)).isFalse();
       owners.renew(A, Optional.of(other), DAY, T0);
-      owners.stopRequested(A, Optional.of(other));
+      owners.stopRequested(A, Optional.of(other), false);
     }
 
     assertThat(owners.successorOf(A, FIRST)).contains(SECOND);
@@ -99,7 +99,7 @@ class ActorOwnersTest {
   }
 
   private void running(ActorId actor) {
-    owners.started(actor, T0);
+    owners.started(actor, false, T0);
     owners.enroll(actor, FIRST.orElseThrow(), "worker", RANKS);
   }
 }

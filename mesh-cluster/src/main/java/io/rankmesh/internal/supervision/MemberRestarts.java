@@ -1,0 +1,190 @@
+package io.rankmesh.internal.supervision;
+
+import akka.actor.typed.javadsl.ActorContext;
+import io.rankmesh.MemberFailure;
+import io.rankmesh.MemberReplacement;
+import io.rankmesh.MeshException;
+import io.rankmesh.MeshFailure;
+import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.supervision.MeshSupervisor.Command;
+import io.rankmesh.internal.supervision.MeshSupervisor.Settings;
+import io.rankmesh.internal.supervision.MeshSupervisor.Step;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.topology.ProcId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The part of a {@link MeshSupervisor} that replaces members: it confirms the ownership, spawns a
+ * successor, has it initialized and opens it. Used by the supervisor's thread only.
+ */
+final class MemberRestarts {
+  private final ActorContext<Command> context;
+  private final Timers<Command> timers;
+  private final MeshSupervision mesh;
+  private final Settings settings;
+  private final Successors successors;
+  private final List<Consumer<MemberReplacement>> listeners = new ArrayList<>();
+  private final Map<ProcId, CompletableFuture<MeshMember>> starts = new HashMap<>();
+  private MemberCalls calls;
+  private boolean mayRestart; // once the owner has had time to add its initializer
+  private boolean isConfirming;
+
+  MemberRestarts(
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      MeshSupervision mesh,
+      Settings settings) {
+    this.context = context;
+    this.timers = timers;
+    this.mesh = mesh;
+    this.settings = settings;
+    this.calls = settings.calls();
+    this.successors =
+        new Successors(
+            settings.initialization(), settings.down().stream().map(MemberFailure::actor).toList());
+    Duration wait = settings.retry().dividedBy(settings.down().isEmpty() ? 4 : 1);
+    timers.startSingleTimer(Step.of(() -> mayRestart = true), wait);
+    timers.startTimerWithFixedDelay(Step.of(this::confirm), settings.retry());
+  }
+
+  /** Uses the calls of a resized mesh from now on. */
+  void use(MemberCalls resized) {
+    calls = resized;
+  }
+
+  /** Adds a listener that initializes nothing. */
+  void addListener(Consumer<MemberReplacement> listener) {
+    listeners.add(listener);
+  }
+
+  void addInitializer(Successors.Initializer initializer) {
+    successors.add(initializer);
+    mayRestart = true;
+  }
+
+  /** Returns the starts that are in progress. */
+  List<CompletableFuture<MeshMember>> inProgress() {
+    return List.copyOf(starts.values());
+  }
+
+  /** Restarts the members that are due, or first confirms the ownership. */
+  void advance() {
+    if (mayRestart) {
+      mesh.takeDue().forEach(this::restart);
+      if (!mesh.due().isEmpty()) {
+        confirm();
+      }
+    }
+  }
+
+  /** Asks procs whether another application has adopted the mesh. */
+  private void confirm() {
+    if (!isConfirming && mesh.isKeptAlive()) {
+      isConfirming = true;
+      Map<ProcId, Long> due = mesh.due();
+      then(
+          calls.confirm(mesh.witnesses()),
+          hasReply -> onConfirmed(due, hasReply),
+          failure -> onConfirmed(due, false));
+    }
+  }
+
+  /** Without a reply, the next attempt waits for the retry interval. */
+  private List<MemberFailure> onConfirmed(Map<ProcId, Long> due, boolean hasReply) {
+    if (hasReply || due.isEmpty()) {
+      mesh.confirmed(due);
+      isConfirming = false;
+    } else {
+      timers.startSingleTimer(Step.of(this::confirmAgain), settings.retry());
+    }
+    return List.of();
+  }
+
+  private void confirmAgain() {
+    isConfirming = false;
+    if (!mesh.due().isEmpty()) {
+      context
+          .getLog()
+          .warn(
+              "{}: restarts wait until the other procs of the mesh reply or are lost",
+              settings.mesh());
+    }
+  }
+
+  private void restart(ProcId proc, long incarnation) {
+    starts.put(proc, calls.restart(proc, incarnation));
+    then(starts.get(proc), this::onStarted, failure -> onFailed(proc, failure));
+  }
+
+  /** A member that was started while the mesh was stopping is stopped by the supervisor. */
+  private List<MemberFailure> onStarted(MeshMember successor) {
+    starts.remove(successor.proc());
+    if (!mesh.isKeptAlive() || !mesh.hasMember(successor.proc())) {
+      return List.of();
+    }
+    MemberReplacement replacement = mesh.replacement(successor.proc());
+    context.getLog().info("{}", replacement);
+    listeners.forEach(listener -> listener.accept(replacement));
+    then(
+        successors.initialize(replacement, calls.initialization(successor)),
+        done -> onInitialized(successor),
+        failure -> onStaysClosed(successor, failure));
+    return mesh.restarted(successor);
+  }
+
+  private List<MemberFailure> onInitialized(MeshMember successor) {
+    if (mesh.isRunning(successor)) {
+      then(
+          calls.open(successor), opened -> List.of(), failure -> onStaysClosed(successor, failure));
+    }
+    return List.of();
+  }
+
+  /** A successor that stays closed is replaced like one that did not start. */
+  private List<MemberFailure> onStaysClosed(MeshMember successor, Throwable failure) {
+    return mesh.isRunning(successor) ? onFailed(successor.proc(), failure) : List.of();
+  }
+
+  private List<MemberFailure> onFailed(ProcId proc, Throwable failure) {
+    starts.remove(proc);
+    if (!mesh.isKeptAlive()) {
+      return List.of();
+    }
+    timers.startSingleTimer(
+        proc, new Step(() -> mesh.update(proc, SupervisedRank::backoffElapsed)), settings.retry());
+    String why = failure instanceof MeshException ? failure.getMessage() : failure.toString();
+    Optional<String> error = Optional.of(why).filter(any -> !why.contains(ActorLedger.STOPPING));
+    return mesh.update(proc, rank -> rank.restartFailed(error));
+  }
+
+  /** Continues on the supervisor's thread. Any request may reveal a newer owner. */
+  <T> void then(
+      CompletableFuture<T> result,
+      Function<T, List<MemberFailure>> onSuccess,
+      Function<Throwable, List<MemberFailure>> onFailure) {
+    context.pipeToSelf(
+        result,
+        (value, failure) ->
+            new Step(
+                () -> failure == null ? onSuccess.apply(value) : onFailure.apply(noted(failure))));
+  }
+
+  private Throwable noted(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof MeshFailure ended
+        && ended.isSuperseded()
+        && ended.mesh().equals(settings.mesh())) {
+      mesh.superseded(ended);
+    }
+    return cause;
+  }
+}

@@ -1,0 +1,21 @@
+package io.rankmesh.internal.supervision;
+
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcId;
+import java.time.Instant;
+
+/**
+ * One start of a member, as its owner sees it.
+ *
+ * @param startedAt start time on the clock of its proc; earlier failures are those of a predecessor
+ * @param incarnation start number of its proc's incarnation
+ */
+record MeshMember(ActorId actor, Instant startedAt, long incarnation) {
+  ProcId proc() {
+    return actor.owner();
+  }
+
+  int rank() {
+    return proc().rank().value();
+  }
+}

@@ -1,0 +1,202 @@
+package io.rankmesh.internal.supervision;
+
+import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
+
+import io.rankmesh.MemberFailure;
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The member on one rank of an actor mesh. Inputs return the failures that they reveal.
+ *
+ * <pre>
+ * RUNNING -- actor failed --> DUE --> STARTING --> RUNNING
+ *    | proc lost             ^   ^       | start failed
+ * WAITING -- proc joined ----+   +-- BACKING_OFF
+ * </pre>
+ */
+final class SupervisedRank {
+  private final boolean restarts;
+  private final Supplier<Instant> lastFailureAt;
+  private final List<WorldEvent.Change> deferred = new ArrayList<>(); // while it is starting
+  private MeshMember latest;
+  private Stage stage = Stage.RUNNING;
+  private long incarnation; // newest known incarnation of the proc
+  private long confirmed; // newest incarnation on which this owner may start a member
+  private Optional<MemberFailure> failure = Optional.empty(); // since the latest start
+  private Optional<String> startError = Optional.empty(); // while it is backing off
+
+  enum Stage {
+    RUNNING,
+    /** The proc is lost and may be restarted. */
+    WAITING,
+    /** The member has terminated and its proc is running, so the member can be restarted. */
+    DUE,
+    STARTING,
+    /** The start has failed and is retried after a backoff. */
+    BACKING_OFF
+  }
+
+  /**
+   * Creates a rank whose member is running.
+   *
+   * @param restarts whether members are restarted, so that a planned stop is no failure
+   * @param lastFailureAt the time of a failure whose own time is unknown
+   */
+  SupervisedRank(MeshMember first, boolean restarts, Supplier<Instant> lastFailureAt) {
+    this.latest = first;
+    this.incarnation = first.incarnation();
+    this.confirmed = first.incarnation();
+    this.restarts = restarts;
+    this.lastFailureAt = lastFailureAt;
+  }
+
+  MeshMember latest() {
+    return latest;
+  }
+
+  Stage stage() {
+    return stage;
+  }
+
+  long incarnation() {
+    return incarnation;
+  }
+
+  /** Returns why the member is down; empty if it runs or was stopped on request. */
+  Optional<MemberFailure> failure() {
+    return failure;
+  }
+
+  /** Returns whether the proc is still the one on which this owner has spawned or claimed. */
+  boolean isWitness() {
+    return stage != Stage.WAITING && incarnation == latest.incarnation();
+  }
+
+  /** Records a change of the proc, or the failure of any of its actors. */
+  List<MemberFailure> changed(WorldEvent.Change change) {
+    if (stage == Stage.STARTING) {
+      deferred.add(change);
+    } else if (change instanceof WorldEvent.ActorFailed actor) {
+      return failed(actor.failed());
+    } else if (change instanceof WorldEvent.ProcLost proc) {
+      return lost(proc.health());
+    } else if (change instanceof WorldEvent.ProcJoined proc) {
+      return placed(proc.incarnation().start());
+    }
+    return List.of();
+  }
+
+  private List<MemberFailure> failed(FailedActor failed) {
+    if (stage != Stage.RUNNING
+        || !latest.actor().equals(failed.actor())
+        || failed.at().isBefore(latest.startedAt())) {
+      return List.of();
+    }
+    stage = Stage.DUE;
+    return fail("failed: " + failed.cause(), Optional.empty(), failed.at());
+  }
+
+  private List<MemberFailure> lost(ProcHealth health) {
+    boolean isNews = failure.isEmpty() || stage == Stage.BACKING_OFF;
+    stage = Stage.WAITING;
+    if (!isNews || isPlanned(health)) {
+      return List.of();
+    }
+    Optional<Instant> at =
+        health instanceof ProcHealth.Exited exited ? exited.exit().at() : Optional.empty();
+    return fail(
+        "proc " + latest.proc() + " " + health, Optional.of(health), at.orElseGet(lastFailureAt));
+  }
+
+  /** A newer incarnation implies the loss of a running member. */
+  private List<MemberFailure> placed(long newer) {
+    if (newer <= incarnation) {
+      return List.of();
+    }
+    List<MemberFailure> news = stage == Stage.RUNNING ? lost(SUPERSEDED) : List.of();
+    incarnation = newer;
+    stage = Stage.DUE;
+    return news;
+  }
+
+  /** Records that an adoption has found the member down. */
+  List<MemberFailure> foundDown(MemberFailure found) {
+    stage = Stage.DUE;
+    boolean isPlanned = found.proc().filter(this::isPlanned).isPresent();
+    return isPlanned ? List.of() : fail(found.cause(), found.proc(), found.at());
+  }
+
+  /** Records the termination of the world. */
+  List<MemberFailure> worldTerminated(String how) {
+    return failure.isPresent()
+        ? List.of()
+        : fail("the world " + how, Optional.empty(), lastFailureAt.get());
+  }
+
+  /** Allows starts on this incarnation. */
+  void confirm(long known) {
+    confirmed = Math.max(confirmed, known);
+  }
+
+  /** Begins the start of a member that is due. Returns false if its proc is not confirmed. */
+  boolean beginStart() {
+    if (confirmed >= incarnation) {
+      stage = Stage.STARTING;
+    }
+    return stage == Stage.STARTING;
+  }
+
+  /** Records a successor, and what has happened during its start. */
+  List<MemberFailure> restarted(MeshMember successor) {
+    latest = successor;
+    failure = Optional.empty();
+    stage = Stage.RUNNING;
+    return applyDeferred();
+  }
+
+  /**
+   * Records that a successor did not start or was not opened. Whether this is a failure is known
+   * only after the backoff, because the proc may have been stopped on request.
+   *
+   * @param error empty if the proc is stopping, so that its loss will be reported
+   */
+  List<MemberFailure> restartFailed(Optional<String> error) {
+    startError = error;
+    stage = Stage.BACKING_OFF;
+    return applyDeferred();
+  }
+
+  /** Counts the failed start if the proc still runs, and makes the member due for another. */
+  List<MemberFailure> backoffElapsed() {
+    if (stage != Stage.BACKING_OFF) {
+      return List.of();
+    }
+    stage = Stage.DUE;
+    return startError
+        .map(why -> fail("could not be restarted: " + why, Optional.empty(), lastFailureAt.get()))
+        .orElse(List.of());
+  }
+
+  private List<MemberFailure> applyDeferred() {
+    List<MemberFailure> news = new ArrayList<>();
+    deferred.forEach(change -> news.addAll(changed(change)));
+    deferred.clear();
+    return news;
+  }
+
+  private boolean isPlanned(ProcHealth health) {
+    return restarts && health.isStoppedOnRequest();
+  }
+
+  private List<MemberFailure> fail(String cause, Optional<ProcHealth> proc, Instant at) {
+    failure = Optional.of(new MemberFailure(latest.actor(), cause, proc, at));
+    return List.of(failure.get());
+  }
+}
