@@ -9,8 +9,12 @@ import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Shape;
 import java.util.ArrayList;
@@ -223,12 +227,7 @@ class ResizedWorldsTest {
   @Tag("faults")
   @DisplayName("SA-28: without hosts for the new ranks, a world keeps its size")
   void notEnoughHosts() {
-    try (LocalMesh small =
-        LocalMesh.start(
-            1,
-            ConfigFactory.parseString("mesh.system.change-timeout = 2s")
-                .withFallback(ConfigFactory.defaultApplication()),
-            Echo.TYPE)) {
+    try (LocalMesh small = impatientWithOneHost()) {
       WorldSpec spec = WorldSpec.named("alone").shape("host=1,slot=2").within(Waiting.LIMIT);
       World world = get(small.mesh().createWorld(spec));
       ActorMesh<Command> mesh = spawn(world);
@@ -242,5 +241,38 @@ class ResizedWorldsTest {
       assertThat(ranks(mesh)).containsExactly(0, 1);
       assertThat(get(small.mesh().world(world.id())).shape()).isEqualTo(world.shape());
     }
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("SA-28, SA-30: a resize is rolled back although its client is gone")
+  void rollsBackWithoutAClient() {
+    try (LocalMesh small = impatientWithOneHost()) {
+      WorldSpec spec = WorldSpec.named("orphan").shape("host=1,slot=2").within(Waiting.LIMIT);
+      World world = get(small.mesh().createWorld(spec));
+      Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
+      get(small.mesh().events(SnapshotFilter.world(world.id()), events::add));
+
+      // All that remains of a client that is killed right after its request.
+      Change grow = new Change.Resize(world.id(), "host", 2);
+      NodeActors.receptionist(small.system(), small.mesh().address())
+          .tell(new SystemMessage.ApplyChange("once", grow, small.system().ignoreRef()));
+
+      Waiting.until("LIVE", () -> events.contains(new WorldEvent.Live(world.id())));
+      assertThat(events)
+          .containsSubsequence(
+              new WorldEvent.Resized(world.id(), Shape.parse("host=2,slot=2")),
+              new WorldEvent.Resized(world.id(), world.shape()))
+          .noneMatch(WorldEvent.Unhealthy.class::isInstance);
+      assertThat(get(small.mesh().world(world.id())).procs()).isEqualTo(world.procs());
+    }
+  }
+
+  private static LocalMesh impatientWithOneHost() {
+    return LocalMesh.start(
+        1,
+        ConfigFactory.parseString("mesh.system.change-timeout = 2s")
+            .withFallback(ConfigFactory.defaultApplication()),
+        Echo.TYPE);
   }
 }
