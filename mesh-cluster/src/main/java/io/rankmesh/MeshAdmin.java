@@ -154,7 +154,7 @@ public final class MeshAdmin {
    *
    * @return the new procs, once all have joined; fails with {@link MeshException} if the restart is
    *     refused, a rank does not return, the world stops, or there is no progress for {@code
-   *     mesh.client.create-world-timeout} plus the grace period
+   *     mesh.system.change-timeout} plus the grace period
    */
   public CompletableFuture<List<ProcInfo>> restart(SliceName ranks) {
     return Rollout.restart(client, ranks, some -> new Change.Restart(ranks.world(), some));
@@ -204,8 +204,9 @@ public final class MeshAdmin {
    *     10.0.0.1:25520}
    * @return completes when the host has shut down; fails with a {@link MeshException} that lists
    *     the ranks that cannot move, because no other host has capacity or their world does not
-   *     restart ranks. Also fails if there is no progress for {@code
-   *     mesh.client.create-world-timeout} plus the longest grace period.
+   *     restart ranks. Also fails if the drain is cancelled, by a user or because its ranks have
+   *     lost their room, or if there is no progress for {@code mesh.client.create-world-timeout}
+   *     plus the longest grace period.
    */
   public CompletableFuture<Done> drain(String node) {
     return Rollout.drain(client, new Change.Drain(node, false));

@@ -63,8 +63,9 @@ public final class World extends WorldSlice {
    * @param size its new size, at least 1
    * @return the world with its new shape, once new ranks are running and removed ones have stopped;
    *     fails with {@link MeshException} if the dimension is not the outermost one, the world
-   *     already has this size, an earlier resize is still in progress, a new rank fails, or there
-   *     is no progress for {@code mesh.client.create-world-timeout}
+   *     already has this size, it would grow while ranks are being removed, a later resize
+   *     supersedes this one, a new rank fails, or there is no progress for {@code
+   *     mesh.system.change-timeout}
    */
   public CompletableFuture<World> resize(String dimension, int size) {
     ControlPlaneClient controlPlane = client().controlPlaneClient();

@@ -116,8 +116,7 @@ public final class Rollout {
   }
 
   /**
-   * Resizes a world. Waits twice as long as for other changes, so that the error contains the
-   * outcome of the rollback.
+   * Resizes a world.
    *
    * @return the world after the change
    */
@@ -128,8 +127,8 @@ public final class Rollout {
     Description description = Description.ofWorld(world, "world " + world, "resize");
     return lookup
         .find(world)
-        .thenApply(before -> idleTimeout(client, List.of(before)).multipliedBy(2))
-        .thenCompose(timeout -> start(client, resize, description, timeout))
+        .thenCompose(
+            before -> start(client, resize, description, idleTimeout(client, List.of(before))))
         .thenCompose(added -> lookup.find(world));
   }
 
@@ -149,7 +148,7 @@ public final class Rollout {
         .thenApply(none -> Done.getInstance());
   }
 
-  /** Returns how long a rank of these worlds may take to stop and to start again. */
+  /** By default, this outlasts the timeout of the control plane, whose error says more. */
   private static Duration idleTimeout(ControlPlaneClient client, List<WorldSnapshot> worlds) {
     return worlds.stream()
         .map(WorldSnapshot::gracePeriod)

@@ -159,23 +159,6 @@ public sealed interface SystemMessage extends MeshSerializable
    */
   record GetProgress(Generation generation, ActorRef<Progress> replyTo) implements Request {}
 
-  /** No longer a message. */
-  interface RestartRanks {
-    /** The destination of ranks that move. */
-    record Move(Optional<String> node) {}
-  }
-
-  /** No longer a message. */
-  interface DrainHost {
-    /** What to do with the drain. */
-    enum Step {
-      BEGIN,
-      FORCE,
-      OBSERVE,
-      CANCEL
-    }
-  }
-
   /**
    * Subscribes to the events of the matching worlds. The first event is the current state.
    *
