@@ -204,21 +204,19 @@ class ResizedWorldsTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-28: while a world grows, more ranks are refused; a smaller size supersedes the older request")
+  @DisplayName("SA-28: while a world grows, another size supersedes the older request")
   void twoResizesAtOnce() {
     World one = create("contested", 1);
 
     CompletableFuture<World> six = one.resize("host", 6); // there are only four hosts
     Waiting.until("new shape", () -> snapshot(one).shape().size() == 12);
-    assertThatThrownBy(() -> get(one.resize("host", 7)))
-        .hasMessageContaining("world contested: its ranks are still changing (");
-    World two = get(one.resize("host", 2));
-
+    CompletableFuture<World> seven = one.resize("host", 7);
     assertThatThrownBy(() -> get(six))
         .hasMessageContaining(
-            "world contested: its shape is now host=2,slot=2, not host=6,slot=2, because of"
-                + " another request; try again");
+            "world contested: its shape is now host=7,slot=2, not host=6,slot=2, because of another request");
+    World two = get(one.resize("host", 2));
+
+    assertThatThrownBy(() -> get(seven)).hasMessageContaining("its shape is now host=2,slot=2");
     assertThat(snapshot(two).shape()).isEqualTo(two.shape());
     get(two.stop());
   }
