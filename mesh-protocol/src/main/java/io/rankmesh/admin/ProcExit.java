@@ -128,15 +128,13 @@ public record ProcExit(
       }
     }
 
-    /**
-     * The proc was started but did not join within the given time. The host terminates its process.
-     */
+    /** The proc was started but did not join within the given time, so the host has stopped it. */
     record NeverJoined(Duration after) implements Outcome {
       @Override
       public String toString() {
         return "was started but did not join within "
             + after.toMillis()
-            + " ms; its host is terminating it";
+            + " ms, so its host has stopped it";
       }
     }
 

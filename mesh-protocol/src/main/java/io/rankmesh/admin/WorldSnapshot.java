@@ -110,6 +110,8 @@ public record WorldSnapshot(
    * @param failure the first failed actor with its cause, and the number of other failed actors
    * @param failedActors the last {@value #MAX_FAILED} failed actors, oldest first, each with its
    *     latest failure; long causes are truncated
+   * @param lostStart the newest start number of the rank that was lost, not stopped as planned; 0
+   *     if there is none
    */
   public record ProcInfo(
       ProcId proc,
@@ -120,12 +122,44 @@ public record WorldSnapshot(
       Labels labels,
       ProcHealth health,
       Optional<String> failure,
-      List<FailedActor> failedActors) {
+      List<FailedActor> failedActors,
+      long lostStart) {
     /** Limits the size of snapshots of large worlds. */
     public static final int MAX_FAILED = 20;
 
     public ProcInfo {
       failedActors = List.copyOf(failedActors);
+    }
+
+    /** Creates a proc whose earlier starts may all have been lost. */
+    public ProcInfo(
+        ProcId proc,
+        Incarnation incarnation,
+        String node,
+        long pid,
+        ProcAddress address,
+        Labels labels,
+        ProcHealth health,
+        Optional<String> failure,
+        List<FailedActor> failedActors) {
+      this(
+          proc,
+          incarnation,
+          node,
+          pid,
+          address,
+          labels,
+          health,
+          failure,
+          failedActors,
+          incarnation.start() - 1);
+    }
+
+    /**
+     * Returns whether an earlier start, and each one between it and this one, stopped as planned.
+     */
+    public boolean isPlannedSuccessorOf(long earlierStart) {
+      return lostStart < earlierStart && earlierStart < incarnation.start();
     }
   }
 

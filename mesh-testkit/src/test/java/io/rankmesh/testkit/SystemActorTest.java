@@ -87,7 +87,8 @@ class SystemActorTest {
                 Labels.of("kind", "gpu"),
                 new ProcHealth.Alive(),
                 Optional.empty(),
-                List.of()));
+                List.of(),
+                0));
   }
 
   @Test

@@ -273,17 +273,13 @@ final class ChildSupervisor {
     ready.replyTo().tell(new Ack());
   }
 
-  /**
-   * Reports the proc as lost immediately. A stop still waits until the proc has actually exited.
-   */
+  /** The loss is reported when the proc has exited, because its rank may then start elsewhere. */
   void onJoinTimeout(JoinTimeout timeout) {
     ProcStart proc = timeout.proc();
     Outcome outcome = new Outcome.NeverJoined(setup.settings().procStartTimeout());
     List<String> stderr = process(proc).map(ChildProcess::stderrTail).orElse(List.of());
     ProcExit exit = new ProcExit(outcome, stderr);
     if (table.giveUp(proc, exit)) {
-      logExit(proc, exit);
-      report(new Exited(proc, exit));
       stopper.giveUp(proc);
     }
   }
@@ -320,13 +316,8 @@ final class ChildSupervisor {
     lifecycle.procExited(proc, exit);
     rejoins.onExited(proc);
     effect.forgotten().ifPresent(output::forget);
-    if (effect.report()) {
-      logExit(proc, exit);
-      report(new Exited(proc, exit));
-    } else {
-      String text = "proc {} has exited after its failure to join was reported: {}";
-      context.getLog().info(text, proc.proc(), exit.outcome());
-    }
+    logExit(proc, effect.report());
+    report(new Exited(proc, effect.report()));
     if (!lifecycle.isExiting()) {
       planner.exited(proc.proc(), setup.now()).ifPresent(this::start);
     }

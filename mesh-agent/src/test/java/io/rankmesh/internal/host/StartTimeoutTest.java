@@ -75,13 +75,12 @@ class StartTimeoutTest {
 
   @Test
   @DisplayName(
-      "HA-4: a JVM proc that does not join in time is reported, then killed, and a stop waits for its end")
-  void aProcThatDoesNotJoinIsReportedThenKilled() {
+      "HA-4: a JVM proc that does not join in time is killed, and reported when it has exited")
+  void aProcThatDoesNotJoinIsKilledThenReported() {
     ProcessHandle process = stubborn();
     host.exits.expectNoMessage(Duration.ZERO);
     timePasses(TIMEOUT);
 
-    host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED, "no license"));
     assertThat(process.isAlive()).isTrue();
     assertThat(host.list())
         .extracting(HostProc::state, HostProc::exit)
@@ -89,21 +88,23 @@ class StartTimeoutTest {
     TestProbe<HostStopResult> stop = host.stopWorld(TRAIN, TestHost.LONG);
     assertThat(host.procs()).hasSize(1);
     stop.expectNoMessage(Duration.ZERO);
+    host.exits.expectNoMessage(Duration.ZERO);
 
     timePasses(EXIT_TIMEOUT);
 
     stop.expectMessage(TestHost.ended(new ProcTermination(PROC, new Signaled(9), Step.KILLED)));
+    host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED, "no license"));
     assertThat(host.procs()).isEmpty();
     host.exits.expectNoMessage(Duration.ZERO);
   }
 
   @Test
-  @DisplayName("HA-4: a JVM proc that was given up has failed, and its end is not reported again")
+  @DisplayName("HA-4: a JVM proc that was given up has failed, and is reported once")
   void aProcThatWasGivenUpHasFailed() {
     ProcessHandle process = stubborn();
     timePasses(TIMEOUT);
-    host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED, "no license"));
     timePasses(EXIT_TIMEOUT);
+    host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED, "no license"));
 
     Processes.awaitEnd(process);
     awaitState(ChildState.FAILED);
@@ -167,10 +168,11 @@ class StartTimeoutTest {
     Join join = host.joins.receiveMessage();
     host.blockedActors.spawn(kit, join.agent());
     timePasses(TIMEOUT);
-    host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED));
     assertThat(host.procs()).hasSize(1);
 
     timePasses(EXIT_TIMEOUT);
+
+    host.exits.expectMessage(TestHost.exited(PROC, NEVER_JOINED));
 
     awaitState(ChildState.FAILED);
     assertThat(host.procs()).isEmpty();

@@ -84,6 +84,13 @@ final class WorldView {
     return known == null ? List.of() : List.copyOf(known.failures.values());
   }
 
+  /** Returns the missed event for an incarnation that a newer one has replaced. */
+  static WorldEvent.ProcLost replaced(Incarnation earlier, ProcInfo newer) {
+    boolean isPlanned = newer.isPlannedSuccessorOf(earlier.start());
+    return new WorldEvent.ProcLost(
+        newer.proc(), isPlanned ? new ProcHealth.Restarting() : SUPERSEDED);
+  }
+
   /** One world. */
   private static final class Known {
     private final WorldId id;
@@ -196,7 +203,7 @@ final class WorldView {
       Proc known = procs.get(proc.proc());
       if (known == null || proc.incarnation().isNewerThan(known.incarnation())) {
         if (known != null && known.health() instanceof ProcHealth.Alive) {
-          missed.add(new WorldEvent.ProcLost(proc.proc(), SUPERSEDED));
+          missed.add(replaced(known.incarnation(), proc));
         }
         missed.add(
             new WorldEvent.ProcJoined(

@@ -12,6 +12,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.cast.CastHolds;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.Locator;
@@ -20,6 +21,7 @@ import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -222,10 +224,18 @@ public final class WorldWatch {
   private Behavior<Command> onUpdate(Update update) {
     List<WorldEvent.Change> news = new ArrayList<>();
     Set<ProcId> removed = new HashSet<>();
+    Map<ProcId, WorldSnapshot.ProcInfo> inState = new HashMap<>();
+    update
+        .state()
+        .ifPresent(
+            state ->
+                state
+                    .worlds()
+                    .forEach(its -> its.procs().forEach(proc -> inState.put(proc.proc(), proc))));
     Optional<TerminationCause> termination = update.state().flatMap(this::terminationAccordingTo);
     for (WorldEvent.Change change : update.changes()) {
       if (change instanceof WorldEvent.ProcJoined joined) {
-        onJoined(joined, news);
+        onJoined(joined, Optional.ofNullable(inState.get(joined.proc())), news);
       } else if (change instanceof WorldEvent.ProcLost loss) {
         onLost(loss, news, removed);
       } else if (change instanceof WorldEvent.ProcCompleted completed) {
@@ -257,14 +267,26 @@ public final class WorldWatch {
   /**
    * Records that a rank is running. If this is a new incarnation, the earlier one is lost, even if
    * no event has reported its loss or the exit report is still awaited.
+   *
+   * @param inState the proc in the state from which the event was derived
    */
-  private void onJoined(WorldEvent.ProcJoined joined, List<WorldEvent.Change> news) {
+  private void onJoined(
+      WorldEvent.ProcJoined joined,
+      Optional<WorldSnapshot.ProcInfo> inState,
+      List<WorldEvent.Change> news) {
     ProcId proc = joined.proc();
     Optional<WorldEvent.ProcLost> known = Optional.ofNullable(lost.remove(proc));
     boolean isReported = !awaitedExits.remove(proc) && known.isPresent();
+    Optional<WorldSnapshot.ProcInfo> before = world.placement().proc(proc.rank().value());
     if (world.update(joined)) {
       if (!isReported) {
-        news.add(known.orElseGet(() -> new WorldEvent.ProcLost(proc, SUPERSEDED)));
+        news.add(
+            known
+                .or(
+                    () ->
+                        inState.map(
+                            newer -> WorldView.replaced(before.orElseThrow().incarnation(), newer)))
+                .orElseGet(() -> new WorldEvent.ProcLost(proc, SUPERSEDED)));
       }
       replaced.put(proc, joined);
       news.add(joined);

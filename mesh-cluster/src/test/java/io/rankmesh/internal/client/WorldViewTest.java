@@ -11,6 +11,7 @@ import static io.rankmesh.internal.client.Events.lost;
 import static io.rankmesh.internal.client.Events.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
@@ -70,6 +71,27 @@ class WorldViewTest {
         .containsExactly(lost(1, SUPERSEDED), joined(1));
     assertThat(known.apply(state(LIVE, proc(0, 2, KILLED), proc(1, 2, ALIVE))))
         .containsExactly(lost(0, SUPERSEDED), joined(0), lost(0, KILLED));
+  }
+
+  @Test
+  @DisplayName("SA-19, SA-26: a planned restart between two states is not reported as a loss")
+  void aMissedPlannedRestart() {
+    ProcInfo next = proc(1, 2, ALIVE);
+    ProcInfo planned =
+        new ProcInfo(
+            next.proc(),
+            next.incarnation(),
+            next.node(),
+            next.pid(),
+            next.address(),
+            next.labels(),
+            ALIVE,
+            next.failure(),
+            List.of(),
+            0);
+
+    assertThat(known.apply(state(LIVE, proc(0, 1, ALIVE), planned)))
+        .containsExactly(lost(1, new ProcHealth.Restarting()), joined(1));
   }
 
   @Test

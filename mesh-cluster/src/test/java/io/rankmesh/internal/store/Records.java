@@ -9,9 +9,9 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.RestartCounts;
+import io.rankmesh.protocol.system.Assignment;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeRecord;
 import io.rankmesh.protocol.system.ProcLifecycle;
@@ -81,21 +81,23 @@ final class Records {
                 Optional.of(new Progress.Reached(RankSet.range(0, 1))))),
         new WorldStatus.Unhealthy(NOW),
         IntStream.range(0, hosts).mapToObj(rank -> host(world, rank)).toList(),
-        new WorldRecord.Assignments(
-            List.of(
-                new ProcStarts(world, RankSet.range(1, 4 * hosts), 3),
-                new ProcStarts(world, RankSet.range(0, 1), 9)),
-            List.of(new ProcStarts(world, RankSet.range(0, 1), 9)),
-            List.of(new WorldRecord.Moved(RankSet.range(3, 4), Optional.of(hosts))),
-            RankSet.range(3, 4),
-            RankSet.range(1, 2),
-            List.of(
-                new WorldRecord.Exit(
-                    RankSet.range(0, 1),
-                    new ProcHealth.Exited(
-                        new ProcExit(new ProcExit.Outcome.Signaled(9), List.of("out of memory")))),
-                new WorldRecord.Exit(RankSet.range(2, 3), new ProcHealth.Expired(true))),
-            RankSet.range(2, 3)),
+        List.of(
+            new WorldRecord.Ranks(
+                RankSet.range(1, 4 * hosts),
+                new Assignment(
+                    true, Optional.empty(), 3, 0, Assignment.Phase.ACTIVE, Optional.empty())),
+            new WorldRecord.Ranks(
+                RankSet.range(0, 1),
+                new Assignment(
+                    true,
+                    Optional.of(hosts),
+                    9,
+                    9,
+                    Assignment.Phase.FAILED,
+                    Optional.of(
+                        new ProcHealth.Exited(
+                            new ProcExit(
+                                new ProcExit.Outcome.Signaled(9), List.of("out of memory"))))))),
         new WorldRecord.Group(
             4 * hosts,
             Optional.of(new Rendezvous("10.0.0.1", 29_500, 4)),

@@ -2,11 +2,9 @@ package io.rankmesh.protocol.system;
 
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.FailureGroup;
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.topology.RankSet;
@@ -39,9 +37,9 @@ public sealed interface WorldRecord extends MeshSerializable {
    * @param goal the rest of its desired state
    * @param changes its recent changes, oldest first
    * @param hosts the host of each host rank, in rank order
-   * @param ranks where and how often the ranks were started, and which have ended
+   * @param ranks the ranks that were ever placed or have joined
    * @param group what the ranks were told about each other
-   * @param deaths losses of ranks that are restarted, in chronological order
+   * @param deaths the latest losses that count toward the restart limit
    * @param failures the failures since the world was last LIVE
    * @param evictionAt time at which the world is evicted unless it recovers
    */
@@ -52,7 +50,7 @@ public sealed interface WorldRecord extends MeshSerializable {
       List<ChangeRecord> changes,
       WorldStatus status,
       List<Host> hosts,
-      Assignments ranks,
+      List<Ranks> ranks,
       Group group,
       List<Death> deaths,
       List<FailureGroup> failures,
@@ -122,30 +120,8 @@ public sealed interface WorldRecord extends MeshSerializable {
   /** Ranks with the same goal. */
   record Restart(RankSet ranks, RankGoal goal) {}
 
-  /**
-   * The state of the ranks that were ever placed or have joined. A rank that is neither pending,
-   * stopping nor ended may be running.
-   *
-   * @param starts the newest start of each rank
-   * @param lostStarts the newest start of each rank that was lost, not stopped as planned
-   * @param moved ranks that do not belong to the host that their number determines
-   * @param failed the ended ranks that are not restarted
-   */
-  record Assignments(
-      List<ProcStarts> starts,
-      List<ProcStarts> lostStarts,
-      List<Moved> moved,
-      RankSet pending,
-      RankSet stopping,
-      List<Exit> ended,
-      RankSet failed) {}
-
-  /**
-   * Ranks that belong to the same host.
-   *
-   * @param hostRank empty for procs that have joined by themselves
-   */
-  record Moved(RankSet ranks, Optional<Integer> hostRank) {}
+  /** Ranks with the same assignment. */
+  record Ranks(RankSet ranks, Assignment assignment) {}
 
   /**
    * The ranks of a world as a process group.
@@ -177,9 +153,6 @@ public sealed interface WorldRecord extends MeshSerializable {
 
   /** A host of a world, with its host rank. */
   record Host(int rank, HostNode host) {}
-
-  /** Ranks that have ended in the same way. */
-  record Exit(RankSet ranks, ProcHealth health) {}
 
   /** The loss of a rank, with the reason as text. */
   record Death(int rank, Instant at, String reason) {}

@@ -43,6 +43,7 @@ public final class Child {
   private Step step = Step.STOPPED;
   private long pid;
   private boolean hasJoined;
+  private Optional<ProcExit> givenUp = Optional.empty();
   private Optional<ProcExit> exit = Optional.empty();
 
   Child(Launch launch, int localRank, Instant began) {
@@ -59,13 +60,13 @@ public final class Child {
     }
   }
 
-  /** Records that the proc has joined. Returns false if it was declared lost. */
+  /** Records that the proc has joined. Returns false if it was given up. */
   boolean joined() {
     if (state != STOPPING) {
       state = READY;
     }
-    hasJoined |= exit.isEmpty();
-    return exit.isEmpty();
+    hasJoined |= givenUp.isEmpty();
+    return givenUp.isEmpty();
   }
 
   /**
@@ -81,7 +82,7 @@ public final class Child {
     boolean isLate = state == RUNNING;
     if (isLate) {
       state = STOPPING;
-      exit = Optional.of(how);
+      givenUp = Optional.of(how);
     }
     return isLate;
   }
@@ -92,15 +93,11 @@ public final class Child {
     state = STOPPING;
   }
 
-  /**
-   * Records the exit of the child. Returns false if its exit was reported when it was declared
-   * lost.
-   */
-  boolean exited(ProcExit how) {
-    boolean isNews = exit.isEmpty();
-    state = isNews ? stateAfter(how) : FAILED;
-    exit = exit.or(() -> Optional.of(how));
-    return isNews;
+  /** Records the exit of the child, and returns the one to report. */
+  ProcExit exited(ProcExit how) {
+    state = givenUp.isEmpty() ? stateAfter(how) : FAILED;
+    exit = Optional.of(givenUp.orElse(how));
+    return exit.get();
   }
 
   private ChildState stateAfter(ProcExit how) {
@@ -149,17 +146,14 @@ public final class Child {
     return pid;
   }
 
-  /**
-   * Returns the exit that was reported. A child that was declared lost has an exit although it may
-   * still be running. Only stops wait for its actual exit.
-   */
+  /** Returns the exit that was reported; empty while the child is running. */
   public Optional<ProcExit> exit() {
     return exit;
   }
 
   HostProc show(Instant now) {
     Duration age = Duration.between(began, now);
-    String end = exit.map(how -> how.outcome().toString()).orElse("");
+    String end = exit.or(() -> givenUp).map(how -> how.outcome().toString()).orElse("");
     return new HostProc(
         proc(),
         state,

@@ -50,12 +50,11 @@ public final class ChildTable {
   /**
    * The effect of a proc's exit.
    *
-   * @param report whether to notify the control plane; false if it was notified when the proc was
-   *     declared lost
+   * @param report the exit for the control plane
    * @param stops the stops that this exit completes
    * @param forgotten the oldest exited proc, if it was removed because the limit was exceeded
    */
-  public record ExitEffect(boolean report, List<StopDone> stops, Optional<ProcStart> forgotten) {}
+  public record ExitEffect(ProcExit report, List<StopDone> stops, Optional<ProcStart> forgotten) {}
 
   /**
    * Creates an empty table.
@@ -124,8 +123,8 @@ public final class ChildTable {
   }
 
   /**
-   * Gives up on a proc that did not join in time. {@code how} is its reported exit; only stops wait
-   * for its actual exit. Returns false if the proc has joined, is stopping or has exited.
+   * Gives up on a proc that did not join in time. {@code how} is reported in place of its actual
+   * exit. Returns false if the proc has joined, is stopping or has exited.
    */
   public boolean giveUp(ProcStart proc, ProcExit how) {
     return running(proc).filter(child -> child.giveUp(how)).isPresent();
@@ -148,7 +147,7 @@ public final class ChildTable {
 
   private ExitEffect exited(Child child, ProcExit exit) {
     ProcId proc = child.proc().proc();
-    boolean report = child.exited(exit);
+    ProcExit report = child.exited(exit);
     children.remove(proc);
     history(proc.world()).exited(proc);
     exited.addFirst(child);

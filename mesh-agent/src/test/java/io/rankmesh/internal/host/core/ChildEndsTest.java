@@ -78,8 +78,9 @@ class ChildEndsTest {
       table.stoppingBy(TRAIN0, step);
     }
 
-    assertThat(table.exited(TRAIN0, new ProcExit(outcome, List.of())).orElseThrow().report())
-        .isTrue();
+    assertThat(
+            table.exited(TRAIN0, new ProcExit(outcome, List.of())).orElseThrow().report().outcome())
+        .isEqualTo(outcome);
 
     assertThat(table.find(TRAIN0.proc())).get().matches(child -> child.state().isOver());
     assertThat(table.show(NOW))
@@ -101,7 +102,7 @@ class ChildEndsTest {
     table.stoppingBy(TRAIN0, Step.TERMINATED);
     ExitEffect exited = table.exited(TRAIN0, exit).orElseThrow();
 
-    assertThat(exited.report()).isFalse();
+    assertThat(exited.report()).isEqualTo(GIVEN_UP);
     assertThat(exited.stops())
         .containsExactly(
             new StopDone(
@@ -118,7 +119,7 @@ class ChildEndsTest {
     table.joined(TRAIN0);
 
     assertThat(table.giveUp(TRAIN0, GIVEN_UP)).isFalse();
-    assertThat(table.exited(TRAIN0, BAD).orElseThrow().report()).isTrue();
+    assertThat(table.exited(TRAIN0, BAD).orElseThrow().report()).isEqualTo(BAD);
   }
 
   @Test

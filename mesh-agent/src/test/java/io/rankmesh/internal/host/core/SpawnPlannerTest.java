@@ -63,13 +63,13 @@ class SpawnPlannerTest {
   }
 
   @Test
-  @DisplayName("SA-19: a start that was given up is reported as such, before and after its end")
+  @DisplayName("SA-19: a start that was given up is reported as such, but not before its end")
   void aStartThatWasGivenUpIsReportedAgain() {
     running(train(5));
     table.giveUp(train(5).proc(), NEVER_JOINED);
     Exited expected = new Exited(train(5).proc(), NEVER_JOINED);
 
-    assertThat(spawn(train(5)).exited()).containsExactly(expected);
+    assertThat(spawn(train(5)).exited()).isEmpty();
     table.exited(train(5).proc(), BAD);
     assertThat(spawn(train(5)).exited()).containsExactly(expected);
   }

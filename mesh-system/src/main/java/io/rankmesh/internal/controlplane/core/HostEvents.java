@@ -103,7 +103,7 @@ record HostEvents(
       evictions.hostGone(world, now);
     }
     supervision.ended(procs, GONE, now);
-    state.worldsOn(host).forEach(world -> state.release(world, host));
+    state.worldsOn(host).forEach(world -> world.hosts().remove(host));
     state.hosts().remove(host.node());
     drains.hostGone(host);
   }

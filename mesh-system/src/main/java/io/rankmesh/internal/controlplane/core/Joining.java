@@ -66,15 +66,16 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
             .filter(slot -> slot.start() == request.incarnation().start())
             .map(ProcSlot::state);
     if (before.filter(Stopping.class::isInstance).isPresent()) {
-      world.transition(
-          world.slot(request.proc()).orElseThrow(), new Stopping(Optional.of(request)));
+      world
+          .ranks()
+          .transition(world.slot(request.proc()).orElseThrow(), new Stopping(Optional.of(request)));
       return; // it needs the control plane to hand over, but is of no use to subscribers
     } else if (before.filter(RankState::isActive).isPresent()) {
-      world.transition(world.slot(request.proc()).orElseThrow(), new Running(request));
+      world.ranks().transition(world.slot(request.proc()).orElseThrow(), new Running(request));
     } else {
-      world.adopt(request);
+      world.ranks().adopt(request);
     }
-    world.joined(rank);
+
     if (state.ledger().isUnreachable(request.member())) {
       ProcSlot joined = world.slot(request.proc()).orElseThrow();
       world.failures().unreachable(joined.failure(new ProcHealth.Expired(false), now));

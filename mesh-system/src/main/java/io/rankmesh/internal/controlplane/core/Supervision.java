@@ -65,7 +65,7 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
     Optional<ProcSlot> slot =
         slot(proc, start)
             .filter(its -> its.state() instanceof Starting before && before.pid().isEmpty());
-    slot.ifPresent(its -> state.world(proc.world()).orElseThrow().transition(its, next));
+    slot.ifPresent(its -> state.world(proc.world()).orElseThrow().ranks().transition(its, next));
     return slot.isPresent();
   }
 
@@ -164,13 +164,15 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
     Set<String> actors =
         health instanceof ProcHealth.Exited exited ? exited.exit().restartableActors() : Set.of();
     if (world.hasRank(slot.rank()) && isStopped(world, health)) {
-      Optional<ProcHealth.Restarting> next =
-          world
-              .goal()
-              .handedOver(slot.rank())
-              .filter(earlier -> actors.isEmpty())
-              .or(() -> Optional.of(new ProcHealth.Restarting(actors)));
-      world.editGoal(slot.rank(), goal -> goal.isPlanned() ? goal.withHandedOver(next) : goal);
+      boolean passesOn = actors.isEmpty() && slot.joined().isEmpty();
+      world
+          .goal()
+          .edit(
+              slot.rank(),
+              goal ->
+                  !goal.isPlanned() || passesOn && goal.handedOver().isPresent()
+                      ? goal
+                      : goal.withHandedOver(Optional.of(new ProcHealth.Restarting(actors))));
     }
   }
 
@@ -179,7 +181,7 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
    * though, the proc may have failed on its own before, and be the cause of the loss.
    */
   private void stopped(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
-    world.transition(slot, new Pending());
+    world.ranks().transition(slot, new Pending());
     world.failures().reachable(slot.rank());
     if (state.isStopping(world.id()) || !world.hasRank(slot.rank())) {
       return;
@@ -199,9 +201,13 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
   private void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     boolean isCompleted = health instanceof ProcHealth.Completed;
     boolean hadJoined = slot.joined().isPresent() || slot.state() instanceof Unknown;
-    world.transition(
-        slot,
-        isCompleted ? new Completed(slot.joined()) : new Lost(health, slot.joined(), hadJoined));
+    world
+        .ranks()
+        .transition(
+            slot,
+            isCompleted
+                ? new Completed(slot.joined())
+                : new Lost(health, slot.joined(), hadJoined));
     if (state.isStopping(world.id()) || !world.hasRank(slot.rank())) {
       return;
     }

@@ -92,17 +92,19 @@ final class Takeover {
     world.evictionAt(Optional.of(at));
     state.emit(
         new Effect.StartDeadline(new Deadline.Eviction(world.id()), Duration.between(now, at)));
-    world.ranks().get(world.ranks().in(Starting.class)).forEach(slot -> miss(world, slot));
+    world.ranks().in(Starting.class).forEach(slot -> miss(world, slot));
   }
 
   /** Runs the eviction deadline until the newest start of the rank has joined. */
   private static void miss(WorldState world, ProcSlot slot) {
-    world.setGoal(
-        slot.rank(),
-        world
-            .goal()
-            .of(slot.rank())
-            .or(() -> Optional.of(new RankGoal(slot.start(), Cause.RECOVERY))));
+    world
+        .goal()
+        .set(
+            slot.rank(),
+            world
+                .goal()
+                .of(slot.rank())
+                .or(() -> Optional.of(new RankGoal(slot.start(), Cause.RECOVERY))));
   }
 
   /**
@@ -150,15 +152,15 @@ final class Takeover {
   void timedOut() {
     finish();
     for (WorldState world : awaited) {
-      for (ProcSlot slot : world.ranks().get(world.ranks().in(Unknown.class))) {
+      for (ProcSlot slot : world.ranks().in(Unknown.class)) {
         boolean isCutOff =
             slot.host()
                 .filter(host -> state.ledger().isUnreachable(host.clusterNode()))
                 .isPresent();
         if (world.respawns() && !isCutOff && !state.isStopping(world.id())) {
-          world.transition(slot, new Lost(SILENT, Optional.empty(), true));
+          world.ranks().transition(slot, new Lost(SILENT, Optional.empty(), true));
         } else {
-          world.transition(slot, Starting.on(slot.host()));
+          world.ranks().transition(slot, Starting.on(slot.host()));
           miss(world, slot);
         }
       }

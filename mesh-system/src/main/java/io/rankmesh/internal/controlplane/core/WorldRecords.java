@@ -7,7 +7,6 @@ import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
-import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
@@ -18,16 +17,13 @@ import io.rankmesh.internal.controlplane.core.state.WorldShutdown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.protocol.system.Assignment;
 import io.rankmesh.protocol.system.ChangeRecord;
 import io.rankmesh.protocol.system.WorldRecord;
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Converts the state of the control plane to records and back. */
@@ -63,7 +59,7 @@ record WorldRecords(MeshState state) {
         changes,
         world.status(),
         hosts,
-        world.ranks().toRecord(id),
+        world.ranks().toRecord(),
         world.group(),
         world.budget().toRecord(),
         world.failures().ended(),
@@ -96,11 +92,16 @@ record WorldRecords(MeshState state) {
     world.status(record.status());
     world.goal().restore(record.goal());
     state.numberUsed(record.goal().generation());
-    record.goal().restarts().forEach(restart -> state.numberUsed(restart.goal().minStart()));
-    record.hosts().forEach(host -> state.use(world, host.rank(), known(host.host())));
-    loadRanks(world, record.ranks());
+
+    record.hosts().forEach(host -> world.hosts().add(host.rank(), known(host.host())));
+    record
+        .ranks()
+        .forEach(
+            some -> some.ranks().stream().forEach(rank -> load(world, rank, some.assignment())));
     world.group(record.group());
-    world.respawn().ifPresent(limits -> world.budget().restore(record.deaths(), limits));
+    world
+        .respawn()
+        .ifPresent(limits -> record.deaths().forEach(death -> world.budget().spend(death, limits)));
     world.failures().restore(record.failures());
     if (record.status().isUp()) {
       world.failures().recovered(now);
@@ -114,29 +115,34 @@ record WorldRecords(MeshState state) {
     return state.hosts().on(recorded.node()).orElseThrow();
   }
 
-  private static void loadRanks(WorldState world, WorldRecord.Assignments ranks) {
-    Map<Integer, Optional<Integer>> moved = new HashMap<>();
-    ranks.moved().forEach(some -> fill(moved, some.ranks(), some.hostRank()));
-    Map<Integer, Long> lostStarts = new HashMap<>();
-    ranks.lostStarts().forEach(some -> fill(lostStarts, some.ranks(), some.start()));
-    Map<Integer, RankState> states = states(ranks);
-    int procsPerHost = world.request().orElseThrow().procsPerHost();
-
-    for (ProcStarts starts : ranks.starts()) {
-      for (int rank : starts.ranks().stream().toArray()) {
-        Optional<Integer> hostRank = moved.getOrDefault(rank, Optional.of(rank / procsPerHost));
-        // A host that has replaced a lost one knows nothing of the lost starts.
-        boolean isHostLost =
-            states.get(rank) instanceof Ended ended && ended.health() instanceof ProcHealth.Expired;
-        Optional<HostNode> host = hostRank.flatMap(world.hosts()::at).filter(its -> !isHostLost);
-        RankState observed =
-            states.getOrDefault(rank, hadJoined(world, rank) ? new Unknown() : Starting.on(host));
-        long lostStart = lostStarts.getOrDefault(rank, ProcSlot.NEVER);
-        world.put(
+  private static void load(WorldState world, int rank, Assignment stored) {
+    int own = rank / world.request().orElseThrow().procsPerHost();
+    Optional<Integer> hostRank =
+        Optional.of(stored.movedTo().orElse(own)).filter(its -> stored.hasHost());
+    // A host that has replaced a lost one knows nothing of the lost starts.
+    boolean isHostLost = stored.exit().filter(ProcHealth.Expired.class::isInstance).isPresent();
+    Optional<HostNode> host = hostRank.flatMap(world.hosts()::at).filter(its -> !isHostLost);
+    RankState observed =
+        switch (stored.phase()) {
+          case PENDING -> new Pending();
+          case ACTIVE -> hadJoined(world, rank) ? new Unknown() : Starting.on(host);
+          case STOPPING -> new Stopping(Optional.empty());
+          case FAILED -> new Failed(stored.exit().orElseThrow(), Optional.empty(), true);
+          case ENDED ->
+              stored.exit().orElseThrow() instanceof ProcHealth.Completed
+                  ? new Completed(Optional.empty())
+                  : new Lost(stored.exit().get(), Optional.empty(), true);
+        };
+    world
+        .ranks()
+        .put(
             new ProcSlot(
-                world.id().proc(rank), hostRank, starts.start(), host, lostStart, observed));
-      }
-    }
+                world.id().proc(rank),
+                hostRank,
+                stored.start(),
+                host,
+                stored.lostStart(),
+                observed));
   }
 
   /** Joins are not stored, but the status implies those of the ranks that no change concerns. */
@@ -145,29 +151,5 @@ record WorldRecords(MeshState state) {
         world.goal().of(rank).isPresent()
             || rank >= world.goal().rollback().orElse(world.shape()).size();
     return world.status() instanceof WorldStatus.Live || world.status().isUp() && !isChanging;
-  }
-
-  private static Map<Integer, RankState> states(WorldRecord.Assignments ranks) {
-    Map<Integer, RankState> states = new HashMap<>();
-    fill(states, ranks.pending(), new Pending());
-    fill(states, ranks.stopping(), new Stopping(Optional.empty()));
-    for (WorldRecord.Exit exit : ranks.ended()) {
-      fill(
-          states,
-          exit.ranks(),
-          exit.health() instanceof ProcHealth.Completed
-              ? new Completed(Optional.empty())
-              : new Lost(exit.health(), Optional.empty(), true));
-    }
-    ranks.failed().stream()
-        .forEach(
-            rank ->
-                states.put(
-                    rank, new Failed(((Lost) states.get(rank)).health(), Optional.empty(), true)));
-    return states;
-  }
-
-  private static <V> void fill(Map<Integer, V> values, RankSet ranks, V value) {
-    ranks.stream().forEach(rank -> values.put(rank, value));
   }
 }

@@ -52,7 +52,8 @@ class JoiningTest {
                 Labels.none(),
                 new ProcHealth.Alive(),
                 Optional.empty(),
-                List.of()));
+                List.of(),
+                0));
   }
 
   @Test

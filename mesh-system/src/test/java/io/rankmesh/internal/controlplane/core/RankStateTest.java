@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.ChangeLog;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -99,12 +101,12 @@ class RankStateTest {
   void illegalTransitionsThrow() {
     WorldState world =
         new MeshState(Scene.EPOCH, Scene.LIMITS, transition -> {}).worldOrAwaiting(TRAIN);
-    world.adopt(Given.request(FIRST, 1, "node"));
+    world.ranks().adopt(Given.request(FIRST, 1, "node"));
     ProcSlot running = world.slot(FIRST).orElseThrow();
 
-    assertThatThrownBy(() -> world.transition(running, new Pending()))
+    assertThatThrownBy(() -> world.ranks().transition(running, new Pending()))
         .hasMessage("train[0]: illegal transition Running -> Pending");
-    assertThatThrownBy(() -> world.start(running, 2, Given.poolHost(HOST)))
+    assertThatThrownBy(() -> world.ranks().start(running, 2, Given.poolHost(HOST)))
         .hasMessageStartingWith("train[0] would run twice");
   }
 
@@ -139,6 +141,43 @@ class RankStateTest {
     scene.endAndJoin(TRAIN, 1);
     scene.join(TRAIN, 1);
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
+  }
+
+  @Test
+  @DisplayName("SA-19: the record does not grow with ranks that restart or fail at different times")
+  void theRecordStaysSmall() {
+    Scene scene = new Scene();
+    scene.poolHosts(HOST);
+    scene.create(Given.respawning(TRAIN, 600, 600));
+    scene.join(TRAIN, 600);
+
+    for (int rank = 0; rank < 600; rank += 2) {
+      scene.passes(Duration.ofMillis(10));
+      scene.restart(TRAIN, rank, rank + 1);
+      scene.endAndJoin(TRAIN, rank, rank + 1);
+    }
+    assertThat(scene.recordOf(TRAIN).ranks()).hasSize(1);
+    scene.endAndJoin(TRAIN, IntStream.range(0, 600).toArray());
+
+    assertThat(scene.recordOf(TRAIN).ranks()).hasSize(1);
+    assertThat(scene.recordOf(TRAIN).deaths()).hasSizeLessThan(600);
+    assertThat(scene.recordOf(TRAIN).changes()).hasSize(ChangeLog.MAX_CHANGES);
+  }
+
+  @Test
+  @DisplayName("SA-19: after a takeover, a snapshot tells a planned restart from one after a loss")
+  void theLostStartIsStored() {
+    Scene scene = running(RESPAWN);
+    long start = scene.startOf(FIRST);
+    scene.restart(TRAIN, 0);
+    scene.endAndJoin(TRAIN, 0, 1);
+
+    scene.movesControlPlane();
+    scene.join(TRAIN, 2);
+
+    assertThat(scene.snapshot(TRAIN).procs())
+        .extracting(proc -> proc.isPlannedSuccessorOf(start))
+        .containsExactly(true, false);
   }
 
   @Test

@@ -11,7 +11,6 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery;
@@ -269,9 +268,9 @@ class RespawnTest {
     assertThat(scene.spawned())
         .as("notified again, then about the new start")
         .containsExactly("q: train[2]", "q: train[3]");
-    assertThat(scene.recordOf(TRAIN).ranks().starts())
+    assertThat(scene.recordOf(TRAIN).ranks())
         .as("SA-19: the next control plane knows of the new start")
-        .extracting(ProcStarts::start)
+        .extracting(some -> some.assignment().start())
         .contains(scene.startOf(LAST));
   }
 

@@ -33,11 +33,7 @@ final class RecordText {
           + ", hosts "
           + world.hosts().stream().map(h -> h.rank() + "=" + h.host().node()).toList()
           + ", starts "
-          + world.ranks().starts().stream()
-              .map(s -> s.ranks() + "#" + s.start() % 10_000_000)
-              .toList()
-          + ", lost "
-          + world.ranks().ended()
+          + world.ranks()
           + ", goal "
           + world.goal()
           + ", deaths "

@@ -2,7 +2,6 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
@@ -147,8 +146,10 @@ final class WorldChecker {
           record ->
               record
                   .ranks()
-                  .starts()
-                  .forEach(s -> newestStartOfStopped.merge(record.world(), s.start(), Math::max)));
+                  .forEach(
+                      s ->
+                          newestStartOfStopped.merge(
+                              record.world(), s.assignment().start(), Math::max)));
       if (!history.isStopWanted) {
         evicted(history);
       }
@@ -229,9 +230,9 @@ final class WorldChecker {
                     && restart.goal().minStart() > proc.start.start())) {
       return Long.MAX_VALUE;
     }
-    return kept.ranks().starts().stream()
+    return kept.ranks().stream()
         .filter(starts -> starts.ranks().contains(proc.id().rank().value()))
-        .mapToLong(ProcStarts::start)
+        .mapToLong(some -> some.assignment().start())
         .max()
         .orElse(-1);
   }

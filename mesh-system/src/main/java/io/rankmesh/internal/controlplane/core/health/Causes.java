@@ -64,7 +64,9 @@ public final class Causes {
 
   /** Returns the ranks that have exceeded the restart limit. */
   private static RankSet abandoned(WorldState world) {
-    return world.respawns() ? world.ranks().in(Failed.class) : RankSet.none();
+    return world.respawns()
+        ? RankSet.of(world.ranks().in(Failed.class).stream().mapToInt(ProcSlot::rank))
+        : RankSet.none();
   }
 
   /** Describes the failures, followed by the ranks that were abandoned or have not rejoined. */
@@ -111,7 +113,7 @@ public final class Causes {
         deaths(world, slot.rank()).stream()
             .filter(death -> death.rank() == slot.rank())
             .reduce((earlier, later) -> later)
-            .filter(death -> !world.goal().of(slot.rank()).orElseThrow().isPlanned())
+            .filter(death -> world.goal().isRecovering(slot.rank()))
             .map(death -> " since it " + death.reason());
     String joined = slot.start() == ProcSlot.NEVER ? "joined yet" : "rejoined";
     return "proc %s has not %s%s: %s"

@@ -86,7 +86,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     int completed = ranks.count(Completed.class);
     if (world.runsPrograms()
         && completed + ranks.count(Failed.class) == size
-        && !ranks.hasLeaving()) {
+        && ranks.countLeaving() == 0) {
       return completed == size ? new WorldStatus.Completed() : new WorldStatus.Failed();
     }
     int stopping = world.status() instanceof WorldStatus.Live ? ranks.count(Stopping.class) : 0;
@@ -167,10 +167,9 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   private boolean waitsForStop(WorldState world) {
     RankTable ranks = world.ranks();
     return canRecover(world)
-        && (world.restartsJointly() && ranks.hasLeaving()
+        && (world.restartsJointly() && ranks.countLeaving() > 0
             || ranks.in(Stopping.class).stream()
-                .anyMatch(
-                    rank -> world.goal().of(rank).filter(goal -> !goal.isPlanned()).isPresent()));
+                .anyMatch(slot -> world.goal().isRecovering(slot.rank())));
   }
 
   /** Gives a world the full timeout to replace the ranks of a host that it has waited for. */

@@ -52,7 +52,7 @@ public record Snapshots(MeshState state) {
     List<ProcSlot> slots = world.ranks().inShape();
     for (ProcSlot slot : slots) {
       slot.joined()
-          .map(proc -> info(proc, procLabels.and(proc.labels())))
+          .map(proc -> info(proc, procLabels.and(proc.labels()), slot.lostStart()))
           .filter(info -> filter.matchesProc(info.labels()))
           .ifPresent(procs::add);
     }
@@ -69,7 +69,7 @@ public record Snapshots(MeshState state) {
         state.gracePeriod(world));
   }
 
-  private ProcInfo info(JoinRequest proc, Labels labels) {
+  private ProcInfo info(JoinRequest proc, Labels labels, long lostStart) {
     Optional<ProcSupervisionState> known = state.ledger().state(proc.proc());
     ProcHealth health = known.map(ProcSupervisionState::health).orElseGet(ProcHealth.Alive::new);
     return new ProcInfo(
@@ -81,7 +81,8 @@ public record Snapshots(MeshState state) {
         labels,
         health,
         known.flatMap(Causes::failure),
-        known.map(Causes::lastFailures).orElse(List.of()));
+        known.map(Causes::lastFailures).orElse(List.of()),
+        lostStart);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.rankmesh.internal.controlplane.core.state.ChangeLog;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
+import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostNode;
@@ -147,7 +148,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
           world, List.of(world.id().proc(unplaced.getAsInt()) + " is waiting for a host"));
     }
     List<ProcSlot> slots = world.ranks().get(ranks);
-    Optional<ProcSlot> stray = slots.stream().filter(world::mayStillRun).findFirst();
+    Optional<ProcSlot> stray = slots.stream().filter(world.ranks()::mayStillRun).findFirst();
     if (stray.isPresent()) {
       return mayStillRun(stray.get().proc());
     }
@@ -163,11 +164,12 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
         restart,
         ranks,
         () -> {
-          world.outdate(slots, Cause.RESTART);
+          world.goal().outdate(slots, Cause.RESTART);
           for (ProcSlot slot : world.restartsJointly() ? world.ranks().inShape() : slots) {
             world.respawn().ifPresent(limits -> world.budget().reset(slot.rank(), limits));
-            world.editGoal(
-                slot.rank(), goal -> goal.isPlanned() ? goal : goal.withCause(Cause.RESTART));
+            world
+                .goal()
+                .edit(slot.rank(), goal -> goal.isPlanned() ? goal : goal.withCause(Cause.RESTART));
             if (state.ledger().isGone(slot.proc())) {
               state.ledger().remove(slot.proc());
             }
@@ -191,7 +193,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     if (!obstacles.isEmpty()) {
       return refuse(world, obstacles);
     }
-    Map<Integer, Placement.Target> plan =
+    Map<Integer, Target> plan =
         Placement.ofMove(state, world, slots, host -> wanted.orElse(host).equals(host));
     if (plan.size() < slots.size()) {
       List<String> homeless =
@@ -211,8 +213,8 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
         new Change.Move(move.world(), move.ranks(), wanted.map(HostNode::node)),
         restarted(world, slots),
         () -> {
-          world.outdate(slots, Cause.MOVE);
-          Placement.reserve(world, plan);
+          world.goal().outdate(slots, Cause.MOVE);
+          plan.forEach(world.hosts()::reserve);
         });
   }
 
@@ -256,7 +258,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
           ? new Admit(resize, ranks, () -> {})
           : new Refuse(world.id(), "it already has the shape " + shape, "choose a different size");
     }
-    if (size > current.size() && world.ranks().hasLeaving()) {
+    if (size > current.size() && world.ranks().countLeaving() > 0) {
       String lines = listed(ChangeTracker.leaving(world).toList());
       return new Refuse(
           world.id(),
@@ -285,9 +287,9 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
               .changes()
               .fail(
                   ChangeTracker::isResize,
-                  "world %s: its shape is now %s, not %s, because of another request"
+                  "world %s: its shape is now %s, not %s, because of another request; try again"
                       .formatted(world.id(), shape, current));
-          world.resize(shape, Optional.of(stable).filter(its -> its.size() < size));
+          world.goal().resize(shape, Optional.of(stable).filter(its -> its.size() < size));
           world
               .hosts()
               .byRank()

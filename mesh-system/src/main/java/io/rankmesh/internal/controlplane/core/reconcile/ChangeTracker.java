@@ -40,7 +40,7 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
 
   /** Begins to track a change that was admitted. Some of its ranks may be running already. */
   void begin(WorldState world, long generation, RankSet ranks) {
-    world.generation(generation);
+    world.goal().generation(generation);
     if (!ranks.isEmpty()) {
       int first = ranks.runs().get(0);
       world
@@ -61,7 +61,7 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   }
 
   private Duration timeout(WorldState world) {
-    boolean onlyAdds = !world.goal().isRestarting() && !world.ranks().hasLeaving();
+    boolean onlyAdds = !world.goal().isRestarting() && world.ranks().countLeaving() == 0;
     return state.limits().changeTimeout().plus(onlyAdds ? Duration.ZERO : state.gracePeriod(world));
   }
 
@@ -79,11 +79,11 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
       }
       hasProgress |= isResize && dirty.end() > world.shape().size();
       if (change.awaited().isEmpty()
-          && !(isResize && world.ranks().hasLeaving())
+          && !(isResize && world.ranks().countLeaving() > 0)
           && world.changes().isOpen(change)) {
         world.changes().reach(change);
         if (isResize) {
-          world.commitShape();
+          world.goal().commitShape();
         }
       }
     }
@@ -125,8 +125,8 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
       }
     } else if (change.change() instanceof Change.Move move
         && moves(move, rank)
-        && slot.get().start() < change.generation()
-        && world.hosts().at(world.nextHostRank(rank)).isEmpty()) {
+        && world.goal().isOutdated(slot.get())
+        && world.hosts().at(world.hosts().nextHostRank(rank)).isEmpty()) {
       fail(
           world,
           change,
@@ -140,11 +140,10 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
 
   /** A program that runs on its own has started, whatever its exit code will be. */
   private static boolean runsAnew(WorldState world, ChangeRecord change, ProcSlot slot) {
+    boolean awaitsJointRestart =
+        isResize(change) && world.restartsJointly() && world.group().size() != world.shape().size();
     boolean isNew =
-        isResize(change)
-            ? !world.restartsJointly()
-                || world.group().size() == world.shape().size() && !world.goal().isOutdated(slot)
-            : slot.start() > change.generation();
+        !awaitsJointRestart && !world.goal().isOutdated(slot) && !world.ranks().mayStillRun(slot);
     return isNew
         && (slot.state() instanceof Running
             || slot.state() instanceof Completed
@@ -207,8 +206,8 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
             ChangeTracker::isResize,
             "world " + world.id() + ": " + outcome + ": " + reason + Causes.indented(lines));
     if (rollback.isPresent()) {
-      world.generation(state.nextNumber(now));
-      world.resize(rollback.get(), Optional.empty());
+      world.goal().generation(state.nextNumber(now));
+      world.goal().resize(rollback.get(), Optional.empty());
       state.cancelEviction(world); // the remaining ranks get the whole time to recover
     }
   }
@@ -236,7 +235,7 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
         .limit(max)
         .mapToObj(world.ranks()::get)
         .flatMap(Optional::stream)
-        .forEach(slot -> lines.add(slot.proc() + ": " + doing(world, slot)));
+        .forEach(slot -> lines.add(line(world, slot)));
     world
         .ranks()
         .unplaced()
@@ -258,16 +257,16 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   }
 
   static Stream<String> leaving(WorldState world) {
-    return world
-        .ranks()
-        .from(world.shape().size())
-        .map(slot -> slot.proc() + ": " + slot.state().doing());
+    return world.ranks().from(world.shape().size()).map(slot -> line(world, slot));
   }
 
-  static String doing(WorldState world, ProcSlot slot) {
+  /** Returns what a rank is doing for a change. */
+  static String line(WorldState world, ProcSlot slot) {
     if (world.queue().readyToStart().contains(slot.rank())) {
-      return "waiting for other procs to stop";
+      return slot.proc() + ": waiting for other procs to stop";
     }
-    return slot.state() instanceof Running ? "waiting to stop" : slot.state().doing();
+    return slot.proc()
+        + ": "
+        + (slot.state() instanceof Running ? "waiting to stop" : slot.state().doing());
   }
 }

@@ -10,6 +10,7 @@ import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
+import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostMessage.Extent;
@@ -122,15 +123,14 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
                     .filter(
                         slot ->
                             world.hasRank(slot.rank())
-                                && world.nextHostRank(slot.rank()) == hostRank))
+                                && world.hosts().nextHostRank(slot.rank()) == hostRank))
         .filter(slot -> slot.host().isPresent() || !slot.hasProcess())
         .filter(slot -> !(slot.state() instanceof Ended) || world.goal().isOutdated(slot))
         .toList();
   }
 
   /** Only worlds that restart lost ranks are prepared for a move. */
-  private Map<Integer, Placement.Target> plan(
-      WorldState world, List<ProcSlot> slots, HostNode from) {
+  private Map<Integer, Target> plan(WorldState world, List<ProcSlot> slots, HostNode from) {
     return world.respawns()
         ? Placement.ofMove(state, world, slots, host -> !host.equals(from))
         : Map.of();
@@ -155,15 +155,15 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   private void evacuate(WorldState world, HostNode host, boolean isForced) {
     List<ProcSlot> active =
         toMove(world, host).stream().filter(slot -> slot.state().isActive()).toList();
-    Map<Integer, Placement.Target> plan = plan(world, active, host);
+    Map<Integer, Target> plan = plan(world, active, host);
     if (!plan.isEmpty()) {
-      world.outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
-      Placement.reserve(world, plan);
+      world.goal().outdate(world.ranks().get(RankSet.of(plan.keySet())), Cause.MOVE);
+      plan.forEach(world.hosts()::reserve);
     } else if (isForced && world.respawns() && !active(world, host).isEmpty()) {
-      world.outdate(active(world, host), Cause.RESTART); // they wait for another host
+      world.goal().outdate(active(world, host), Cause.RESTART); // they wait for another host
       launcher.stop(world, active(world, host));
     } else {
-      world.releaseIfEmpty(host);
+      world.hosts().removeIfEmpty(host);
     }
   }
 
@@ -275,11 +275,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
           .forEach(
               slot ->
                   lines.add(
-                      slot.proc()
-                          + ": "
-                          + (isStopping
-                              ? "its world is being stopped"
-                              : ChangeTracker.doing(world, slot))));
+                      isStopping
+                          ? slot.proc() + ": its world is being stopped"
+                          : ChangeTracker.line(world, slot)));
     }
     return lines.isEmpty()
         ? List.of("the host is shutting down")

@@ -50,27 +50,26 @@ public record Launcher(MeshState state) {
       restartPrograms(world, restarted);
     }
     for (ProcSlot slot : slots) {
-      world.start(slot, start, slot.hostRank().flatMap(world.hosts()::at).orElseThrow());
+      world.ranks().start(slot, start, slot.hostRank().flatMap(world.hosts()::at).orElseThrow());
     }
     spawn(world, slots.stream().map(slot -> world.slot(slot.proc()).orElseThrow()).toList());
   }
 
   /**
-   * Ranks that restart one by one for the same goal share a number, which keeps the record small.
+   * Ranks share a number whenever it is new for each of them, so that the record stays small when
+   * they restart one by one. A new rank may have had a predecessor before the latest change.
    */
   private long startNumber(WorldState world, List<ProcSlot> slots, Instant now) {
-    long shared = world.newestStart();
-    boolean isNewEnough =
-        shared > world.goal().generation()
-            && slots.stream()
-                .allMatch(
-                    slot ->
-                        world
-                            .goal()
-                            .of(slot.rank())
-                            .filter(goal -> goal.minStart() <= shared)
-                            .isPresent());
-    return isNewEnough ? shared : state.nextNumber(now);
+    long shared = world.ranks().newestStart();
+    boolean isNew =
+        slots.stream()
+            .allMatch(
+                slot ->
+                    shared
+                        > (slot.start() == ProcSlot.NEVER
+                            ? world.goal().generation()
+                            : slot.start()));
+    return isNew ? shared : state.nextNumber(now);
   }
 
   /** Rank 0 has no standard input after a restart, because the input can't be replayed. */
@@ -93,7 +92,7 @@ public record Launcher(MeshState state) {
     WorldRequest request = world.request().orElseThrow();
     Optional<Rendezvous> rendezvous = world.group().rendezvous();
     if (world.runsPrograms() && rendezvous.isEmpty() && !slots.isEmpty()) {
-      world.firstHost().ifPresent(host -> state.emit(new Effect.FindPort(host, world.id())));
+      world.hosts().first().ifPresent(host -> state.emit(new Effect.FindPort(host, world.id())));
       return;
     }
     int limit = world.respawn().map(Respawn::maxRestarts).orElse(0);
@@ -134,7 +133,7 @@ public record Launcher(MeshState state) {
 
   /** Stops ranks gracefully. Their hosts report the exits. */
   void stop(WorldState world, List<ProcSlot> slots) {
-    slots.forEach(slot -> world.transition(slot, new Stopping(slot.joined())));
+    slots.forEach(slot -> world.ranks().transition(slot, new Stopping(slot.joined())));
     terminate(slots);
   }
 
@@ -205,7 +204,7 @@ public record Launcher(MeshState state) {
               Rendezvous at =
                   new Rendezvous(address.replaceAll("[\\[\\]]", ""), port, procsPerHost);
               world.group(world.group().withRendezvous(Optional.of(at)));
-              spawn(world, world.ranks().get(world.ranks().in(Starting.class)));
+              spawn(world, world.ranks().in(Starting.class));
             });
   }
 
@@ -217,7 +216,7 @@ public record Launcher(MeshState state) {
   public List<ProcStarts> waitingStarts(Effect.FindPort request) {
     return ProcStarts.of(
         awaitingPort(request).stream()
-            .flatMap(world -> world.ranks().get(world.ranks().in(Starting.class)).stream())
+            .flatMap(world -> world.ranks().in(Starting.class).stream())
             .filter(slot -> ((Starting) slot.state()).pid().isEmpty())
             .map(ProcSlot::procStart)
             .toList());
@@ -226,6 +225,6 @@ public record Launcher(MeshState state) {
   private Optional<WorldState> awaitingPort(Effect.FindPort request) {
     return running(request.world())
         .filter(world -> world.group().rendezvous().isEmpty())
-        .filter(world -> world.firstHost().equals(Optional.of(request.host())));
+        .filter(world -> world.hosts().first().equals(Optional.of(request.host())));
   }
 }

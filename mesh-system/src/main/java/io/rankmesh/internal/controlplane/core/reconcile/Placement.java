@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane.core.reconcile;
 import io.rankmesh.internal.controlplane.core.state.HostPool;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.RankGoal;
@@ -39,9 +40,6 @@ final class Placement {
   private final Map<HostNode, Integer> addedHostRanks = new HashMap<>();
   private final Iterator<HostNode> spares;
   private Optional<List<HostNode>> candidates = Optional.empty();
-
-  /** The host for the next start of a rank, with the host rank that it has or gets. */
-  record Target(int hostRank, HostNode host) {}
 
   private Placement(MeshState state, WorldState world) {
     this.state = state;
@@ -83,12 +81,12 @@ final class Placement {
   }
 
   private boolean place(int rank) {
-    int own = world.nextHostRank(rank);
+    int own = world.hosts().nextHostRank(rank);
     Optional<HostNode> host = hostAt(own);
     if (hasRoom(own, rank) && host.filter(state.drains()::containsKey).isEmpty()) {
       Optional<HostNode> chosen = host.or(this::nextSpare);
       chosen.ifPresent(its -> add(rank, own, its));
-      if (chosen.isPresent() || !world.hasMovedRanks()) {
+      if (chosen.isPresent() || world.hosts().isRegular()) {
         return chosen.isPresent();
       }
     }
@@ -134,7 +132,7 @@ final class Placement {
   }
 
   private int load(int hostRank) {
-    return world.load(hostRank) + addedLoad.getOrDefault(hostRank, 0);
+    return world.hosts().load(hostRank) + addedLoad.getOrDefault(hostRank, 0);
   }
 
   private Optional<HostNode> nextSpare() {
@@ -165,10 +163,5 @@ final class Placement {
               Stream.concat(own, pool.spareFor(world.id())).sorted(pool.newestFirst()).toList());
     }
     return candidates.get();
-  }
-
-  /** Reserves the targets of a plan. */
-  static void reserve(WorldState world, Map<Integer, Target> plan) {
-    plan.forEach((rank, target) -> world.assign(rank, target.hostRank(), target.host()));
   }
 }

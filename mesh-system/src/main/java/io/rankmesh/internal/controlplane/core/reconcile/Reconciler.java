@@ -15,6 +15,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.WorkQueue;
+import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.system.RankGoal.Cause;
 import io.rankmesh.protocol.system.WorldRecord.Death;
@@ -73,10 +74,10 @@ public record Reconciler(
       for (ProcSlot slot : world.ranks().get(dirty)) {
         switch (step(world, slot)) {
           case NONE -> {}
-          case FORGET_GOAL -> world.setGoal(slot.rank(), Optional.empty());
+          case FORGET_GOAL -> world.goal().set(slot.rank(), Optional.empty());
           case RECOVER -> recover(world, slot, now);
           case RESET -> reset(world, slot);
-          case PLACE -> toPlace.add(slot.rank());
+          case RESERVE -> toPlace.add(slot.rank());
           case STOP -> toStop.add(slot);
           case REMOVE -> remove(world, slot);
         }
@@ -91,11 +92,17 @@ public record Reconciler(
 
   private enum Step {
     NONE,
+    /** The goal is reached, or can't be. */
     FORGET_GOAL,
+    /** The rank was lost: it gets a new goal, or has failed. */
     RECOVER,
+    /** The rank has ended and has a new goal: it becomes pending. */
     RESET,
-    PLACE,
+    /** Reserves a host for the next start. Then the old start stops, or the next one begins. */
+    RESERVE,
+    /** Stops the rank at once, because it needs no host or is lost already. */
     STOP,
+    /** The rank is outside the shape and has no process. */
     REMOVE
   }
 
@@ -110,11 +117,11 @@ public record Reconciler(
     if (!world.hasRank(slot.rank())) {
       return hasHost && (observed.isActive() || isExitUnconfirmed(slot)) ? Step.STOP : Step.REMOVE;
     }
-    if (observed instanceof Lost && (!isOutdated || world.mayStillRun(slot))) {
+    if (observed instanceof Lost && (!isOutdated || world.ranks().mayStillRun(slot))) {
       return Step.RECOVER;
     }
     if (observed instanceof Pending) {
-      return Step.PLACE;
+      return Step.RESERVE;
     }
     if (!isOutdated) {
       return observed instanceof Running || observed instanceof Ended
@@ -123,14 +130,15 @@ public record Reconciler(
     }
     if (observed.isActive()) {
       return hasHost
-          ? Step.PLACE
+          ? Step.RESERVE
           : Step.FORGET_GOAL; // no host can stop a proc that joined by itself
     }
     if (hasHost && isExitUnconfirmed(slot)) {
       return Step.STOP;
     }
-    boolean isPlanned = world.goal().of(slot.rank()).orElseThrow().isPlanned();
-    return observed instanceof Lost && !isPlanned ? Step.PLACE : Step.RESET;
+    return observed instanceof Lost && world.goal().isRecovering(slot.rank())
+        ? Step.RESERVE
+        : Step.RESET;
   }
 
   /** Returns whether the proc only counts as lost because it is silent or has left the cluster. */
@@ -148,23 +156,32 @@ public record Reconciler(
     Lost lost = (Lost) slot.state();
     Death death = new Death(slot.rank(), now, Causes.cut(lost.health().toString()));
     if (world.respawn().filter(limits -> world.budget().spend(death, limits)).isPresent()) {
-      world.outdate(List.of(slot), Cause.RECOVERY);
+      world.goal().outdate(List.of(slot), Cause.RECOVERY);
     } else {
-      world.setGoal(slot.rank(), Optional.empty());
-      world.transition(slot, new Failed(lost.health(), lost.joined(), lost.hadJoined()));
+      world.goal().set(slot.rank(), Optional.empty());
+      world.ranks().transition(slot, new Failed(lost.health(), lost.joined(), lost.hadJoined()));
     }
   }
 
   /** Prepares a rank that has ended for a restart. Its exit no longer makes the world unhealthy. */
   private void reset(WorldState world, ProcSlot slot) {
-    world.transition(slot, new Pending());
+    world.ranks().transition(slot, new Pending());
     state.ledger().remove(slot.proc());
   }
 
   private void remove(WorldState world, ProcSlot slot) {
     state.ledger().remove(slot.proc());
     state.addresses().unbind(slot.proc());
-    world.remove(slot);
+    if (world.ranks().mayStillRun(slot)) {
+      world.goal().stray(slot.rank());
+    }
+    world.ranks().remove(slot);
+    world.goal().set(slot.rank(), Optional.empty());
+    world.failures().reachable(slot.rank());
+    world
+        .respawn()
+        .filter(limits -> !limits.isJoint())
+        .ifPresent(limits -> world.budget().reset(slot.rank(), limits));
     if (slot.start() != ProcSlot.NEVER) {
       state.publish(world, new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Removed()));
     }
@@ -173,9 +190,8 @@ public record Reconciler(
   /** Reserves hosts for the next starts, so that no rank is stopped with nowhere to go. */
   private void place(WorldState world, List<Integer> ranks) {
     WorkQueue queue = world.queue();
-    Map<Integer, Placement.Target> plan =
-        ranks.isEmpty() ? Map.of() : Placement.of(state, world, ranks);
-    Placement.reserve(world, plan);
+    Map<Integer, Target> plan = Placement.of(state, world, ranks);
+    plan.forEach(world.hosts()::reserve);
     for (int rank : ranks) {
       if (!queue.dirty().contains(rank)) {
         queueFor(world, rank, Optional.ofNullable(plan.get(rank))).add(rank);
@@ -183,11 +199,11 @@ public record Reconciler(
     }
     if (queue.takeMayHaveRoom()) {
       queue.needHost().take().stream().forEach(queue::add);
-      Placement.reserve(world, Placement.ofUnplaced(state, world));
+      Placement.ofUnplaced(state, world).forEach(world.hosts()::reserve);
     }
   }
 
-  private RankRuns queueFor(WorldState world, int rank, Optional<Placement.Target> target) {
+  private RankRuns queueFor(WorldState world, int rank, Optional<Target> target) {
     WorkQueue queue = world.queue();
     if (target.filter(its -> state.hosts().isUsable(its.host())).isEmpty()) {
       return queue.needHost();
@@ -210,17 +226,18 @@ public record Reconciler(
     }
     if (isJoint && isResized) {
       world.group(world.group().withSize(world.shape().size()));
-      world.outdate(List.of(), Cause.RESTART);
+      world.goal().outdate(List.of(), Cause.RESTART);
       return;
     }
     launcher.stop(world, world.ranks().get(queue.readyToStop().take()));
-    boolean isStopping = world.ranks().count(Stopping.class) > 0 || world.ranks().hasLeaving();
+    boolean isStopping =
+        world.ranks().count(Stopping.class) > 0 || world.ranks().countLeaving() > 0;
     if (!world.group().isHeld() && !(isJoint && isStopping)) {
       launcher.start(world, world.ranks().get(queue.readyToStart().take()), now);
     }
   }
 
   static boolean lacksHosts(WorldState world) {
-    return world.ranks().hasUnplaced() || !world.queue().needHost().isEmpty();
+    return world.ranks().countUnplaced() > 0 || !world.queue().needHost().isEmpty();
   }
 }

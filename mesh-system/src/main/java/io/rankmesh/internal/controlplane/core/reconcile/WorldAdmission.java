@@ -49,7 +49,7 @@ public record WorldAdmission(MeshState state) {
     for (HostNode host : state.hosts().dedicatedTo(world.id())) {
       int hostRank = host.dedicated().orElseThrow().rank().value();
       if (world.hosts().at(hostRank).isEmpty()) {
-        state.use(world, hostRank, host);
+        world.hosts().add(hostRank, host);
       }
     }
     world.hosts().byRank().keySet().forEach(hostRank -> offerOwnRanks(world, hostRank));
@@ -133,7 +133,7 @@ public record WorldAdmission(MeshState state) {
     } else if (host.dedicated().isPresent()) {
       HostId id = host.dedicated().get();
       WorldState world = state.worldOrAwaiting(id.serves());
-      state.use(world, id.rank().value(), host);
+      world.hosts().add(id.rank().value(), host);
       offerOwnRanks(world, id.rank().value());
     }
     state.hostUsable();

@@ -81,9 +81,7 @@ public record Routing(MeshState state) {
     unbind(
         state.addresses().subscribersOf(world.id()),
         world.id(),
-        world.ranks().all().stream()
-            .flatMap(slot -> state.ledger().state(slot.proc()).stream())
-            .toList());
+        world.ranks().from(0).flatMap(slot -> state.ledger().state(slot.proc()).stream()).toList());
   }
 
   /**

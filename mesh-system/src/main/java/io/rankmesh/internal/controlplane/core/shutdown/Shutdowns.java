@@ -152,7 +152,7 @@ public final class Shutdowns {
   /** Asks the procs to stop, or their host if they run in its JVM. */
   private void stopProcs(WorldState world, WorldShutdown shutdown) {
     Map<HostNode, List<ProcStart>> insideHosts = new LinkedHashMap<>();
-    for (ProcSlot slot : world.ranks().all()) {
+    for (ProcSlot slot : world.ranks().from(0).toList()) {
       if (slot.joined().isPresent() && !state.ledger().isGone(slot.proc())) {
         if (slot.isInsideHost()) {
           shutdown.awaitProc(slot.joined().get());

@@ -202,22 +202,6 @@ public final class MeshState {
     return hosts.worldsOn(host).stream().map(worlds::get).toList();
   }
 
-  /** Gives a host rank of a world to a host. */
-  public void use(WorldState world, int hostRank, HostNode host) {
-    hosts.used(host, world.id(), true);
-    world.hosts().add(hostRank, host);
-    if (world.firstHost().equals(Optional.of(host))) {
-      world.group(world.group().withRendezvous(Optional.empty()));
-    }
-    changed(world);
-  }
-
-  public void release(WorldState world, HostNode host) {
-    hosts.used(host, world.id(), false);
-    world.hosts().remove(host);
-    changed(world);
-  }
-
   /** Returns the changes of the worlds with this name or, for {@code system}, of the hosts. */
   public Optional<ChangeLog> changes(WorldId id) {
     return id.equals(WorldId.SYSTEM)
@@ -306,7 +290,7 @@ public final class MeshState {
       changed.add(WorldId.SYSTEM);
       if (hosts.contains(host)) {
         hosts.draining(host, false);
-        worldsOn(host).forEach(world -> world.releaseIfEmpty(host));
+        worldsOn(host).forEach(world -> world.hosts().removeIfEmpty(host));
         hostUsable();
       }
     }
@@ -341,11 +325,6 @@ public final class MeshState {
    */
   public long nextNumber(Instant now) {
     newestNumber = Math.max(now.toEpochMilli(), newestNumber + 1);
-    return newestNumber;
-  }
-
-  /** Returns a number that no start or generation exceeds. */
-  long newestNumber() {
     return newestNumber;
   }
 

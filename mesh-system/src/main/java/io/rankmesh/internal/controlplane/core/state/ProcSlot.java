@@ -3,11 +3,14 @@ package io.rankmesh.internal.controlplane.core.state;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.StackTrace;
+import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
+import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.system.Assignment;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.topology.Incarnation;
@@ -45,6 +48,25 @@ public record ProcSlot(
 
   public ProcStart procStart() {
     return new ProcStart(proc, start);
+  }
+
+  /** Returns the stored form. */
+  Assignment toAssignment(int procsPerHost) {
+    Optional<ProcHealth> exit = Optional.empty();
+    Assignment.Phase phase =
+        state.isActive()
+            ? Assignment.Phase.ACTIVE
+            : state instanceof Stopping ? Assignment.Phase.STOPPING : Assignment.Phase.PENDING;
+    if (state instanceof Ended ended) {
+      phase = ended instanceof Failed ? Assignment.Phase.FAILED : Assignment.Phase.ENDED;
+      exit =
+          Optional.of(
+              ended.health() instanceof ProcHealth.Exited exited
+                  ? new ProcHealth.Exited(exited.exit().untimed())
+                  : ended.health());
+    }
+    Optional<Integer> movedTo = hostRank.filter(its -> its != rank() / procsPerHost);
+    return new Assignment(hostRank.isPresent(), movedTo, start, lostStart, phase, exit);
   }
 
   /** Returns the proc that has joined, if any. */

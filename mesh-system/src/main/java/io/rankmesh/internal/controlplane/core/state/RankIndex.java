@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /** Ranks grouped by a key, so that neither a query nor a record has to visit each rank. */
@@ -20,8 +21,8 @@ final class RankIndex<K> {
     }
   }
 
-  boolean isEmpty() {
-    return groups.isEmpty();
+  Set<K> keys() {
+    return groups.keySet();
   }
 
   int size() {

@@ -6,22 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The state machine of a rank.
+ * The state machine of a rank. Its usual life is {@code Pending → Starting → Running}; a planned
+ * restart continues with {@code Stopping → Pending}, and a recovery with {@code Lost → Starting}.
  *
- * <pre>
- *    ┌─────────────── exit reported ───────────────┐
- *    ▼                                             │
- * Pending ──► Starting ──► Running ──► Stopping ───┘      Unknown: Running before a takeover
- *    ▲           ▲            │
- *    │           └── Lost ◄───┴──► Completed
- *    │                │
- *    │                ▼
- *    └── new goal ── Failed, Completed
- * </pre>
- *
- * <p>The picture shows the main paths; {@link #TRANSITIONS} declares all. A process exists only
- * from {@link Starting} on, and no state in which one runs leads there with a new start number. So
- * a rank never runs twice.
+ * <p>A new start begins only in {@link Pending} or {@link Lost}, once the previous process is known
+ * to have exited. So a rank never runs twice.
  */
 public sealed interface RankState {
   /** All legal transitions. Each line says what was observed or decided. */

@@ -2,26 +2,27 @@ package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
-import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
+import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
-import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
-import io.rankmesh.protocol.host.ProcStarts;
+import io.rankmesh.internal.controlplane.core.state.RankState.Running;
+import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
+import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
+import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.Assignment;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The slots of one world, with indexes. A rank has a slot once it was placed or has joined, so a
- * world that lacks hosts takes no memory. Only {@link WorldState} changes the table.
+ * The observed state of the ranks of one world. Each change marks the rank for the reconciler. A
+ * rank has a slot once it was placed or has joined, so a world that lacks hosts takes no memory.
  */
 public final class RankTable {
   /** Maximum number of different exits in one record, so that the record fits into a message. */
@@ -30,17 +31,21 @@ public final class RankTable {
   private static final ProcHealth OTHER =
       new ProcHealth.ConnectionFailure("it was lost together with many others");
 
+  private final MeshState mesh;
+  private final WorldState world;
   private final NavigableMap<Integer, ProcSlot> slots = new TreeMap<>();
   private final RankRuns present = new RankRuns();
   private final RankIndex<Class<?>> byState = new RankIndex<>();
-  private final RankIndex<Class<?>> leavingByState = new RankIndex<>();
   private final RankIndex<Integer> byHostRank = new RankIndex<>();
-  private final RankIndex<Optional<Integer>> moved = new RankIndex<>();
-  private final RankIndex<Long> byStart = new RankIndex<>();
-  private final RankIndex<Long> byLostStart = new RankIndex<>();
-  private final RankIndex<ProcHealth> byExit = new RankIndex<>();
+  private final RankIndex<Assignment> byAssignment = new RankIndex<>();
   private int size = Integer.MAX_VALUE;
-  private int procsPerHost = 1;
+  private int moved;
+  private long newestStart;
+
+  RankTable(MeshState mesh, WorldState world) {
+    this.mesh = mesh;
+    this.world = world;
+  }
 
   public Optional<ProcSlot> get(int rank) {
     return Optional.ofNullable(slots.get(rank));
@@ -51,24 +56,29 @@ public final class RankTable {
     return ranks.stream().mapToObj(slots::get).filter(slot -> slot != null).toList();
   }
 
-  /** Returns a copy of all slots, in rank order. */
-  public List<ProcSlot> all() {
-    return List.copyOf(slots.values());
-  }
-
-  /** Returns a copy of the slots of the shape, in rank order. */
+  /** Returns the slots of the shape, in rank order. */
   public List<ProcSlot> inShape() {
     return List.copyOf(slots.headMap(size).values());
   }
 
-  /** Returns the slots from this rank on. */
+  /** Returns the slots from this rank on, including those that a resize has removed. */
   public Stream<ProcSlot> from(int rank) {
     return slots.tailMap(rank).values().stream();
   }
 
-  /** Returns whether a rank that a resize has removed still has to stop. */
-  public boolean hasLeaving() {
-    return !leavingByState.isEmpty();
+  /** Returns the slots of the shape that are in this state. */
+  public List<ProcSlot> in(Class<? extends RankState> state) {
+    return get(byState.ranks(state));
+  }
+
+  /** Returns how many ranks of the shape are in this state. */
+  public int count(Class<? extends RankState> state) {
+    return byState.count(state);
+  }
+
+  /** Returns how many ranks that a resize has removed still have to stop. */
+  public int countLeaving() {
+    return slots.size() - byState.size();
   }
 
   /** Returns the ranks of the shape that have no slot, lazily. */
@@ -77,26 +87,8 @@ public final class RankTable {
         present.nextAbsent(0), rank -> rank < size, rank -> present.nextAbsent(rank + 1));
   }
 
-  public boolean hasUnplaced() {
-    return countUnplaced() > 0;
-  }
-
   public int countUnplaced() {
-    return size - slots.size() + countLeaving();
-  }
-
-  public int countLeaving() {
-    return leavingByState.size();
-  }
-
-  /** Returns how many ranks of the shape are in this state. */
-  public int count(Class<? extends RankState> state) {
-    return byState.count(state);
-  }
-
-  /** Returns the ranks of the shape that are in this state. */
-  public RankSet in(Class<? extends RankState> state) {
-    return byState.ranks(state);
+    return size - byState.size();
   }
 
   /** Returns the slots that belong to a host rank. */
@@ -110,104 +102,127 @@ public final class RankTable {
 
   /** Returns whether a rank does not belong to the host that its number determines. */
   boolean hasMoved() {
-    return !moved.isEmpty();
+    return moved > 0;
   }
 
-  /** Replaces or removes the slot of a rank. */
-  void set(int rank, Optional<ProcSlot> after) {
-    index(rank, get(rank), after);
-    if (after.isPresent()) {
-      slots.put(rank, after.get());
-      present.add(rank);
-    } else {
-      slots.remove(rank);
-      present.remove(rank);
+  /** Returns the newest start number that this control plane has given to one of the ranks. */
+  public long newestStart() {
+    return newestStart;
+  }
+
+  /**
+   * Returns whether the rank was lost with its host, and has no lease that would have stopped it.
+   */
+  public boolean mayStillRun(ProcSlot slot) {
+    return !world.respawns()
+        && slot.state() instanceof Ended ended
+        && ended.health().equals(new ProcHealth.Expired(true))
+        && slot.host().filter(mesh.hosts()::contains).isEmpty();
+  }
+
+  /**
+   * Changes the state of a rank's newest start.
+   *
+   * @throws IllegalStateException if {@link RankState#TRANSITIONS} does not permit it
+   */
+  public void transition(ProcSlot slot, RankState next) {
+    transition(slots.get(slot.rank()), slot.start(), slot.host(), next);
+  }
+
+  /** Begins a new start of a rank that has no process. */
+  public void start(ProcSlot slot, long start, HostNode host) {
+    if (slot.hasProcess()) {
+      throw new IllegalStateException(slot.proc() + " would run twice: " + slot.state().doing());
     }
+    newestStart = start;
+    transition(slot, start, Optional.of(host), Starting.on(Optional.of(host)));
   }
 
-  /** Sets the layout, and returns the slots that it concerns. */
-  List<ProcSlot> layOut(WorldRequest request) {
-    boolean isFirst = size == Integer.MAX_VALUE;
-    List<ProcSlot> affected = from(isFirst ? 0 : Math.min(size, request.shape().size())).toList();
-    affected.forEach(slot -> index(slot.rank(), Optional.of(slot), Optional.empty()));
-    size = request.shape().size();
-    procsPerHost = request.procsPerHost();
-    affected.forEach(slot -> index(slot.rank(), Optional.empty(), Optional.of(slot)));
-    return affected;
-  }
-
-  private void index(int rank, Optional<ProcSlot> before, Optional<ProcSlot> after) {
-    Optional<Integer> home = Optional.of(rank / procsPerHost);
-    update(
-        rank < size ? byState : leavingByState,
-        rank,
-        before,
-        after,
-        slot -> Optional.of(slot.state().getClass()));
-    update(byHostRank, rank, before, after, ProcSlot::hostRank);
-    update(
-        moved,
-        rank,
-        before,
-        after,
-        slot -> Optional.of(slot.hostRank()).filter(its -> !its.equals(home)));
-    update(byStart, rank, before, after, slot -> Optional.of(slot.start()));
-    update(
-        byLostStart,
-        rank,
-        before,
-        after,
-        slot -> Optional.of(slot.lostStart()).filter(its -> its != ProcSlot.NEVER));
-    update(byExit, rank, before, after, RankTable::exit);
-  }
-
-  private static <K> void update(
-      RankIndex<K> index,
-      int rank,
-      Optional<ProcSlot> before,
-      Optional<ProcSlot> after,
-      Function<ProcSlot, Optional<K>> key) {
-    index.update(rank, before.flatMap(key), after.flatMap(key));
-  }
-
-  private static Optional<ProcHealth> exit(ProcSlot slot) {
-    if (!(slot.state() instanceof Ended ended)) {
-      return Optional.empty();
+  private void transition(ProcSlot slot, long start, Optional<HostNode> host, RankState next) {
+    Transition transition = new Transition(slot.state().getClass(), next.getClass());
+    if (transition.from() != transition.to()) {
+      if (!RankState.TRANSITIONS.contains(transition)) {
+        throw new IllegalStateException(slot.proc() + ": illegal transition " + transition);
+      }
+      mesh.onTransition().accept(transition);
     }
-    return Optional.of(
-        ended.health() instanceof ProcHealth.Exited exited
-            ? new ProcHealth.Exited(exited.exit().untimed())
-            : ended.health());
+    boolean isLoss =
+        next instanceof Lost || next instanceof Pending && world.goal().isRecovering(slot.rank());
+    put(
+        new ProcSlot(
+            slot.proc(), slot.hostRank(), start, host, isLoss ? start : slot.lostStart(), next));
+  }
+
+  /** Accepts a proc that no host of this world was asked to start. It replaces an older start. */
+  public void adopt(JoinRequest join) {
+    ProcSlot before = world.slot(join.proc()).orElse(ProcSlot.pending(join.proc()));
+    long start = join.incarnation().start();
+    Optional<HostNode> host = before.host().filter(its -> start == before.start());
+    put(
+        new ProcSlot(
+            join.proc(), before.hostRank(), start, host, before.start(), new Running(join)));
+  }
+
+  /** Sets a slot without a transition, for example as the previous control plane has stored it. */
+  public void put(ProcSlot slot) {
+    mesh.numberUsed(slot.start());
+    present.add(slot.rank());
+    changed(slot.rank(), Optional.ofNullable(slots.put(slot.rank(), slot)), Optional.of(slot));
+  }
+
+  /** Removes a rank that is outside the shape and has stopped. */
+  public void remove(ProcSlot slot) {
+    present.remove(slot.rank());
+    changed(slot.rank(), Optional.of(slots.remove(slot.rank())), Optional.empty());
+  }
+
+  private void changed(int rank, Optional<ProcSlot> before, Optional<ProcSlot> after) {
+    if (rank < size) {
+      byState.update(rank, before.map(RankTable::stateOf), after.map(RankTable::stateOf));
+    }
+    int procsPerHost = world.request().map(WorldRequest::procsPerHost).orElse(1);
+    Optional<Assignment> stored = before.map(slot -> slot.toAssignment(procsPerHost));
+    Optional<Assignment> toStore = after.map(slot -> slot.toAssignment(procsPerHost));
+    if (!stored.equals(toStore)) {
+      byAssignment.update(rank, stored, toStore);
+      byHostRank.update(
+          rank, before.flatMap(ProcSlot::hostRank), after.flatMap(ProcSlot::hostRank));
+      moved -= stored.flatMap(Assignment::movedTo).isPresent() ? 1 : 0;
+      moved += toStore.flatMap(Assignment::movedTo).isPresent() ? 1 : 0;
+      mesh.changed(world);
+      world.hosts().vacate(before.flatMap(ProcSlot::hostRank), after.flatMap(ProcSlot::hostRank));
+    }
+    world.queue().add(rank);
+  }
+
+  private static Class<?> stateOf(ProcSlot slot) {
+    return slot.state().getClass();
+  }
+
+  /** Sets the size of the shape. It grows only while no removed rank is left. */
+  void resize(int newSize) {
+    for (ProcSlot slot : slots.subMap(Math.min(size, newSize), size).values()) {
+      byState.update(slot.rank(), Optional.of(stateOf(slot)), Optional.empty());
+      world.queue().add(slot.rank());
+    }
+    size = newSize;
   }
 
   /** Returns the stored form, at a cost that depends on its size, not on the number of ranks. */
-  public WorldRecord.Assignments toRecord(WorldId world) {
-    List<WorldRecord.Exit> exits = new ArrayList<>();
-    List<RankSet> others = new ArrayList<>();
-    for (WorldRecord.Exit exit : byExit.map(WorldRecord.Exit::new)) {
-      if (exits.size() < MAX_EXITS || !(exit.health() instanceof ProcHealth.Exited)) {
-        exits.add(exit);
+  public List<WorldRecord.Ranks> toRecord() {
+    List<WorldRecord.Ranks> groups = new ArrayList<>();
+    RankIndex<Assignment> others = new RankIndex<>();
+    int exits = 0;
+    for (WorldRecord.Ranks group : byAssignment.map(WorldRecord.Ranks::new)) {
+      if (group.assignment().exit().orElse(OTHER) instanceof ProcHealth.Exited
+          && ++exits > MAX_EXITS) {
+        Optional<Assignment> other = Optional.of(group.assignment().withExit(OTHER));
+        group.ranks().stream().forEach(rank -> others.update(rank, Optional.empty(), other));
       } else {
-        others.add(exit.ranks());
+        groups.add(group);
       }
     }
-    if (!others.isEmpty()) {
-      exits.add(
-          new WorldRecord.Exit(RankSet.of(others.stream().flatMapToInt(RankSet::stream)), OTHER));
-    }
-    return new WorldRecord.Assignments(
-        byStart.map((ranks, start) -> new ProcStarts(world, ranks, start)),
-        byLostStart.map((ranks, start) -> new ProcStarts(world, ranks, start)),
-        moved.map(WorldRecord.Moved::new),
-        everyIn(Pending.class),
-        everyIn(Stopping.class),
-        exits,
-        in(Failed.class));
-  }
-
-  private RankSet everyIn(Class<? extends RankState> state) {
-    RankRuns ranks = RankRuns.of(in(state));
-    leavingByState.ranks(state).stream().forEach(ranks::add);
-    return ranks.toSet();
+    groups.addAll(others.map(WorldRecord.Ranks::new));
+    return groups;
   }
 }

@@ -4,6 +4,8 @@ import io.rankmesh.protocol.system.Recovery.Respawn;
 import io.rankmesh.protocol.system.WorldRecord.Death;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,6 +14,11 @@ import java.util.TreeMap;
  * The losses that count toward the restart limit of one world. Planned stops are not among them.
  */
 public final class RestartBudget {
+  /** Limits the size of the record. A takeover forgets older losses. */
+  private static final int MAX_STORED = 500;
+
+  private final Deque<Death> stored = new LinkedList<>();
+
   /** By rank; the ranks of a world that restarts jointly share one list. */
   private final Map<Integer, List<Death>> deaths = new TreeMap<>();
 
@@ -24,13 +31,23 @@ public final class RestartBudget {
     List<Death> counted =
         deaths.computeIfAbsent(key(death.rank(), limits), key -> new ArrayList<>());
     // An earlier death is in the future if the wall clock was set back.
-    counted.removeIf(
-        old -> Duration.between(old.at(), death.at()).abs().compareTo(limits.window()) > 0);
+    List<Death> expired =
+        counted.stream()
+            .filter(
+                old -> Duration.between(old.at(), death.at()).abs().compareTo(limits.window()) > 0)
+            .toList();
+    counted.removeAll(expired);
+    expired.forEach(stored::remove);
     counted.add(death);
+    stored.add(death);
+    if (stored.size() > MAX_STORED) {
+      stored.removeFirst();
+    }
     return counted.size() <= limits.maxRestarts();
   }
 
   public void reset(int rank, Respawn limits) {
+    of(rank, limits).forEach(stored::remove);
     deaths.remove(key(rank, limits));
   }
 
@@ -40,12 +57,6 @@ public final class RestartBudget {
   }
 
   public List<Death> toRecord() {
-    return deaths.values().stream().flatMap(List::stream).toList();
-  }
-
-  public void restore(List<Death> before, Respawn limits) {
-    before.forEach(
-        death ->
-            deaths.computeIfAbsent(key(death.rank(), limits), key -> new ArrayList<>()).add(death));
+    return List.copyOf(stored);
   }
 }

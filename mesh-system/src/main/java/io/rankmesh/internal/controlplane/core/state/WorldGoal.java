@@ -1,28 +1,38 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.protocol.system.RankGoal;
 import io.rankmesh.protocol.system.RankGoal.Cause;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
  * The desired state of one world, apart from its request. Only ranks that must restart have a goal
- * of their own. Only {@link WorldState} changes it.
+ * of their own. Each edit marks the rank for the reconciler.
  */
 public final class WorldGoal {
+  private final MeshState mesh;
+  private final WorldState world;
   private final Map<Integer, RankGoal> ranks = new HashMap<>();
   private final RankIndex<RankGoal> byGoal = new RankIndex<>();
   private final RankIndex<Cause> byCause = new RankIndex<>();
   private final RankIndex<Integer> byHostRank = new RankIndex<>();
-  long generation;
-  Optional<Shape> rollback = Optional.empty();
-  Optional<Integer> strayRank = Optional.empty();
+  private long generation;
+  private Optional<Shape> rollback = Optional.empty();
+  private Optional<Integer> strayRank = Optional.empty();
+
+  WorldGoal(MeshState mesh, WorldState world) {
+    this.mesh = mesh;
+    this.world = world;
+  }
 
   /** Returns the generation of the latest change, or 0. */
   public long generation() {
@@ -62,9 +72,13 @@ public final class WorldGoal {
     return byCause.count(Cause.RECOVERY) > 0;
   }
 
+  public boolean isRecovering(int rank) {
+    return of(rank).filter(goal -> !goal.isPlanned()).isPresent();
+  }
+
   /** Returns whether a rank is on its way to another host. */
   public boolean isMoving() {
-    return byCause.count(Cause.MOVE) > 0 || !byHostRank.isEmpty();
+    return byCause.count(Cause.MOVE) > 0 || !byHostRank.keys().isEmpty();
   }
 
   /** Returns the ranks for which this host rank is reserved. */
@@ -78,15 +92,70 @@ public final class WorldGoal {
 
   /** Returns the health of a rank between a planned stop and its next join. */
   public Optional<ProcHealth.Restarting> handedOver(int rank) {
-    return of(rank).flatMap(RankGoal::handedOver);
+    boolean isUp =
+        world
+            .ranks()
+            .get(rank)
+            .flatMap(ProcSlot::joined)
+            .filter(join -> !mesh.ledger().isGone(join.proc()))
+            .isPresent();
+    return of(rank).flatMap(RankGoal::handedOver).filter(its -> !isUp);
   }
 
-  void set(int rank, Optional<RankGoal> after) {
+  // Edits
+
+  public void generation(long next) {
+    generation = next;
+  }
+
+  /** Changes the shape. Ranks that are in both shapes keep their hosts. */
+  public void resize(Shape shape, Optional<Shape> rollbackShape) {
+    if (world.ranks().from(shape.size()).anyMatch(slot -> slot.start() != ProcSlot.NEVER)) {
+      world.group(world.group().withSize(0)); // the others miss these ranks, whatever the size
+    }
+    rollback = rollbackShape;
+    world.request(world.request().orElseThrow().withShape(shape));
+    mesh.publish(world, new WorldEvent.Resized(world.id(), shape));
+  }
+
+  /** Makes the current shape final. */
+  public void commitShape() {
+    rollback = Optional.empty();
+  }
+
+  /** Keeps the world from growing to a removed rank that may still be running. */
+  public void stray(int rank) {
+    strayRank = Optional.of(Math.min(rank, strayRank.orElse(rank)));
+  }
+
+  /** Outdates the newest starts of these ranks, or of all ranks if they restart jointly. */
+  public void outdate(Collection<ProcSlot> slots, Cause cause) {
+    for (ProcSlot slot : world.restartsJointly() ? world.ranks().inShape() : slots) {
+      RankGoal before = of(slot.rank()).orElse(new RankGoal(ProcSlot.NEVER, cause));
+      set(slot.rank(), Optional.of(before.raisedTo(slot.start() + 1, cause)));
+    }
+  }
+
+  /** Edits the goal of a rank, if it has one. */
+  public void edit(int rank, UnaryOperator<RankGoal> edit) {
+    set(rank, of(rank).map(edit));
+  }
+
+  /**
+   * Sets the goal of a rank. A goal that was reached may stay in the record, which saves a write.
+   */
+  public void set(int rank, Optional<RankGoal> after) {
     Optional<RankGoal> before = of(rank);
-    ranks.compute(rank, (its, old) -> after.orElse(null));
-    byGoal.update(rank, before, after);
-    byCause.update(rank, before.map(RankGoal::cause), after.map(RankGoal::cause));
-    byHostRank.update(rank, before.flatMap(RankGoal::hostRank), after.flatMap(RankGoal::hostRank));
+    if (!before.equals(after)) {
+      ranks.compute(rank, (its, old) -> after.orElse(null));
+      byGoal.update(rank, before, after);
+      byCause.update(rank, before.map(RankGoal::cause), after.map(RankGoal::cause));
+      byHostRank.update(
+          rank, before.flatMap(RankGoal::hostRank), after.flatMap(RankGoal::hostRank));
+      world.hosts().vacate(before.flatMap(RankGoal::hostRank), after.flatMap(RankGoal::hostRank));
+      world.queue().add(rank);
+      after.ifPresent(its -> mesh.changed(world));
+    }
   }
 
   public WorldRecord.Goal toRecord() {

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.system.RankGoal;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,10 +9,23 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The hosts of one world by host rank. When a host is lost, another one can take its rank. */
+/**
+ * The hosts of one world by host rank, and the room on them. Ranks belong to a host rank, so that
+ * they follow when another host takes the place of a lost one.
+ */
 public final class WorldHosts {
+  private final MeshState mesh;
+  private final WorldState world;
   private final SortedMap<Integer, HostNode> byRank = new TreeMap<>();
   private final Map<String, Integer> byNode = new HashMap<>();
+
+  /** The host for the next start of a rank, with the host rank that it has or gets. */
+  public record Target(int hostRank, HostNode host) {}
+
+  WorldHosts(MeshState mesh, WorldState world) {
+    this.mesh = mesh;
+    this.world = world;
+  }
 
   public SortedMap<Integer, HostNode> byRank() {
     return Collections.unmodifiableSortedMap(byRank);
@@ -26,15 +40,89 @@ public final class WorldHosts {
     return Optional.ofNullable(byNode.get(host.node()));
   }
 
-  void add(int hostRank, HostNode host) {
+  /** Returns the host of rank 0, at which programs find each other. */
+  public Optional<HostNode> first() {
+    return at(world.ranks().get(0).flatMap(ProcSlot::hostRank).orElse(0));
+  }
+
+  /** Returns the host rank for the next start of a rank. By default, its number determines it. */
+  public int nextHostRank(int rank) {
+    return world
+        .goal()
+        .of(rank)
+        .flatMap(RankGoal::hostRank)
+        .or(() -> world.ranks().get(rank).flatMap(ProcSlot::hostRank))
+        .orElse(rank / world.request().orElseThrow().procsPerHost());
+  }
+
+  /** Returns the number of ranks that a host rank has or is about to get. */
+  public int load(int hostRank) {
+    return world.ranks().countOn(hostRank) + world.goal().countOn(hostRank);
+  }
+
+  /** Returns whether no rank has left, or is leaving, the host that its number determines. */
+  public boolean isRegular() {
+    return !world.ranks().hasMoved() && !world.goal().isMoving();
+  }
+
+  /**
+   * Reserves the host for the next start of a rank. The current start keeps its own until it exits.
+   */
+  public void reserve(int rank, Target target) {
+    if (at(target.hostRank()).isEmpty()) {
+      add(target.hostRank(), target.host());
+    }
+    ProcSlot slot = world.ranks().get(rank).orElse(ProcSlot.pending(world.id().proc(rank)));
+    Optional<Integer> next = Optional.of(target.hostRank());
+    boolean moves = !slot.hostRank().equals(next);
+    if (moves && !slot.hasProcess()) {
+      world
+          .ranks()
+          .put(
+              new ProcSlot(
+                  slot.proc(), next, slot.start(), slot.host(), slot.lostStart(), slot.state()));
+      if (rank == 0) {
+        world.group(world.group().withRendezvous(Optional.empty()));
+      }
+    }
+    world
+        .goal()
+        .edit(rank, goal -> goal.withHostRank(next.filter(its -> moves && slot.hasProcess())));
+  }
+
+  public void add(int hostRank, HostNode host) {
     if (byRank.putIfAbsent(hostRank, host) != null) {
       throw new IllegalStateException(
           "host rank " + hostRank + " is taken by " + byRank.get(hostRank).node());
     }
     byNode.put(host.node(), hostRank);
+    mesh.hosts().used(host, world.id(), true);
+    mesh.changed(world);
+    if (first().equals(Optional.of(host))) {
+      world.group(world.group().withRendezvous(Optional.empty()));
+    }
   }
 
-  void remove(HostNode host) {
+  public void remove(HostNode host) {
     byRank.remove(byNode.remove(host.node()));
+    mesh.hosts().used(host, world.id(), false);
+    mesh.changed(world);
+  }
+
+  /** Releases a host without ranks, unless it was started for this world. */
+  public void removeIfEmpty(HostNode host) {
+    if (host.dedicated().isEmpty() && load(byNode.get(host.node())) == 0) {
+      remove(host);
+    }
+  }
+
+  /** Offers the room that a rank has left to others. A drain releases its host itself. */
+  void vacate(Optional<Integer> before, Optional<Integer> after) {
+    if (before.isPresent() && !before.equals(after)) {
+      world.queue().retryPlacement();
+      at(before.get())
+          .filter(host -> !mesh.drains().containsKey(host))
+          .ifPresent(this::removeIfEmpty);
+    }
   }
 }
