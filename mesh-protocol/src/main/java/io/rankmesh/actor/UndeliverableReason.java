@@ -108,7 +108,8 @@ public sealed interface UndeliverableReason {
 
   /**
    * The actor was stopped for a planned change, such as a move or a drain, and is restarted
-   * afterwards.
+   * afterwards. Such messages are held for the successor, except those of a channel and those that
+   * initialize an earlier successor.
    */
   record Restarting(ActorId actor) implements UndeliverableReason {
     @Override
