@@ -120,7 +120,8 @@ class HeldMessagesTest {
     var delivered = mesh.deliver(new Write("deliver"));
     var gathered = mesh.ask(String.class, to -> new Query("gather", to)).gather();
     var reduced = mesh.ask(String.class, to -> new Query("reduce", to)).reduce(new Concat());
-    var each = mesh.slice("host", 1).askEach(String.class, (i, to) -> new Query("each " + i, to)).gather();
+    var each =
+        mesh.slice("host", 1).askEach(String.class, (i, to) -> new Query("each " + i, to)).gather();
     var flowed =
         Source.single("flow")
             .via(mesh.flow(1, String.class, Query::new))
@@ -135,9 +136,11 @@ class HeldMessagesTest {
     assertThat(get(reduced).valueOrThrow()).isEqualTo("0123");
     assertThat(get(each).valuesOrThrow().values()).containsExactly("2", "3");
     assertThat(get(flowed).values()).hasSize(4);
-    assertThat(diary(3))
-        .containsExactly(
-            START, START, INIT, "cast", "scatter 3", "deliver", "gather", "reduce", "each 1", "flow");
+    assertThat(diary(3)) // relayed casts are not ordered with scatters
+        .hasSize(10)
+        .startsWith(START, START, INIT)
+        .containsSubsequence("cast", "deliver", "gather", "reduce", "flow")
+        .containsSubsequence("scatter 3", "each 1");
     assertThat(returned).isEmpty();
   }
 
@@ -149,8 +152,13 @@ class HeldMessagesTest {
     hold(3);
     var nested = mesh.ask(String.class, to -> new NestedQuery(new Query("nested", to))).gather();
     Duration timeout = Duration.ofMillis(50);
-    var impatient = mesh.at(3).ask(String.class, to -> new Ignore("late", to)).within(timeout).one();
-    get(mesh.at(0).ask(String.class, to -> new Ignore("", to)).within(timeout.multipliedBy(2)).gather());
+    var impatient =
+        mesh.at(3).ask(String.class, to -> new Ignore("late", to)).within(timeout).one();
+    get(
+        mesh.at(0)
+            .ask(String.class, to -> new Ignore("", to))
+            .within(timeout.multipliedBy(2))
+            .gather());
 
     get(world.at(3).move());
     Successor second = nextSuccessor();
@@ -159,8 +167,11 @@ class HeldMessagesTest {
 
     assertThat(get(nested).valuesOrThrow().values()).containsExactly("0", "1", "2", "3");
     assertThatThrownBy(() -> get(impatient)).hasMessageContaining("did not reply");
-    Waiting.untilAsserted(
-        () -> assertThat(diary(3)).containsExactly(START, START, START, INIT, "held", "nested", "late"));
+    get(mesh.at(3).ask(String.class, to -> new Query("last", to)).one());
+    assertThat(diary(3)) // a request that is not copied takes no relay, and may overtake
+        .containsOnlyOnce("nested")
+        .filteredOn(text -> !text.equals("nested"))
+        .containsExactly(START, START, START, INIT, "held", "late", "last");
     assertThat(failures).isEmpty();
   }
 
@@ -305,7 +316,8 @@ class HeldMessagesTest {
   private ActorMesh<Command> remoteHandle() {
     var last = Diary.node(world.id().proc(3));
     var node = last == local.system() ? Diary.node(world.id().proc(0)) : last;
-    ActorMesh<Command> handle = get(Mesh.get(node).world(world.id())).actors("diary", Command.class);
+    ActorMesh<Command> handle =
+        get(Mesh.get(node).world(world.id())).actors("diary", Command.class);
     handle.onReturned(returned::add);
     return handle;
   }

@@ -12,23 +12,30 @@ import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** A proc with one actor, which handles messages when the test requests it. */
 final class TestRank implements LinkedProc, LocalReceiver {
   final List<Object> handled = new ArrayList<>();
   final List<Delivery> begun = new ArrayList<>();
-  private final Queue<Delivery> mailbox = new ArrayDeque<>();
+  private final Queue<Delivery> mailbox = new ConcurrentLinkedQueue<>();
   private final CastBacklog backlog = new CastBacklog();
   private final ProcId id;
   private final PortId inbox;
+  private final long start;
   private volatile boolean ended;
+  volatile Optional<UndeliverableReason> refusal = Optional.empty();
 
   TestRank(ProcId id, String actor) {
+    this(id, actor, 1);
+  }
+
+  TestRank(ProcId id, String actor, long start) {
+    this.start = start;
     this.id = id;
     this.inbox = id.actor(actor, 0).inbox();
   }
@@ -65,7 +72,7 @@ final class TestRank implements LinkedProc, LocalReceiver {
 
   @Override
   public Incarnation incarnation() {
-    return new Incarnation(1, 7);
+    return new Incarnation(start, 7);
   }
 
   @Override
@@ -105,6 +112,11 @@ final class TestRank implements LinkedProc, LocalReceiver {
   @Override
   public boolean isClosed() {
     return ended;
+  }
+
+  @Override
+  public Optional<UndeliverableReason> whyClosed() {
+    return refusal;
   }
 
   @Override

@@ -81,23 +81,27 @@ class HoldsTest {
   }
 
   @Test
-  @DisplayName("AM-52: the delivery timeout starts when the old proc is gone and nothing is in flight")
+  @DisplayName(
+      "AM-52: the delivery timeout starts when the old proc is gone and nothing is in flight")
   void timesOutWithoutProgress() {
     long timeout = limits.delivery();
     holds.addRejected(ACTOR, 1, 1, 1, 0);
 
     assertThat(holds.next(ACTOR, new Absent(LOST), true, 0)).isInstanceOf(Wait.class);
     assertThat(holds.next(ACTOR, new Absent(LOST), true, 3 * timeout)).isInstanceOf(Wait.class);
-    assertThat(holds.next(ACTOR, new Absent(LOST), false, 4 * timeout - 1)).isInstanceOf(Wait.class);
+    assertThat(holds.next(ACTOR, new Absent(LOST), false, 4 * timeout - 1))
+        .isInstanceOf(Wait.class);
     assertThat(holds.next(ACTOR, new Absent(LOST), false, 4 * timeout))
         .isEqualTo(new Return<>(List.of(1), LOST));
   }
 
   @Test
-  @DisplayName("AM-52: held messages are returned for certain, even if the outcome of a probe is not")
+  @DisplayName(
+      "AM-52: held messages are returned for certain, even if the outcome of a probe is not")
   void returnsForCertain() {
     holds.addRejected(ACTOR, 1, 1, 1, 0);
-    holds.probed(ACTOR, (Probe<Integer>) holds.next(ACTOR, NEW, false, 0), Optional.of(new Unknown()), 0);
+    holds.probed(
+        ACTOR, (Probe<Integer>) holds.next(ACTOR, NEW, false, 0), Optional.of(new Unknown()), 0);
 
     Return<Integer> back = (Return<Integer>) holds.next(ACTOR, NEW, false, limits.delivery());
 
@@ -276,7 +280,8 @@ class HoldsTest {
       }
 
       Optional<UndeliverableReason> refusal() {
-        return Optional.of(stage == Stage.KILLED ? LOST : RESTARTING).filter(why -> stage != Stage.OPEN);
+        return Optional.of(stage == Stage.KILLED ? LOST : RESTARTING)
+            .filter(why -> stage != Stage.OPEN);
       }
 
       void onMessage(int message) {
