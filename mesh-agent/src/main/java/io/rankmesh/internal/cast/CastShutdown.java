@@ -13,21 +13,37 @@ import java.util.concurrent.CompletionStage;
  * not acknowledge has an unknown outcome for its members here.
  *
  * <p>Members that have not begun are reported by the usual checks. A relayed cast may wait for a
- * busy member on another node indefinitely, so it is handed back after a short time.
+ * busy member on another node indefinitely, so it is handed back after a short time. The node's own
+ * messages may still come back from a restarting actor, and wait for its successor.
+ *
+ * @param sent completes when the messages that were in flight at the start have had time to return
  */
-record CastShutdown(ActorSystem<?> system, Casts casts, long start, CompletableFuture<Done> done) {
+record CastShutdown(
+    ActorSystem<?> system,
+    Casts casts,
+    long start,
+    CompletableFuture<Done> sent,
+    CompletableFuture<Done> done) {
   /** Completes when nothing is left, or after {@link LinkSettings#linger}. */
   static CompletionStage<Done> run(ActorSystem<?> system, Casts casts) {
+    CompletableFuture<Done> sent = casts.links.drain(casts.links.settings().patience());
     CastShutdown shutdown =
-        new CastShutdown(system, casts, AwakeClock.nanos(), new CompletableFuture<>());
+        new CastShutdown(system, casts, AwakeClock.nanos(), sent, new CompletableFuture<>());
     shutdown.check();
     return shutdown.done;
+  }
+
+  private boolean isFinished() {
+    return sent.isDone()
+        && casts.holds.whenReleased().isEmpty()
+        && casts.open.isAcknowledged()
+        && casts.asks.isFlushed();
   }
 
   private void check() {
     LinkSettings limits = casts.links.settings();
     long waited = AwakeClock.nanos() - start;
-    if (casts.open.isAcknowledged() && casts.asks.isFlushed() || waited >= limits.linger()) {
+    if (isFinished() || waited >= limits.linger()) {
       casts.hops.abandon();
       done.complete(Done.getInstance());
       return;

@@ -297,7 +297,8 @@ public final class Links implements Extension {
     return drained;
   }
 
-  private CompletableFuture<Done> drain(long patienceNanos) {
+  /** Completes when all messages have an outcome, or have made no progress for this long. */
+  public CompletableFuture<Done> drain(long patienceNanos) {
     return CompletableFuture.allOf(
             links.values().stream()
                 .map(link -> link.drain(patienceNanos))

@@ -8,11 +8,19 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
+import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.cast.Locator;
 import io.rankmesh.internal.cast.ReplyRefs;
+import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.link.core.Holds.Absent;
+import io.rankmesh.internal.link.core.Holds.Location;
+import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
@@ -37,6 +45,10 @@ import org.junit.jupiter.api.Test;
 /** The planned stop of a proc whose actor is not restarted, as a sender on another node sees it. */
 class HandoverTest {
   private static final Duration LONG = Duration.ofHours(1);
+
+  /** Settings with which a node that exits never gives up on the others. */
+  private static final String PATIENT = "mesh.link.advanced.probe-after = 1m";
+
   private static final AtomicInteger WORLDS = new AtomicInteger();
   private static TestNode here;
   private static TestNode shared;
@@ -115,7 +127,7 @@ class HandoverTest {
   @Test
   @DisplayName("PA-27, RT-13: a proc exits after its replies, and its senders know each outcome")
   void exitsAfterItsReplies() {
-    try (TestNode own = new TestNode()) {
+    try (TestNode own = new TestNode(PATIENT)) {
       startBusyActor(own.soleProc(world.proc(0).toString()));
       released.countDown();
       TestProbe<CastReply> replies = ask();
@@ -132,6 +144,47 @@ class HandoverTest {
     }
     caster.cast(group(), 5);
     expectReturned(5);
+  }
+
+  @Test
+  @DisplayName("RT-13: a node that exits first sends what it holds for a successor")
+  void sendsWhatItHolds() {
+    startBusyActor(shared.proc(world.proc(0).toString()));
+    released.countDown();
+    heard.receiveSeveralMessages(2);
+    try (TestNode own = new TestNode(PATIENT)) {
+      Casts casts = Casts.get(own.kit.system());
+      Successor successor = new Successor(own.links);
+      casts.holds().expect(inbox.owner(), successor);
+      casts.caster().cast(successor.member("worker", 0), 3);
+
+      Waiting.get(own.links.close(new NodeRemoved("own")));
+    }
+
+    heard.expectMessage(3);
+  }
+
+  /** A rank that returns only when the sender's node has begun to exit. */
+  private final class Successor implements Locator {
+    private final Links sender;
+
+    Successor(Links sender) {
+      this.sender = sender;
+    }
+
+    @Override
+    public Location locate(int rank) {
+      return sender.isClosing()
+          ? new Running(shared.address(), 1)
+          : new Absent(new Restarting(inbox.owner()));
+    }
+
+    @Override
+    public Group member(String actor, int rank) {
+      Tracking tracking = new Tracking(this, 1, Optional.empty());
+      return new Group(
+          world, actor, Optional.empty(), group().nodes(), List.of(), Optional.of(tracking));
+    }
   }
 
   /** Starts an actor that is busy until it is released, with two messages in its mailbox. */
