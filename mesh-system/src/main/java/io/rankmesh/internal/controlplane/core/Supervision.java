@@ -291,9 +291,9 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
         known
             .flatMap(world -> world.slot(proc))
             .filter(its -> its.isJoinOf(after) && its.state() instanceof Running);
+    // A proc that is stopping may fall silent or leave the cluster. Its host reports the exit.
     if (slot.isEmpty()) {
-      return; // a proc that is stopping may fall silent or leave the cluster; its host reports the
-      // exit
+      return;
     }
     WorldState world = known.get();
     if (isLost) {

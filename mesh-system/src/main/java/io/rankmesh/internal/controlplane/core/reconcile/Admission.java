@@ -36,7 +36,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
   /** Maximum number of ranks that a refusal lists. */
   private static final int MAX_LISTED = 20;
 
-  /** The result of a check. */
+  /** The result of a check: a refusal, or the edit that applies the change. */
   sealed interface Verdict {}
 
   record Refuse(Refusal refusal) implements Verdict {

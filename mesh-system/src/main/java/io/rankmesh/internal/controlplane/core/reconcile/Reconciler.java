@@ -28,7 +28,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Converges the ranks of all worlds to their goals. Nothing else starts or stops a single rank.
+ * Converges the ranks of all worlds to their goals. Operations and failures only edit goals and
+ * states.
  *
  * <p>It is level-triggered: a decision depends on the state of a rank and on its goal, never on the
  * input that changed them. So operations and failures may overlap in any order, and a new control
@@ -90,6 +91,7 @@ public record Reconciler(
     } while (!queue.dirty().isEmpty());
   }
 
+  /** What the reconciler does next for a rank. */
   private enum Step {
     NONE,
     /** The goal is reached, or can't be. */
@@ -129,9 +131,8 @@ public record Reconciler(
           : Step.NONE;
     }
     if (observed.isActive()) {
-      return hasHost
-          ? Step.RESERVE
-          : Step.FORGET_GOAL; // no host can stop a proc that joined by itself
+      // No host can stop a proc that has joined by itself.
+      return hasHost ? Step.RESERVE : Step.FORGET_GOAL;
     }
     if (hasHost && isExitUnconfirmed(slot)) {
       return Step.STOP;
