@@ -458,14 +458,11 @@ public final class ActorMesh<M> {
           this + ": covers only part of its world; spawn another actor mesh on the new ranks");
     }
     Owned owned = owned();
-    MemberSpawner spawner = owned.spawner().in(resized.client());
-    return spawner
-        .resize(owned.supervisor())
-        .thenApply(
-            done ->
-                resized.mesh(
-                    name(),
-                    Optional.of(new Owned(spawner, owned.supervisor(), owned.isAdopted()))));
+    return owned
+        .spawner()
+        .resize(resized.client(), owned.supervisor())
+        .thenApply(spawner -> new Owned(spawner, owned.supervisor(), owned.isAdopted()))
+        .thenApply(all -> resized.mesh(name(), Optional.of(all)));
   }
 
   /**
@@ -500,7 +497,7 @@ public final class ActorMesh<M> {
    * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
    */
   public CompletableFuture<List<MemberFailure>> failures() {
-    return supervisor().failures(world.watch());
+    return supervisor().failures(owned().spawner().world().watch());
   }
 
   /**

@@ -7,6 +7,8 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.ActorRef;
+import akka.actor.PoisonPill;
 import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Echo.Command;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Owners of the actor mesh "echo" on three ranks, which come and go. */
@@ -128,6 +131,7 @@ class AdoptionTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("AM-41: other policies report those members, but not one that was stopped")
   void membersThatAreDownAreReported() {
     ActorMesh<Command> old = adopt(continueOnFailure());
@@ -163,6 +167,7 @@ class AdoptionTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("AM-41: an adoption extends a mesh to a grown world, but notices a lost new rank")
   void aMeshFollowsItsWorld() {
     ActorMesh<Command> first = adopt(continueOnFailure());
@@ -245,8 +250,7 @@ class AdoptionTest {
 
   /** Ends the supervision without a word to the members, as the death of the owner does. */
   private void abandon(ActorMesh<Command> mesh) {
-    Adapter.toClassic(mesh.lifecycleRef())
-        .tell(akka.actor.PoisonPill.getInstance(), akka.actor.ActorRef.noSender());
+    Adapter.toClassic(mesh.lifecycleRef()).tell(PoisonPill.getInstance(), ActorRef.noSender());
     get(mesh.whenFailed().exceptionally(terminated -> null));
   }
 

@@ -4,6 +4,9 @@ import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.ActorRef;
+import akka.actor.PoisonPill;
+import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Echo.Command;
 import io.rankmesh.Echo.Heard;
@@ -163,6 +166,26 @@ class ResizedWorldsTest {
     assertThat(failed).containsExactly(3);
     assertThat(replaced).containsExactly(3);
     assertThat(ranks(mesh)).containsExactly(0, 1, 2, 3);
+    get(one.stop());
+  }
+
+  @Test
+  @DisplayName("AM-9: the restarts of a resized mesh do not depend on the watch of the new view")
+  void restartsUseTheWatchOfTheSupervisor() {
+    World one = create("lagging", 1);
+    ActorMesh<Command> before =
+        get(one.spawn("echo", Echo.TYPE, new Echo.Params(-1), Ownership.restartOnFailure()));
+    CompletableFuture<Object> first = new CompletableFuture<>();
+    before.onFailure(first::complete);
+    before.onReplaced(first::complete);
+    World two = get(one.resize("host", 2));
+    get(before.resize(two));
+    Adapter.toClassic(two.client().watch().watch())
+        .tell(PoisonPill.getInstance(), ActorRef.noSender());
+
+    get(two.at(3).restart());
+
+    assertThat(get(first)).hasToString("lagging[3].echo[0] was restarted on request");
     get(one.stop());
   }
 

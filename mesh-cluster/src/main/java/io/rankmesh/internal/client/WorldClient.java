@@ -3,6 +3,7 @@ package io.rankmesh.internal.client;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import io.rankmesh.MeshException;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -10,10 +11,13 @@ import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.cast.Locator;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,16 +33,43 @@ public final class WorldClient {
   private final WorldId id;
   private final Shape shape;
   private final boolean restartsLostRanks;
+  private final WorldClient root; // has the placement and the watch; usually this object
   private volatile Placement placement; // many threads read, the watch updates
   private Optional<WorldWatch.Handle> watch = Optional.empty();
 
   public WorldClient(ControlPlaneClient controlPlane, WorldSnapshot snapshot) {
     this.controlPlane = controlPlane;
+    this.root = this;
     this.id = snapshot.world();
     this.shape = snapshot.shape();
     this.restartsLostRanks = snapshot.restartsLostRanks();
     String self = controlPlane.system().address().toString();
     this.placement = new Placement(snapshot, self, controlPlane.settings().castWidth());
+  }
+
+  private WorldClient(WorldClient root, Shape shape) {
+    this.controlPlane = root.controlPlane;
+    this.root = root;
+    this.id = root.id;
+    this.shape = shape;
+    this.restartsLostRanks = root.restartsLostRanks;
+  }
+
+  /**
+   * Returns a client with the shape of another, but the placement and the watch of this one. It
+   * completes when that watch has reported all procs that the other client knows.
+   */
+  public CompletableFuture<WorldClient> withShapeOf(WorldClient other) {
+    CompletableFuture<Done> known = controlPlane.pending();
+    watch().watch().tell(new WorldWatch.CatchUp(other.placement(), known));
+    watch().termination().thenRun(() -> known.complete(Done.getInstance()));
+    Duration timeout = settings().controlPlaneTimeout();
+    MeshException late =
+        new MeshException(
+            "world %s: its new ranks were not reported within %s s; try again"
+                .formatted(id, timeout.toSeconds()));
+    AwakeClock.after(timeout).thenRun(() -> known.completeExceptionally(late));
+    return known.thenApply(done -> new WorldClient(root, other.shape));
   }
 
   public ControlPlaneClient controlPlaneClient() {
@@ -63,7 +94,7 @@ public final class WorldClient {
 
   /** Returns where the procs run. The object stays the same until a rank has moved. */
   public Placement placement() {
-    return placement;
+    return root.placement;
   }
 
   /**
@@ -81,11 +112,11 @@ public final class WorldClient {
    * Returns a supplier of the actors' current locations, which are recomputed only after a change.
    */
   public Supplier<Group> group(Function<Placement, Group> locate) {
-    AtomicReference<Located> last =
-        new AtomicReference<>(new Located(placement, locate.apply(placement)));
+    Placement first = placement();
+    AtomicReference<Located> last = new AtomicReference<>(new Located(first, locate.apply(first)));
     return () -> {
       Located known = last.get();
-      Placement current = placement;
+      Placement current = placement();
       if (known.placement() != current) {
         known = new Located(current, locate.apply(current));
         last.set(known);
@@ -109,7 +140,7 @@ public final class WorldClient {
   /** Returns the watch of this world. The first call starts it. */
   public synchronized WorldWatch.Handle watch() {
     if (watch.isEmpty()) {
-      watch = Optional.of(WorldWatch.start(this));
+      watch = Optional.of(root == this ? WorldWatch.start(this) : root.watch());
     }
     return watch.get();
   }
@@ -128,7 +159,7 @@ public final class WorldClient {
 
   /** Returns a reference to the actor with this name on a rank, whether or not it is running. */
   public <M> ActorRef<M> actor(int rank, String name) {
-    ProcInfo proc = placement.proc(rank).orElseThrow();
+    ProcInfo proc = placement().proc(rank).orElseThrow();
     String agent = proc.address().reference().split("#", 2)[0];
     return ActorRefResolver.get(controlPlane.system()).resolveActorRef(agent + "/" + name);
   }

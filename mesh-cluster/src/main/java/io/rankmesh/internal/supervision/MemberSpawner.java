@@ -55,11 +55,6 @@ public record MemberSpawner(
     Optional<Owner> owner)
     implements MemberCalls {
 
-  /** Returns the same spawner for all ranks of another view of the world. */
-  public MemberSpawner in(WorldClient view) {
-    return new MemberSpawner(view, Slice.all(view.shape()), name, type, params, ownership, owner);
-  }
-
   MemberSpawner as(Owner other) {
     return new MemberSpawner(world, slice, name, type, params, ownership, Optional.of(other));
   }
@@ -92,10 +87,23 @@ public record MemberSpawner(
   }
 
   /**
-   * Extends an actor mesh to all ranks of this view of its world. Spawns the actor on all new ranks
-   * or on none. The procs then learn the new ranks, for a later adoption.
+   * Extends an actor mesh to all ranks of another view of its world. Spawns the actor on all new
+   * ranks or on none. The procs then learn the new ranks, for a later adoption.
+   *
+   * @return the spawner of the resized mesh. It keeps the watch that the supervisor listens to, so
+   *     that a restart finds the proc that has caused it.
    */
-  public CompletableFuture<Done> resize(SupervisorHandle supervisor) {
+  public CompletableFuture<MemberSpawner> resize(WorldClient view, SupervisorHandle supervisor) {
+    return world
+        .withShapeOf(view)
+        .thenApply(
+            same ->
+                new MemberSpawner(
+                    same, Slice.all(same.shape()), name, type, params, ownership, owner))
+        .thenCompose(resized -> resized.extend(supervisor));
+  }
+
+  private CompletableFuture<MemberSpawner> extend(SupervisorHandle supervisor) {
     List<ProcId> procs = slice.baseRanks().mapToObj(world.id()::proc).toList();
     CompletableFuture<Done> resized = world.controlPlaneClient().pending();
     supervisor
@@ -104,13 +112,11 @@ public record MemberSpawner(
             () ->
                 resized.completeExceptionally(
                     MeshSupervisor.hasTerminated(world.id() + "." + name)));
-    world
-        .currentPlacement()
-        .thenRun(() -> supervisor.ref().tell(new MeshSupervisor.Resize(this, procs, resized)));
+    supervisor.ref().tell(new MeshSupervisor.Resize(this, procs, resized));
     return resized
         .thenApply(done -> ActorCalls.agents(world, slice.baseRanks()))
         .thenCompose(all -> claim(all, RankSet.none(), world.settings().inspectTimeout()))
-        .thenApply(claimed -> Done.getInstance());
+        .thenApply(claimed -> this);
   }
 
   /** Claims the name on these procs for the owner. */
