@@ -148,6 +148,23 @@ class AdoptionTest {
   }
 
   @Test
+  @DisplayName("AM-41: a mesh is adopted while all its procs are stopping for a restart")
+  void aMeshIsAdoptedDuringARestart() {
+    World slow =
+        get(local.mesh().createWorld(WorldSpec.named("slow").gracePeriod(Duration.ofHours(1))));
+    ActorMesh<Command> old = get(slow.spawn("echo", Echo.TYPE, PARAMS, restartOnFailure()));
+    ActorMesh<Command> busy = get(slow.spawn("busy", Echo.TYPE, PARAMS, restartOnFailure()));
+    busy.ask(Heard.class, Echo.StaySilent::new).within(Duration.ofMinutes(10)).gather();
+    heard(busy);
+    slow.restart();
+    await(old, Status.Stopped.class);
+
+    assertThat(get(slow.adoptOrSpawn("echo", Echo.TYPE, PARAMS, restartOnFailure())).isAdopted())
+        .isTrue();
+    get(local.mesh().stop(List.of(slow.id()), Duration.ZERO));
+  }
+
+  @Test
   @DisplayName("AM-41: another type or other ranks are an error, and the owner stays")
   void aMismatchChangesNothing() {
     ActorMesh<Command> owned = adopt(stopAllOnFailure());

@@ -52,10 +52,9 @@ class TakeoverIT {
       signalDriver(old, Signal.CONT);
       old.stdout().awaitLine("mesh service.tally was adopted by");
       assertThat(old.awaitExit()).isZero();
-      assertThat(mesh.run("actor", "status", "service", "tally").stdout())
-          .as("the members after the old driver has exited")
-          .filteredOn(line -> line.contains("Running"))
-          .hasSize(1);
+      var members = mesh.run("actor", "status", "service", "tally", "--json").json();
+      assertThat(members.at("/ranks/0/status").asText()).isEqualTo("RUNNING");
+      assertThat(members.at("/ranks/1/status").asText()).isNotEqualTo("RUNNING");
 
       signalDriver(next, Signal.CONT);
       next.stdout().awaitLine("totals: [104, 101]");

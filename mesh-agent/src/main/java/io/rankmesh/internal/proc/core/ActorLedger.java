@@ -189,7 +189,7 @@ public final class ActorLedger {
 
   /** Records whether the new owner of a running actor restarts it after a planned stop. */
   public void adopted(ActorId actor, boolean isRestartable) {
-    running.get(actor).isRestartable = isRestartable;
+    Optional.ofNullable(running.get(actor)).ifPresent(entry -> entry.isRestartable = isRestartable);
   }
 
   /** Marks a running actor as stopping, and one that has failed as stopped. */

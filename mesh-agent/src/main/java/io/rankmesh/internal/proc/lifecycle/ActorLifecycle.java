@@ -400,7 +400,9 @@ public final class ActorLifecycle {
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
     ledger.terminated(actor, cause instanceof Cause.Failed, why, setup.now());
     Optional<String> error = Optional.of(why).filter(any -> cause instanceof Cause.Failed);
-    owners.terminated(actor, hasBegun, error, setup.now());
+    if (!ledger.isStopping()) { // otherwise an adopter treats it as lost with its proc
+      owners.terminated(actor, hasBegun, error, setup.now());
+    }
     child.begun().completeExceptionally(new IllegalStateException(why)); // unless it had started
     for (StopRequest request : child.stops()) {
       timers.cancel(request);
