@@ -57,17 +57,30 @@ final class Takeover {
       }
     }
     state.takeChanged(); // nothing differs from the store yet
+    Optional<WorldRecord.Ending> everything =
+        records.stream()
+            .flatMap(record -> ending(record).stream())
+            .filter(WorldRecord.Ending::everything)
+            .findFirst();
     for (WorldRecord record : records) {
       if (record instanceof WorldRecord.Created created) {
         created.request().owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
-        created.ending().ifPresent(ending -> shutdowns.restore(record.world(), ending));
+        created
+            .ending()
+            .or(() -> everything)
+            .ifPresent(ending -> shutdowns.restore(record.world(), ending));
       }
     }
-    for (WorldRecord record : records) { // last, because its deadline depends on the worlds
-      if (record instanceof WorldRecord.SystemEnding system) {
-        shutdowns.restore(WorldId.SYSTEM, system.ending());
-      }
+    // Last, because its deadline depends on the worlds.
+    everything.ifPresent(ending -> shutdowns.restore(WorldId.SYSTEM, ending));
+  }
+
+  /** Records are stored one by one, so only some may say that everything is being stopped. */
+  private static Optional<WorldRecord.Ending> ending(WorldRecord record) {
+    if (record instanceof WorldRecord.SystemEnding system) {
+      return Optional.of(system.ending());
     }
+    return record instanceof WorldRecord.Created created ? created.ending() : Optional.empty();
   }
 
   /**

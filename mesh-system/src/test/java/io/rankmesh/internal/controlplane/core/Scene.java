@@ -115,6 +115,11 @@ final class Scene {
     return (WorldRecord.Created) records.get(world);
   }
 
+  /** Resets the stored record of a world to an earlier one. */
+  void losesWritesAfter(WorldRecord record) {
+    records.put(record.world(), record);
+  }
+
   List<WorldRecord> records() {
     return List.copyOf(records.values());
   }

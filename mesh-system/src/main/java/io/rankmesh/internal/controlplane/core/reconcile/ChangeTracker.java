@@ -67,30 +67,47 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
 
   /** Compares the changes in progress with the ranks that have changed. */
   void observe(WorldState world, RankSet dirty, Instant now) {
-    List<ChangeLog.Open> changes = world.changes().open();
     boolean hasProgress = false;
-    for (ChangeLog.Open change : changes) {
-      boolean isResize = isResize(change.record());
+    for (ChangeLog.Open change : world.changes().open()) {
+      int last = change.record().ranks().end() - 1;
+      if (!world.hasRank(last)) {
+        fail(
+            world,
+            change.record(),
+            world.id().proc(last) + " was removed by a resize before the restart was complete");
+      }
       for (int rank : dirty.stream().toArray()) {
         if (change.awaited().contains(rank) && world.changes().isOpen(change)) {
           observe(world, change, rank, now);
           hasProgress = true;
         }
       }
-      hasProgress |= isResize && dirty.end() > world.shape().size();
-      if (change.awaited().isEmpty()
-          && !(isResize && world.ranks().countLeaving() > 0)
-          && world.changes().isOpen(change)) {
+      hasProgress |= isResize(change.record()) && dirty.end() > world.shape().size();
+    }
+    if (hasProgress) {
+      restartDeadline(world);
+    }
+  }
+
+  /**
+   * Completes the changes whose ranks run anew. A growth is not final while other ranks lack a
+   * host, because it may have taken their room.
+   */
+  void complete(WorldState world) {
+    boolean isResizing =
+        world.ranks().countLeaving() > 0
+            || world.goal().rollback().isPresent() && Reconciler.lacksHosts(world);
+    for (ChangeLog.Open change : world.changes().open()) {
+      boolean isResize = isResize(change.record());
+      if (change.awaited().isEmpty() && !(isResize && isResizing)) {
         world.changes().reach(change);
         if (isResize) {
           world.goal().commitShape();
         }
       }
     }
-    if (!changes.isEmpty() && world.changes().open().isEmpty()) {
+    if (world.changes().open().isEmpty()) {
       state.emit(new Effect.CancelDeadline(new Deadline.Stalled(world.id())));
-    } else if (hasProgress) {
-      restartDeadline(world);
     }
   }
 
@@ -98,9 +115,7 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     ChangeRecord change = open.record();
     ProcId proc = world.id().proc(rank);
     Optional<ProcSlot> slot = world.ranks().get(rank);
-    if (!world.hasRank(rank)) {
-      fail(world, change, proc + " was removed by a resize before it had restarted");
-    } else if (slot.isEmpty()) {
+    if (slot.isEmpty()) {
       return;
     } else if (runsAnew(world, change, slot.get())) {
       open.awaited().remove(rank);
@@ -149,6 +164,7 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
             || slot.state() instanceof Completed
             || slot.state() instanceof Ended ended
                 && ended.hadJoined()
+                && ended.health().hasExited()
                 && world.hasIndependentRanks());
   }
 

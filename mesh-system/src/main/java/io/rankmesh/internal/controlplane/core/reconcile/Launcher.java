@@ -92,7 +92,7 @@ public record Launcher(MeshState state) {
     WorldRequest request = world.request().orElseThrow();
     Optional<Rendezvous> rendezvous = world.group().rendezvous();
     if (world.runsPrograms() && rendezvous.isEmpty() && !slots.isEmpty()) {
-      world.hosts().first().ifPresent(host -> state.emit(new Effect.FindPort(host, world.id())));
+      findPort(world);
       return;
     }
     int limit = world.respawn().map(Respawn::maxRestarts).orElse(0);
@@ -194,9 +194,26 @@ public record Launcher(MeshState state) {
 
   // The port of programs
 
+  private void findPort(WorldState world) {
+    if (world.group().rendezvous().isEmpty()) {
+      portHost(world).ifPresent(host -> state.emit(new Effect.FindPort(host, world.id())));
+    }
+  }
+
+  /** Returns the host of rank 0, or any host if that rank has ended for good without one. */
+  private static Optional<HostNode> portHost(WorldState world) {
+    boolean hasEnded =
+        world.ranks().get(0).filter(slot -> slot.state() instanceof RankState.Ended).isPresent()
+            && world.goal().of(0).isEmpty();
+    return world
+        .hosts()
+        .first()
+        .or(() -> world.hosts().byRank().values().stream().filter(any -> hasEnded).findFirst());
+  }
+
   public void portFound(Effect.FindPort request, int port) {
     awaitingPort(request)
-        .ifPresent(
+        .ifPresentOrElse(
             world -> {
               String node = request.host().node();
               String address = node.substring(node.indexOf('@') + 1, node.lastIndexOf(':'));
@@ -205,11 +222,13 @@ public record Launcher(MeshState state) {
                   new Rendezvous(address.replaceAll("[\\[\\]]", ""), port, procsPerHost);
               world.group(world.group().withRendezvous(Optional.of(at)));
               spawn(world, world.ranks().in(Starting.class));
-            });
+            },
+            () -> timedOut(request));
   }
 
+  /** Asks again, another host if the one of the request no longer counts. */
   public void timedOut(Effect.FindPort request) {
-    awaitingPort(request).ifPresent(world -> state.emit(request));
+    running(request.world()).filter(WorldState::runsPrograms).ifPresent(this::findPort);
   }
 
   /** Returns the starts that wait for the requested port. */
@@ -225,6 +244,6 @@ public record Launcher(MeshState state) {
   private Optional<WorldState> awaitingPort(Effect.FindPort request) {
     return running(request.world())
         .filter(world -> world.group().rendezvous().isEmpty())
-        .filter(world -> world.hosts().first().equals(Optional.of(request.host())));
+        .filter(world -> portHost(world).equals(Optional.of(request.host())));
   }
 }

@@ -63,6 +63,7 @@ public record Reconciler(
   /** Each step makes its ranks dirty again, until all have reached their goals or must wait. */
   private void reconcile(WorldState world, Instant now) {
     WorkQueue queue = world.queue();
+    boolean hadChanges = !world.changes().open().isEmpty();
     do {
       RankSet dirty = queue.dirty().take();
       changes.observe(world, dirty, now);
@@ -89,6 +90,9 @@ public record Reconciler(
         launch(world, now);
       }
     } while (!queue.dirty().isEmpty());
+    if (hadChanges) {
+      changes.complete(world);
+    }
   }
 
   /** What the reconciler does next for a rank. */

@@ -128,9 +128,15 @@ public final class WorldGoal {
     strayRank = Optional.of(Math.min(rank, strayRank.orElse(rank)));
   }
 
-  /** Outdates the newest starts of these ranks, or of all ranks if they restart jointly. */
+  /**
+   * Outdates the newest starts of these ranks, or of all ranks if they restart jointly. A planned
+   * change that interrupts a recovery gives it the whole eviction timeout again.
+   */
   public void outdate(Collection<ProcSlot> slots, Cause cause) {
     for (ProcSlot slot : world.restartsJointly() ? world.ranks().inShape() : slots) {
+      if (cause != Cause.RECOVERY && isRecovering(slot.rank()) && slot.state().isActive()) {
+        mesh.cancelEviction(world);
+      }
       RankGoal before = of(slot.rank()).orElse(new RankGoal(ProcSlot.NEVER, cause));
       set(slot.rank(), Optional.of(before.raisedTo(slot.start() + 1, cause)));
     }

@@ -1,0 +1,144 @@
+package io.rankmesh.internal.controlplane.core;
+
+import static io.rankmesh.internal.controlplane.core.Given.TRAIN;
+import static io.rankmesh.internal.controlplane.core.Given.respawning;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.Environment;
+import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.protocol.system.ChangeReply;
+import io.rankmesh.protocol.system.Progress;
+import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.Shape;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Changes that overlap with each other, with failures, or with a takeover. */
+class OverlappingChangesTest {
+  private static final String P = "akka://mesh@10.0.0.1:25520";
+  private static final String Q = "akka://mesh@10.0.0.2:25520";
+  private static final String R = "akka://mesh@10.0.0.3:25520";
+
+  private final Scene scene = new Scene();
+
+  private void twoRanksOnTwoHosts() {
+    scene.poolHosts(P, Q);
+    scene.create(respawning(TRAIN, 2, 1));
+    join(0, 1);
+    scene.forgetEffects();
+  }
+
+  private void twoPrograms(Recovery recovery) {
+    Environment program = new Environment.Exec("train.py", List.of());
+    scene.create(
+        Given.with(Given.worldSpec(TRAIN, Shape.of(2), 1, program, Labels.none()), recovery));
+  }
+
+  private void join(int... ranks) {
+    for (int rank : ranks) {
+      scene.join(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank)));
+    }
+  }
+
+  @Test
+  @DisplayName("SA-28: a growth that has taken the room of a lost rank is rolled back")
+  void aGrowthYieldsToALostRank() {
+    twoRanksOnTwoHosts();
+    scene.poolHosts(R);
+    ChangeReply resize = scene.resize(TRAIN, 3);
+    scene.removed(Q);
+    join(2);
+
+    assertThat(scene.remaining(resize)).contains("1 more host is needed");
+
+    scene.stalls(TRAIN);
+    scene.end(TRAIN, 2);
+
+    assertThat(scene.spawned()).endsWith(R + ": train[1]");
+  }
+
+  @Test
+  @DisplayName("SA-26: a restart fails if one of its ranks is removed, even one that has restarted")
+  void aShrinkFailsARestart() {
+    twoRanksOnTwoHosts();
+    ChangeReply restart = scene.restart(TRAIN, 0, 1);
+    scene.endAndJoin(TRAIN, 1);
+
+    scene.resize(TRAIN, 1);
+    scene.end(TRAIN, 1);
+    scene.movesControlPlane();
+
+    assertThat(scene.failure(restart)).contains("train[1] was removed by a resize");
+  }
+
+  @Test
+  @DisplayName("SA-26: the move of a recovering rank begins the eviction deadline again")
+  void aMoveRenewsTheEvictionDeadline() {
+    twoRanksOnTwoHosts();
+    scene.poolHosts(R);
+    scene.exits(TRAIN.proc(1), 1);
+    Instant before = scene.snapshot(TRAIN).problems().keptUntil().orElseThrow();
+    scene.passes(Duration.ofSeconds(20));
+
+    scene.move(TRAIN, 1);
+
+    assertThat(scene.snapshot(TRAIN).problems().keptUntil()).contains(before.plusSeconds(20));
+    assertThat(scene.deadlines()).contains(new Deadline.Eviction(TRAIN));
+  }
+
+  @Test
+  @DisplayName("SA-26: a program that was lost before its start has not restarted after a takeover")
+  void aLostProgramHasNotRestarted() {
+    scene.poolHosts(P, Q);
+    twoPrograms(new Recovery.Respawn(1, Duration.ofMinutes(1)));
+    scene.portIsFound(29_500);
+    join(0, 1);
+    ChangeReply restart = scene.restart(TRAIN, 1);
+    scene.end(TRAIN, 1);
+    scene.removed(Q);
+
+    scene.movesControlPlane();
+
+    assertThat(scene.progress(restart)).isNotInstanceOf(Progress.Reached.class);
+  }
+
+  @Test
+  @DisplayName("HA-8: programs get a port from another host if rank 0 is lost for good")
+  void programsStartWithoutRankZero() {
+    scene.poolHosts(P, Q);
+    twoPrograms(new Recovery.Evict());
+    scene.removed(P);
+
+    scene.portIsFound(29_500); // the late reply of the lost host
+    scene.portIsFound(29_501);
+
+    assertThat(scene.spawned()).containsExactly(Q + ": train[1]");
+  }
+
+  @Test
+  @DisplayName("SA-19: a stop of everything continues if only one of its records was stored")
+  void aPartlyStoredStopContinues() {
+    twoRanksOnTwoHosts();
+    WorldRecord running = scene.recordOf(TRAIN);
+    scene.stopEverything();
+    scene.losesWritesAfter(running);
+
+    scene.movesControlPlane();
+    scene.poolHosts(P);
+    scene.hostAnswers(P, Optional.empty());
+
+    assertThat(scene.all(Effect.TerminateSystem.class)).as("a host is left").isEmpty();
+
+    scene.poolHosts(Q);
+    scene.hostAnswers(Q, Optional.empty());
+
+    assertThat(scene.all(Effect.TerminateSystem.class)).hasSize(1);
+  }
+}
