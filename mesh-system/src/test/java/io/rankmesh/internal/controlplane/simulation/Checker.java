@@ -1,19 +1,19 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldSnapshot;
-import java.util.List;
+import io.rankmesh.protocol.system.WorldRecord;
 
 /** Checks the guarantees of the control plane during a simulation. */
 final class Checker {
   final ProcessChecker processes;
   final WorldChecker worlds;
+  final ChangeChecker changes;
   private final Mesh mesh;
 
   Checker(Mesh mesh) {
     this.mesh = mesh;
     this.processes = new ProcessChecker(mesh);
     this.worlds = new WorldChecker(mesh);
+    this.changes = new ChangeChecker(mesh);
   }
 
   /** Fails the simulation unless {@code holds} is true. */
@@ -26,21 +26,14 @@ final class Checker {
   }
 
   void tick() {
-    processes.tick();
     worlds.tick();
+    changes.tick();
   }
 
-  void restored(List<WorldSnapshot> worlds) {
-    this.worlds.restored(worlds);
-  }
-
-  void published(WorldEvent.Change event) {
-    if (event instanceof WorldEvent.Live live) {
-      worlds.live(live.world());
-    }
-    if (event instanceof WorldEvent.Evicted evicted) {
-      check(!evicted.causes().isEmpty(), "%s was evicted without a cause", evicted.world());
-      worlds.evictedFor(evicted.world(), evicted.causes());
-    }
+  /** A majority has stored the record. */
+  void kept(WorldRecord record) {
+    mesh.clock.say("kept: %s", RecordText.of(record));
+    changes.kept(record);
+    worlds.kept(record);
   }
 }

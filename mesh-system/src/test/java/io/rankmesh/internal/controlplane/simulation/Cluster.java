@@ -1,12 +1,8 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The members of the cluster as seen by the side with the majority of control-plane nodes. A silent
@@ -19,12 +15,14 @@ final class Cluster {
   private final VirtualClock clock;
   private final Network network;
   private final int votersWanted;
-  private final Map<Long, Member> members = new TreeMap<>();
-  private final Map<Node, Long> removedAt = new HashMap<>();
+  private final List<Member> members = new ArrayList<>();
   private final List<Node> joining = new ArrayList<>();
   private List<Member> majority = List.of();
   private long undecidedSince = -1;
-  private long nextAge;
+  private long version;
+
+  /** Whether all members were running and reachable at the last check. */
+  private boolean isStable;
 
   /**
    * @param votersWanted the number of control-plane nodes without failures
@@ -41,12 +39,20 @@ final class Cluster {
   }
 
   boolean isMember(Node node) {
-    Member member = members.get(node.id.uid());
-    return member != null && member.node == node;
+    return contains(members, node);
   }
 
   boolean isInMajority(Node node) {
-    return majority.stream().anyMatch(member -> member.node == node);
+    return contains(majority, node);
+  }
+
+  private static boolean contains(List<Member> some, Node node) {
+    for (Member member : some) {
+      if (member.node == node) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean hasMajority() {
@@ -55,27 +61,36 @@ final class Cluster {
 
   /** Returns the members in the order of their joining. */
   List<Member> members() {
-    return members.values().stream().sorted(Comparator.comparingLong(m -> m.age)).toList();
+    return members;
   }
 
-  Iterable<Member> inAnyOrder() {
-    return members.values();
+  /** Returns a number that changes with the members. */
+  long version() {
+    return version;
   }
 
   Optional<Member> oldestVoter() {
-    return members.values().stream()
-        .filter(Member::isVoter)
-        .min(Comparator.comparingLong(m -> m.age));
+    return members.stream().filter(Member::isVoter).findFirst();
   }
 
   /** Returns whether messages of the node are ignored, which starts a while after its removal. */
   boolean isQuarantined(Node node) {
-    return clock.now() - removedAt.getOrDefault(node, clock.now()) > Times.QUARANTINE;
+    return node.wasRemoved() && clock.now() - node.removedAt() > Times.QUARANTINE;
+  }
+
+  /** Returns whether a host can renew its lease. Hosts extend it while a sole voter is down. */
+  boolean grantsLease(Node host, boolean hasLease) {
+    return isMember(host)
+        && (reachesMajority(host) || votersWanted == 1 && hasLease && !hasMajority());
   }
 
   /** Returns whether the node reaches more than half of all intended control-plane nodes. */
   boolean reachesMajority(Node node) {
-    return reachedVoters(node).size() >= majority();
+    int reached = 0;
+    for (Member member : members) {
+      reached += reaches(node, member) ? 1 : 0;
+    }
+    return reached >= majority();
   }
 
   /** Returns the number of control-plane nodes that are a majority. */
@@ -85,19 +100,24 @@ final class Cluster {
 
   /** Returns the control-plane nodes that the node reaches, with the node itself. */
   List<Node> reachedVoters(Node node) {
-    return members.values().stream()
-        .filter(Member::isVoter)
+    return members.stream()
+        .filter(member -> reaches(node, member))
         .map(member -> member.node)
-        .filter(voter -> voter == node || voter.isRunning())
-        .filter(voter -> voter.isAlive() && network.isOpenBothWays(node, voter))
         .toList();
+  }
+
+  private boolean reaches(Node node, Member voter) {
+    return voter.isVoter()
+        && (voter.node == node ? node.isAlive() : voter.node.isRunning())
+        && network.isOpenBothWays(node, voter.node);
   }
 
   /** Removes a node that leaves or whose process is known to have ended. */
   void remove(Node node) {
     if (isMember(node)) {
-      members.remove(node.id.uid());
-      removedAt.put(node, clock.now());
+      members.removeIf(member -> member.node == node);
+      version++;
+      isStable = false;
       clock.say("%s is removed from the cluster", node);
       node.removed();
       node.run(() -> node.later(clock.between(0, Times.SELF_END_MOST), node::end));
@@ -106,6 +126,10 @@ final class Cluster {
 
   /** Checks the reachability of each node once. */
   void tick() {
+    if (isStable && joining.isEmpty() && isUndisturbed()) {
+      return;
+    }
+    isStable = false;
     replaceRestarted();
     majority = findMajority();
     if (majority.isEmpty()) {
@@ -115,7 +139,8 @@ final class Cluster {
     }
     undecidedSince = -1;
     boolean allReachable = true;
-    for (Member member : List.copyOf(members.values())) {
+    isStable = isUndisturbed();
+    for (Member member : List.copyOf(members)) {
       boolean was = member.isUnreachable();
       member.look(hasHeartbeat(member), clock.now());
       if (was != member.isUnreachable()) {
@@ -129,6 +154,15 @@ final class Cluster {
     if (allReachable && !joining.isEmpty()) {
       welcome();
     }
+  }
+
+  private boolean isUndisturbed() {
+    for (Member member : members) {
+      if (!member.node.isRunning()) {
+        return false;
+      }
+    }
+    return network.isWhole();
   }
 
   private boolean hasHeartbeat(Member member) {
@@ -175,7 +209,7 @@ final class Cluster {
       undecidedSince = clock.now();
     } else if (clock.now() - undecidedSince > UNDECIDED_MOST) {
       clock.say("no majority: all nodes end");
-      members().forEach(member -> remove(member.node));
+      List.copyOf(members).forEach(member -> remove(member.node));
       undecidedSince = -1;
     }
   }
@@ -193,8 +227,9 @@ final class Cluster {
 
   private void replaceRestarted() {
     for (Node node : joining) {
-      for (Member old : List.copyOf(members.values())) {
+      for (Member old : List.copyOf(members)) {
         if (old.node.id.address().equals(node.id.address()) && node.isRunning()) {
+          old.node.isExitVisible = true;
           remove(old.node);
           if (old.isVoter()) {
             up(node);
@@ -216,7 +251,9 @@ final class Cluster {
   }
 
   private void up(Node node) {
-    members.put(node.id.uid(), new Member(node, nextAge++, clock));
+    members.add(new Member(node, clock));
+    version++;
+    isStable = false;
     clock.say("%s is up", node);
   }
 }

@@ -3,45 +3,60 @@ package io.rankmesh.internal.controlplane.simulation;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.topology.ProcAddress;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * The cluster as seen by one control-plane node. On the majority side the view is accurate. On
- * another side no nodes join or are removed, and silent nodes are unreachable.
+ * another side no nodes join or are removed, and silent nodes are unreachable. A removed host is
+ * unreachable until its lease has expired or its exit is known.
  */
 final class ClusterView {
-  private final VirtualClock clock;
-  private final Network network;
+  private final Mesh mesh;
   private final Cluster cluster;
   private final Node node;
   private final Consumer<MembershipEvent> listener;
-  private final Map<ClusterNode, Member> known = new LinkedHashMap<>();
-  private final Map<ClusterNode, Boolean> unreachable = new HashMap<>();
-  private final Map<ClusterNode, Long> silentSince = new HashMap<>();
+  private final List<Known> known = new ArrayList<>();
 
-  ClusterView(
-      VirtualClock clock,
-      Network network,
-      Cluster cluster,
-      Node node,
-      Consumer<MembershipEvent> listener) {
-    this.clock = clock;
-    this.network = network;
-    this.cluster = cluster;
+  /** The removed hosts that may still run ranks, and since when this node knows it. */
+  private final Map<Node, Long> lost = new LinkedHashMap<>();
+
+  private long seenVersion = -1;
+
+  private static final class Known {
+    final Member member;
+    boolean isUnreachable;
+    long silentSince = Long.MAX_VALUE;
+
+    Known(Member member) {
+      this.member = member;
+    }
+  }
+
+  ClusterView(Mesh mesh, Node node, Consumer<MembershipEvent> listener) {
+    this.mesh = mesh;
+    this.cluster = mesh.cluster;
     this.node = node;
     this.listener = listener;
   }
 
-  /** Reports all current nodes, first together and then one by one. */
-  void begin() {
-    listener.accept(
-        new MembershipEvent.Members(
-            cluster.members().stream().map(member -> member.node.id).collect(Collectors.toSet())));
+  /** Reports all current nodes and the hosts of the records, one by one and then together. */
+  void begin(Set<ClusterNode> stored) {
+    Set<ClusterNode> nodes = new HashSet<>(stored);
+    cluster.members().forEach(member -> nodes.add(member.node.id));
+    stored.stream()
+        .sorted(Comparator.comparingLong(ClusterNode::uid))
+        .map(id -> mesh.hosts.get(id.uid()).node)
+        .filter(Node::wasRemoved)
+        .forEach(this::lose);
     update();
+    listener.accept(new MembershipEvent.Members(nodes));
   }
 
   /** Reports the changes since the last call. */
@@ -50,47 +65,67 @@ final class ClusterView {
       return;
     }
     boolean inMajority = cluster.isInMajority(node);
-    if (inMajority || known.isEmpty()) {
+    if ((inMajority || known.isEmpty()) && seenVersion != cluster.version()) {
+      seenVersion = cluster.version();
       goneOrNew();
     }
-    for (Member member : known.values()) {
-      boolean isSilent = inMajority ? member.isUnreachable() : isSilent(member);
-      if (isSilent != unreachable.getOrDefault(member.node.id, false)) {
-        unreachable.put(member.node.id, isSilent);
+    for (Known one : known) {
+      boolean isSilent = inMajority ? one.member.isUnreachable() : isSilent(one);
+      if (isSilent != one.isUnreachable) {
+        one.isUnreachable = isSilent;
         listener.accept(
             isSilent
-                ? new MembershipEvent.NodeUnreachable(member.node.id)
-                : new MembershipEvent.NodeReachable(member.node.id));
+                ? new MembershipEvent.NodeUnreachable(one.member.node.id)
+                : new MembershipEvent.NodeReachable(one.member.node.id));
       }
+    }
+    if (!lost.isEmpty()) {
+      List.copyOf(lost.keySet()).forEach(this::removeIfStopped);
     }
   }
 
   private void goneOrNew() {
-    known
-        .values()
-        .removeIf(
-            member -> {
-              boolean gone = !cluster.isMember(member.node);
-              if (gone) {
-                listener.accept(new MembershipEvent.NodeRemoved(member.node.id));
-              }
-              return gone;
-            });
-    for (Member member : cluster.inAnyOrder()) {
-      if (known.put(member.node.id, member) == null && member.node.role == Node.Role.HOST) {
-        ProcAddress agent = new ProcAddress(member.node.id.address() + "/system/mesh-host");
-        listener.accept(new MembershipEvent.HostUp(member.node.id, agent, "0.1.0"));
+    for (Known one : List.copyOf(known)) {
+      if (one.member.node.wasRemoved()) {
+        known.remove(one);
+        lose(one.member.node);
+      }
+    }
+    for (Member member : List.copyOf(cluster.members())) {
+      if (known.stream().noneMatch(one -> one.member == member)) {
+        known.add(new Known(member));
+        if (member.node.role == Node.Role.HOST) {
+          List.copyOf(lost.keySet()).forEach(this::removeIfStopped);
+          ProcAddress agent = new ProcAddress(member.node.id.address() + "/system/mesh-host");
+          listener.accept(new MembershipEvent.HostUp(member.node.id, agent, "0.1.0"));
+        }
       }
     }
   }
 
-  private boolean isSilent(Member member) {
-    boolean hasHeartbeat = member.node.isRunning() && network.isOpenBothWays(node, member.node);
-    if (hasHeartbeat || member.node == node) {
-      silentSince.remove(member.node.id);
-      return false;
+  private void lose(Node removed) {
+    lost.put(removed, mesh.clock.now());
+    removeIfStopped(removed);
+    if (lost.containsKey(removed)) {
+      listener.accept(new MembershipEvent.NodeUnreachable(removed.id));
     }
-    long since = silentSince.computeIfAbsent(member.node.id, n -> clock.now());
-    return clock.now() - since >= member.detection();
+  }
+
+  private void removeIfStopped(Node removed) {
+    if (removed.role != Node.Role.HOST
+        || !removed.isAlive() && removed.isExitVisible
+        || mesh.clock.now() - lost.get(removed) >= Times.LEASE_EXPIRY) {
+      lost.remove(removed);
+      listener.accept(new MembershipEvent.NodeRemoved(removed.id));
+    } else {
+      mesh.disturbed();
+    }
+  }
+
+  private boolean isSilent(Known one) {
+    Node other = one.member.node;
+    boolean hasHeartbeat = other.isRunning() && mesh.network.isOpenBothWays(node, other);
+    one.silentSince = hasHeartbeat ? Long.MAX_VALUE : Math.min(one.silentSince, mesh.clock.now());
+    return !hasHeartbeat && mesh.clock.now() - one.silentSince >= one.member.detection();
   }
 }

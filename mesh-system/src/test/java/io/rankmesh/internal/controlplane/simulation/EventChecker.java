@@ -7,6 +7,7 @@ import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -15,6 +16,10 @@ import java.util.function.Consumer;
  * are consistent.
  */
 final class EventChecker {
+  private static final Set<String> FINAL = Set.of("Completed", "Failed");
+  private static final Set<String> STATUSES =
+      Set.of("Live", "Updating", "Unhealthy", "Completed", "Failed");
+
   private final Mesh mesh;
   private final Map<Plane, Map<WorldId, String>> known = new HashMap<>();
 
@@ -24,19 +29,12 @@ final class EventChecker {
 
   /** Subscribes, and repeats the subscription. */
   void start() {
-    mesh.singleton
-        .current()
-        .ifPresent(
-            plane ->
-                mesh.network.send(
-                    mesh.client,
-                    plane.node,
-                    () -> plane.receiveRequest(() -> plane.onSubscribe(this))));
+    mesh.request(plane -> plane.onSubscribe(this));
     mesh.clock.in(Times.RENEWAL, this::start);
   }
 
   void tell(Plane from, Consumer<EventChecker> event) {
-    mesh.network.send(from.node, mesh.client, () -> event.accept(this));
+    mesh.reply(from, () -> event.accept(this));
   }
 
   void onCurrent(Plane from, List<WorldSnapshot> worlds) {
@@ -48,18 +46,13 @@ final class EventChecker {
   void onChange(Plane from, WorldEvent.Change event) {
     Map<WorldId, String> states = known.get(from);
     String before = states.get(event.world());
+    String after = event.getClass().getSimpleName();
     if (event instanceof WorldEvent.Created) {
       expect(before == null || before.equals("AwaitingCreation"), event, before);
       states.put(event.world(), "Unhealthy");
-    } else if (event instanceof WorldEvent.Live) {
-      expect("Unhealthy".equals(before) || "Updating".equals(before), event, before);
-      states.put(event.world(), "Live");
-    } else if (event instanceof WorldEvent.Updating) {
-      expect("Live".equals(before), event, before);
-      states.put(event.world(), "Updating");
-    } else if (event instanceof WorldEvent.Unhealthy) {
-      expect("Live".equals(before) || "Updating".equals(before), event, before);
-      states.put(event.world(), "Unhealthy");
+    } else if (STATUSES.contains(after)) {
+      expect(before != null && !before.equals(after) && !FINAL.contains(before), event, before);
+      states.put(event.world(), after);
     } else {
       expect(before != null, event, before);
       if (event instanceof WorldEvent.Stopped || event instanceof WorldEvent.Evicted) {

@@ -25,7 +25,7 @@ final class Faults {
     if (isOver) {
       return;
     }
-    if (mesh.isCalm) {
+    if (mesh.faultLevel != FaultLevel.ALL) {
       move();
       return;
     }
@@ -33,7 +33,7 @@ final class Faults {
     if (dice < 22) {
       killAProc();
     } else if (dice < 32) {
-      anyOf(Node.Role.HOST).forEach(this::kill);
+      killAHost();
     } else if (dice < 46) {
       anyOf(Node.Role.CONTROL_PLANE).forEach(this::kill);
     } else if (dice < 54) {
@@ -51,9 +51,29 @@ final class Faults {
     }
   }
 
+  /** Causes a fault within the next few steps of the control plane. */
+  void happenSoon() {
+    if (isOver) {
+      return;
+    }
+    mesh.steps.after(
+        clock.between(0, clock.chance(0.5) ? 5 : 30),
+        clock.chance(0.6) ? this::move : this::happen);
+  }
+
+  /** The control plane often moves just when it has learned of the loss. */
+  private void killAHost() {
+    anyOf(Node.Role.HOST).forEach(this::kill);
+    if (clock.chance(0.4)) {
+      happenSoon();
+    }
+  }
+
   private void move() {
-    if (clock.chance(0.5)) {
+    if (clock.chance(0.2)) {
       rollingRestart();
+    } else if (clock.chance(0.6)) {
+      mesh.singleton.current().ifPresent(plane -> leave(plane.node));
     } else {
       mesh.singleton.current().ifPresent(plane -> kill(plane.node));
     }
@@ -63,6 +83,7 @@ final class Faults {
   void end() {
     clock.say("all is healed");
     isOver = true;
+    mesh.steps.cancel();
     heal();
     mesh.nodes().stream().filter(Node::isPaused).toList().forEach(Node::wake);
     mesh.runningProcs().stream().map(p -> p.node).filter(Node::isPaused).forEach(Node::wake);
@@ -72,13 +93,15 @@ final class Faults {
     if (mesh.isShuttingDown()) {
       return;
     }
-    for (Node node : List.copyOf(mesh.nodes())) {
+    for (Node node : mesh.nodes()) {
       if (!node.isAlive() && restarting.add(node)) {
         clock.in(
-            clock.chance(0.3) ? clock.between(100, 2_000) : clock.between(2_000, RESTART_MOST),
+            clock.chance(mesh.faultLevel == FaultLevel.ALL ? 0.3 : 0.9)
+                ? clock.between(100, 2_000)
+                : clock.between(2_000, RESTART_MOST),
             () -> {
               if (!mesh.isShuttingDown()) {
-                mesh.startNode(node.id.address(), node.role);
+                mesh.startNode(node.place, node.role);
               }
             });
       }
@@ -118,6 +141,7 @@ final class Faults {
     long millis = clock.chance(0.5) ? clock.between(2_000, 10_000) : clock.between(2_000, 60_000);
     clock.say("FAULT: %s is paused for %s ms", node, millis);
     node.pause();
+    mesh.disturbed();
     clock.in(
         millis,
         () -> {
@@ -175,6 +199,7 @@ final class Faults {
 
   /** Marks all nodes as disturbed, because each of them may be on one side of a cut. */
   private void disturbed() {
+    mesh.disturbed();
     mesh.nodes().forEach(Node::disturbed);
     mesh.runningProcs().forEach(proc -> proc.node.disturbed());
   }

@@ -1,55 +1,72 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Checks the final state, after all faults were repaired. */
 final class FinalChecker {
   private final Mesh mesh;
+  private final List<SimulatedProc> left;
 
   FinalChecker(Mesh mesh) {
     this.mesh = mesh;
+    this.left = new ArrayList<>(mesh.checker.processes.alive());
   }
 
   /** Checks the worlds after a long time without faults. */
   void atTheEnd(List<WorldSnapshot> worlds) {
-    Map<WorldId, WorldSnapshot> there = new HashMap<>();
-    worlds.forEach(world -> there.put(world.world(), world));
-    List<SimulatedProc> mayRun = new ArrayList<>();
+    Map<WorldHistory, WorldSnapshot> there = new HashMap<>();
+    worlds.forEach(world -> there.put(mesh.checker.worlds.of(world.labels()), world));
     for (WorldHistory history : mesh.checker.worlds.histories()) {
-      if (history.isStopWanted
-          || mesh.behaviors.hasCrashing(history.spec.world(), history.size())) {
-        check(history.isEnded || history.kept.isEmpty(), "%s is still there", history);
-      } else if (history.isThere()) {
-        WorldSnapshot world = there.remove(history.spec.world());
-        check(
-            world != null && world.status() instanceof WorldStatus.Live,
-            "%s is not live: %s",
-            history,
-            world);
-        world
-            .procs()
-            .forEach(
-                info -> {
-                  List<SimulatedProc> procs = mesh.checker.processes.of(info.proc());
-                  check(
-                      procs.size() == 1 && procs.get(0).incarnation().equals(info.incarnation()),
-                      "of %s there run %s",
-                      info,
-                      procs);
-                  mayRun.addAll(procs);
-                });
+      if (history.isThere()) {
+        WorldSnapshot world = there.remove(history);
+        check(world != null && !history.isGivenUp(), "%s is %s", history, world);
+        checkRanks(history, world);
+        mesh.checker.changes.checkFinalSize(history);
       }
     }
-    check(there.isEmpty(), "nobody wanted %s", there);
-    List<SimulatedProc> left = new ArrayList<>(mesh.checker.processes.alive());
-    left.removeAll(mayRun);
+    check(there.isEmpty(), "nobody wanted %s", there.values());
     check(left.isEmpty(), "left over: %s", left);
+  }
+
+  private void checkRanks(WorldHistory history, WorldSnapshot world) {
+    boolean isWhole = true;
+    for (int rank = 0; rank < history.size(); rank++) {
+      Optional<SimulatedProc> proc = history.newest(rank).filter(left::remove);
+      if (proc.isPresent()) {
+        check(
+            world.procs().stream()
+                .filter(info -> info.proc().equals(proc.get().id()))
+                .filter(info -> info.incarnation().equals(proc.get().incarnation()))
+                .anyMatch(info -> info.health() instanceof ProcHealth.Alive),
+            "%s is running, but the world is %s",
+            proc.get(),
+            world);
+      } else if (history.newest(rank).filter(SimulatedProc::hasCompleted).isEmpty()) {
+        isWhole = false;
+        check(
+            (history.hasIndependentRanks() || world.status().isOver())
+                && (!history.respawns() || world.problems().abandoned().contains(rank)),
+            "rank %s is missing in %s",
+            rank,
+            world);
+      }
+    }
+    boolean isRunning = history.procs().anyMatch(SimulatedProc::isAlive);
+    boolean hasCompleted = history.procs().anyMatch(SimulatedProc::hasCompleted);
+    check(
+        isRunning
+            ? !isWhole || hasCompleted || world.status() instanceof WorldStatus.Live
+            : world.status().isOver(),
+        "%s has the wrong status: %s",
+        history,
+        world);
   }
 
   private void check(boolean holds, String format, Object... arguments) {

@@ -23,7 +23,7 @@ final class HostCopies {
   }
 
   /** Returns the hosts that were given the last record of the world. */
-  List<SimulatedHost> holders(WorldId world) {
+  private List<SimulatedHost> holders(WorldId world) {
     return holders.getOrDefault(world, List.of());
   }
 
@@ -46,7 +46,7 @@ final class HostCopies {
   /** Asks all reachable hosts. Continues when they have answered or the timeout has expired. */
   void collect(Node node, Consumer<List<WorldRecord>> then) {
     List<SimulatedHost> waiting = new ArrayList<>();
-    for (Member member : mesh.cluster.inAnyOrder()) {
+    for (Member member : mesh.cluster.members()) {
       if (member.node.role == Node.Role.HOST && !member.isUnreachable()) {
         waiting.add(mesh.hosts.get(member.node.id.uid()));
       }

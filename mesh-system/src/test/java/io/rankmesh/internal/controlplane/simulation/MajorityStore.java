@@ -4,6 +4,7 @@ import io.rankmesh.internal.controlplane.core.NewerRecords;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,19 +20,13 @@ import java.util.function.Consumer;
 final class MajorityStore {
   private static final long RETRY = 500;
 
-  /** The time after which a host without faults has received a copy. */
-  private static final long COPIED = 3_000;
-
   private final Mesh mesh;
   private final VirtualClock clock;
   private final Cluster cluster;
   private final Replicas replicas;
   private final HostCopies copies;
-  private final Map<WorldId, Saved> saved = new TreeMap<>();
+  private final Map<WorldId, WorldRecord> saved = new TreeMap<>();
   private Epoch epoch = new Epoch(0);
-
-  /** The last record of a world that took effect. */
-  private record Saved(WorldRecord record, long at) {}
 
   MajorityStore(Mesh mesh) {
     this.mesh = mesh;
@@ -77,46 +72,68 @@ final class MajorityStore {
       mesh.seen.add("records from hosts");
     }
     StoredRecords all = stored.with(begun, newer);
+    all = all.with(begun, keptByOneDisk(all, onHosts));
     replicas.write(node, cluster.majority(), all);
     clock.say("epoch %s begins on %s", begun, node);
-    checkNothingIsLost(all);
-    all.worlds().values().forEach(record -> takesEffect(begun, record));
-    copies.send(node, all.worlds().values());
-    node.later(clock.between(1, 30), () -> then.accept(begun, List.copyOf(all.worlds().values())));
+    List<WorldRecord> records = List.copyOf(all.worlds().values());
+    records.forEach(this::takesEffect);
+    mesh.checker.changes.takenOver();
+    copies.send(node, records);
+    node.later(clock.between(1, 30), () -> then.accept(begun, records));
   }
 
   /**
-   * Checks that the newest record of each world was found. It can be lost only if disks have lost
-   * it and no host without a recent fault has a copy; the simulation is then over.
+   * Checks that the newest record of each world was found. Disks may lose any record of which a
+   * reachable host has a copy. ADR 15 assumes that not all copies are lost, so one of the faulty
+   * disks has kept each of the others, and these are returned.
    */
-  private void checkNothingIsLost(StoredRecords found) {
-    saved.forEach(
-        (world, last) -> {
-          WorldRecord record = found.worlds().get(world);
-          if (record == null || record.version().compareTo(last.record().version()) < 0) {
-            boolean hasCopy =
-                copies.holders(world).stream().anyMatch(host -> hasReceived(host, last));
-            mesh.checker.check(
-                !replicas.areReliable() && !hasCopy,
-                "%s is lost, found %s",
-                RecordText.of(last.record()),
-                record);
-            throw new Simulation.AllCopiesLost();
+  private List<WorldRecord> keptByOneDisk(StoredRecords found, List<WorldRecord> onHosts) {
+    List<WorldRecord> missing =
+        saved.values().stream()
+            .filter(last -> isNewer(last, found.worlds().get(last.world())))
+            .toList();
+    for (WorldRecord record : missing) {
+      mesh.checker.check(
+          !replicas.areReliable() && !onHosts.contains(record),
+          "%s is lost",
+          RecordText.of(record));
+    }
+    return missing;
+  }
+
+  private static boolean isNewer(WorldRecord record, WorldRecord than) {
+    return than == null || record.version().compareTo(than.version()) > 0;
+  }
+
+  /**
+   * Saves the records one by one in any order, so a control plane that ends may have saved only
+   * some. Returns true, or false if a newer control plane has taken over.
+   */
+  void save(Node node, Epoch by, List<WorldRecord> records, Consumer<Boolean> then) {
+    saveEach(
+        node,
+        by,
+        new ArrayList<>(records),
+        isSaved -> {
+          if (isSaved) {
+            copies.send(node, records);
           }
+          then.accept(isSaved);
         });
   }
 
-  private boolean hasReceived(SimulatedHost host, Saved last) {
-    return host.node.isRunning()
-        && cluster.isMember(host.node)
-        && mesh.network.isWhole()
-        && host.node.disturbedAt() < last.at() - COPIED
-        && clock.now() - last.at() > COPIED;
-  }
-
-  /** Saves the records. Returns true, or false if a newer control plane has taken over. */
-  void save(Node node, Epoch by, List<WorldRecord> worlds, Consumer<Boolean> then) {
-    StoredRecords version = replicas.change(node, by, worlds);
+  private void saveEach(Node node, Epoch by, List<WorldRecord> left, Consumer<Boolean> then) {
+    mesh.steps.next();
+    if (!node.isAlive()) {
+      return;
+    }
+    if (left.isEmpty()) {
+      then.accept(true);
+      return;
+    }
+    WorldRecord record = clock.any(left);
+    left.remove(record);
+    StoredRecords version = replicas.change(node, by, List.of(record));
     whenMajority(
         node,
         () -> cluster.reachesMajority(node),
@@ -124,27 +141,19 @@ final class MajorityStore {
           boolean mayWrite = by.equals(epoch);
           if (mayWrite) {
             replicas.write(node, cluster.majority(), version);
+            takesEffect(record);
           }
           node.later(
               clock.between(1, 30),
-              () -> {
-                if (mayWrite) {
-                  worlds.forEach(record -> takesEffect(by, record));
-                  copies.send(node, worlds);
-                }
-                then.accept(mayWrite);
-              });
+              mayWrite ? () -> saveEach(node, by, left, then) : () -> then.accept(false));
         });
   }
 
-  /**
-   * A record that was written, but not yet confirmed, also takes effect if a take-over finds it.
-   */
-  private void takesEffect(Epoch by, WorldRecord record) {
-    Saved before = saved.get(record.world());
-    if (before == null || record.version().compareTo(before.record().version()) > 0) {
-      saved.put(record.world(), new Saved(record, clock.now()));
-      mesh.checker.worlds.kept(by, record);
+  /** A record takes effect when a majority has it, or when a takeover finds it. */
+  private void takesEffect(WorldRecord record) {
+    if (isNewer(record, saved.get(record.world()))) {
+      saved.put(record.world(), record);
+      mesh.checker.kept(record);
     }
   }
 

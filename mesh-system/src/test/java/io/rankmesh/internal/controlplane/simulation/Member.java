@@ -3,15 +3,15 @@ package io.rankmesh.internal.controlplane.simulation;
 /** A node as a member of the cluster. */
 final class Member {
   final Node node;
-  final long age;
+
   private final long detection;
   private final long removal;
   private long silentSince = -1;
   private long unreachableSince = -1;
 
-  Member(Node node, long age, VirtualClock clock) {
+  Member(Node node, VirtualClock clock) {
     this.node = node;
-    this.age = age;
+
     this.detection = clock.between(Times.DETECTION_LEAST, Times.DETECTION_MOST);
     this.removal = clock.between(Times.REMOVAL_LEAST, Times.REMOVAL_MOST);
   }

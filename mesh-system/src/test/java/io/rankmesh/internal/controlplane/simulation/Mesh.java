@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.topology.ProcAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** All parts of one simulation. */
 final class Mesh {
@@ -21,17 +23,19 @@ final class Mesh {
   final Cluster cluster;
   final MajorityStore store;
   final Singleton singleton;
-  final ProcBehaviors behaviors;
+  final Steps steps = new Steps();
+  final FaultLevel faultLevel;
+  final int hostCount;
   final Checker checker;
   final Node client;
   final Map<Long, SimulatedHost> hosts = new TreeMap<>();
-  final Map<String, SimulatedProc> procs = new HashMap<>();
+  final Map<ProcAddress, SimulatedProc> procs = new HashMap<>();
   private final Map<String, Long> skews = new HashMap<>();
   private final List<Node> nodes = new ArrayList<>();
   private long nextUid = 1;
 
-  /** The only faults are crashing processes and moves of the control plane. */
-  final boolean isCalm;
+  private final List<SimulatedHost> liveHosts = new ArrayList<>();
+  private long disturbedAt = Long.MIN_VALUE / 2;
 
   /** The kinds of events that have occurred. */
   final Set<String> seen = new TreeSet<>();
@@ -45,16 +49,63 @@ final class Mesh {
     this.checker = new Checker(this);
     this.store = new MajorityStore(this);
     this.singleton = new Singleton(clock, cluster, this::newPlane);
-    this.isCalm = clock.chance(0.15);
-    this.behaviors = new ProcBehaviors(clock, isCalm ? 0.15 : 0.02);
+    this.faultLevel = FaultLevel.any(clock);
+    this.hostCount = (int) clock.between(3, 6);
     this.client = newNode(CLIENT, Node.Role.PROC, CLIENT);
     clock.every(Times.TICK, this::tick);
   }
 
   private void tick() {
     cluster.tick();
+    liveHosts.removeIf(host -> host.node.wasRemoved() && !host.node.isAlive());
+    liveHosts.forEach(SimulatedHost::tick);
     singleton.tick();
+    if (isDisturbed() && (!network.isWhole() || hasPausedOrLostNode())) {
+      disturbed();
+    }
     checker.tick();
+  }
+
+  private boolean hasPausedOrLostNode() {
+    for (Member member : cluster.members()) {
+      if (member.node.isPaused() || !member.node.isAlive() && !member.isVoter()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Notes a fault after which a control plane may consider any proc lost. A takeover is none. */
+  void disturbed() {
+    disturbedAt = clock.now();
+  }
+
+  long disturbedAt() {
+    return disturbedAt;
+  }
+
+  /** Returns whether there has ever been such a fault. */
+  boolean isDisturbed() {
+    return disturbedAt >= 0;
+  }
+
+  /** Sends the request of a user to the newest control plane. */
+  void request(Consumer<Plane> request) {
+    singleton
+        .current()
+        .ifPresent(
+            plane ->
+                network.send(
+                    client, plane.node, () -> plane.receiveRequest(() -> request.accept(plane))));
+  }
+
+  /** Sends a reply or an event to a user. */
+  void reply(Plane plane, Runnable reply) {
+    network.send(plane.node, client, reply);
+  }
+
+  static String address(String place) {
+    return "akka://m@" + place + ":1";
   }
 
   Node newNode(String address, Node.Role role, String place) {
@@ -63,11 +114,14 @@ final class Mesh {
 
   /** Starts or restarts a control-plane node or a host. */
   void startNode(String name, Node.Role role) {
-    Node node = newNode(name, role, name);
-    nodes.removeIf(old -> old.id.address().equals(name));
+    Node node = newNode(address(name), role, name);
+    node.isExitVisible = clock.chance(0.3);
+    nodes.removeIf(old -> old.place.equals(name));
     nodes.add(node);
     if (role == Node.Role.HOST) {
-      hosts.put(node.id.uid(), new SimulatedHost(this, node));
+      SimulatedHost host = new SimulatedHost(this, node);
+      hosts.put(node.id.uid(), host);
+      liveHosts.add(host);
     } else {
       store.starts(node);
     }
@@ -91,18 +145,9 @@ final class Mesh {
 
   /** The process of the node has ended on request. */
   void leavesForGood(Node node) {
+    node.isExitVisible = true;
     cluster.remove(node);
     node.end();
-  }
-
-  /** A control plane downs a node whose process has ended before the cluster detects it. */
-  void down(Node by, ClusterNode down) {
-    if (cluster.isInMajority(by)) {
-      cluster.members().stream()
-          .map(member -> member.node)
-          .filter(node -> node.id.equals(down))
-          .forEach(cluster::remove);
-    }
   }
 
   /** The control plane has ended. Its node leaves, and the next one starts and ends likewise. */

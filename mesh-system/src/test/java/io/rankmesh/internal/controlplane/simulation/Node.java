@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** One operating system process that is a node of the cluster. */
+/** One JVM. Those of control planes and hosts are members of the cluster. */
 final class Node {
   /** The role of a node. */
   enum Role {
@@ -21,12 +21,16 @@ final class Node {
   /** The machine of the node. Nodes on one machine always reach each other. */
   final String place;
 
+  /** Whether its exit is known without waiting for its lease to expire. */
+  boolean isExitVisible;
+
   private final VirtualClock clock;
   private final List<Runnable> atEnd = new ArrayList<>();
-  private final List<Runnable> atRemoval = new ArrayList<>();
+
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private boolean alive = true;
   private boolean paused;
+  private long removedAt = -1;
   private long disturbedAt = Long.MIN_VALUE / 2;
 
   Node(VirtualClock clock, ClusterNode id, Role role, String place) {
@@ -79,7 +83,9 @@ final class Node {
     if (alive) {
       alive = false;
       waiting.clear();
-      clock.say("%s ends", this);
+      if (role != Role.PROC) {
+        clock.say("%s ends", this);
+      }
       atEnd.forEach(Runnable::run);
     }
   }
@@ -88,14 +94,18 @@ final class Node {
     atEnd.add(task);
   }
 
-  /** Runs the task when the node is no longer a member of the cluster. */
-  void atRemoval(Runnable task) {
-    atRemoval.add(task);
-  }
-
+  /** The node is no longer a member of the cluster. */
   void removed() {
     disturbed();
-    atRemoval.forEach(Runnable::run);
+    removedAt = clock.now();
+  }
+
+  boolean wasRemoved() {
+    return removedAt >= 0;
+  }
+
+  long removedAt() {
+    return removedAt;
   }
 
   /** The node was paused or disconnected, so others may consider it lost. */
@@ -109,6 +119,6 @@ final class Node {
 
   @Override
   public String toString() {
-    return id.address() + "#" + id.uid();
+    return place + "#" + id.uid();
   }
 }

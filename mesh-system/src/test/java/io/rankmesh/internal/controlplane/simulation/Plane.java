@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.MembershipEvent;
 import io.rankmesh.internal.controlplane.core.DurableCommits;
 import io.rankmesh.internal.controlplane.core.Worlds;
@@ -9,11 +10,15 @@ import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeReply;
+import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,12 +41,13 @@ final class Plane {
   private DurableCommits commits;
   private Epoch epoch;
   private boolean isRestoring;
+  private boolean isSaving;
 
   Plane(Mesh mesh, Node node, long skew) {
     this.mesh = mesh;
     this.node = node;
     this.skew = skew;
-    this.view = new ClusterView(mesh.clock, mesh.network, mesh.cluster, node, this::onMember);
+    this.view = new ClusterView(mesh, node, this::onMember);
     this.effects = new PlaneEffects(mesh, this);
     this.announceRequests = new AnnounceRequests(mesh, this);
   }
@@ -55,14 +61,14 @@ final class Plane {
     worlds = new Worlds(epoch, Times.LIMITS);
     commits = new DurableCommits(worlds, this::save, effects::run);
     node.later(Times.RESTORE, this::restoreTimedOut);
-    mesh.clock.say("%s restores %s", this, records.stream().map(RecordText::of).toList());
+    mesh.clock.say("%s restores", this);
     worlds.restore(records, now());
     isRestoring = !worlds.isRestored();
     commit();
-    if (mesh.store.isNewest(epoch)) {
-      mesh.checker.restored(worlds.snapshot(SnapshotFilter.all()));
+    if (isNewest()) {
+      mesh.checker.worlds.restored(snapshot());
     }
-    view.begin();
+    view.begin(worlds.hostNodes());
     stash.forEach(Runnable::run);
     stash.clear();
   }
@@ -77,12 +83,15 @@ final class Plane {
   }
 
   private void save(List<WorldRecord> records) {
+    isSaving = true;
+    mesh.checker.changes.saving(this, records);
     mesh.store.save(
         node,
         epoch,
         records,
         saved -> {
           if (saved) {
+            isSaving = false;
             commits.saved();
           } else {
             mesh.clock.say("%s: superseded", this);
@@ -91,6 +100,11 @@ final class Plane {
             mesh.leavesForGood(node);
           }
         });
+  }
+
+  /** Returns whether changed records may be waiting for the previous write. */
+  boolean isSaving() {
+    return isSaving;
   }
 
   boolean isRestored() {
@@ -103,6 +117,22 @@ final class Plane {
 
   Worlds worlds() {
     return worlds;
+  }
+
+  List<WorldSnapshot> snapshot() {
+    return worlds.snapshot(SnapshotFilter.all());
+  }
+
+  Optional<WorldSnapshot> snapshot(WorldId world) {
+    return worlds
+        .snapshot(new SnapshotFilter(List.of(world), Labels.none(), Labels.none()))
+        .stream()
+        .findAny();
+  }
+
+  /** Returns whether its decisions can still take effect. */
+  boolean isNewest() {
+    return node.isAlive() && mesh.store.isNewest(epoch);
   }
 
   Instant now() {
@@ -142,10 +172,16 @@ final class Plane {
 
   private void commit(Runnable reply) {
     commits.submit(reply, now());
+    if (isNewest() && worlds.isRestored() && !mesh.checker.changes.open().isEmpty()) {
+      mesh.checker.changes.review(this).ifPresent(whenStored -> commits.submit(whenStored, now()));
+    }
     if (isRestoring && worlds.isRestored()) {
       mesh.clock.say("%s: restored", this);
       mesh.seen.add("restored");
       isRestoring = false;
+      if (isNewest()) {
+        mesh.checker.changes.checkOutcomes(this);
+      }
       List<Runnable> waiting = List.copyOf(early);
       early.clear();
       waiting.forEach(Runnable::run);
@@ -153,6 +189,7 @@ final class Plane {
   }
 
   private void onMember(MembershipEvent event) {
+    mesh.clock.say("%s: %s", this, event);
     if (event instanceof MembershipEvent.HostUp up) {
       announceRequests.greet(up.node());
     } else if (event instanceof MembershipEvent.Members members) {
@@ -199,8 +236,20 @@ final class Plane {
   }
 
   void onChange(String id, Change change, Consumer<ChangeReply> replyTo) {
+    List<WorldSnapshot> before = snapshot();
     ChangeReply reply = worlds.apply(id, change, now());
-    commit(() -> replyTo.accept(reply));
+    Runnable sent =
+        isNewest() ? mesh.checker.changes.applied(this, id, change, reply, before) : () -> {};
+    commit(
+        () -> {
+          sent.run();
+          replyTo.accept(reply);
+        });
+  }
+
+  void onProgress(Generation generation, Consumer<Progress> replyTo) {
+    Progress progress = worlds.progress(generation);
+    commit(() -> replyTo.accept(progress));
   }
 
   void onStop(StopScope scope, Duration timeout, boolean awaitOutcome, Runnable replyTo) {
@@ -212,12 +261,14 @@ final class Plane {
   }
 
   void onSubscribe(EventChecker watcher) {
-    var current = worlds.snapshot(SnapshotFilter.all());
-    commit(() -> effects.subscribe(watcher, current));
+    if (!effects.renew(watcher)) {
+      var current = snapshot();
+      commit(() -> effects.subscribe(watcher, current));
+    }
   }
 
   @Override
   public String toString() {
-    return "control plane " + epoch + " on " + node.id;
+    return "control plane " + epoch + " on " + node;
   }
 }

@@ -2,16 +2,21 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Carries out the effects of one control plane. */
 final class PlaneEffects {
@@ -26,14 +31,29 @@ final class PlaneEffects {
   }
 
   void subscribe(EventChecker watcher, List<WorldSnapshot> now) {
-    if (leases.put(watcher, mesh.clock.now()) == null) {
+    if (!renew(watcher)) {
+      leases.put(watcher, mesh.clock.now());
       watcher.tell(plane, w -> w.onCurrent(plane, now));
     }
-    plane.node.later(Times.LEASE, () -> leases.remove(watcher, mesh.clock.now() - Times.LEASE));
+  }
+
+  /** Returns false if the watcher has no subscription, or it has expired. */
+  boolean renew(EventChecker watcher) {
+    expire();
+    return leases.replace(watcher, mesh.clock.now()) != null;
+  }
+
+  private void expire() {
+    leases.values().removeIf(at -> mesh.clock.now() - at > Times.LEASE);
   }
 
   void run(List<Effect> effects) {
-    effects.forEach(this::run);
+    for (Effect effect : effects) {
+      mesh.steps.next();
+      if (plane.node.isAlive()) {
+        run(effect);
+      }
+    }
   }
 
   private void run(Effect effect) {
@@ -44,21 +64,37 @@ final class PlaneEffects {
     if (effect instanceof Effect.SpawnProcs spawn) {
       spawn(spawn);
     } else if (effect instanceof Effect.TerminateProcs end) {
-      terminateProcs(end);
+      ask(
+          end.host(),
+          (host, reply) -> host.terminateProcs(plane, end, reply),
+          (worlds, now) -> {},
+          (worlds, now) -> worlds.terminateTimedOut(end));
+    } else if (effect instanceof Effect.FindPort find) {
+      ask(
+          find.host(),
+          (host, reply) -> host.findPort(plane, reply),
+          (worlds, now) -> worlds.portReplied(find, new FindPortReply.Found(29_500), now),
+          (worlds, now) -> worlds.portTimedOut(find));
     } else if (effect instanceof Effect.StopProc stop) {
-      SimulatedProc proc = mesh.procs.get(stop.address().reference());
-      mesh.network.send(
-          plane.node, proc.node, () -> proc.stop(plane, stop.incarnation(), stop.timeout()));
+      SimulatedProc proc = mesh.procs.get(stop.address());
+      if (proc != null) {
+        mesh.network.send(
+            plane.node,
+            proc.host.node,
+            () -> proc.node.run(() -> proc.stop(plane, stop.timeout())));
+      }
     } else if (effect instanceof Effect.StopLocalProcs stop) {
       SimulatedHost host = hostOf(stop.host());
-      mesh.network.send(plane.node, host.node, () -> host.stopProcs(plane, stop));
+      mesh.network.send(
+          plane.node, host.node, () -> host.stopProcs(plane, stop.procs(), stop.timeout()));
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
-      askToStop(stop.host(), Optional.of(stop), stop.gracePeriod());
+      askToStop(stop, stop.host(), Optional.of(stop.world()), stop.gracePeriod());
     } else if (effect instanceof Effect.StopHost stop) {
-      askToStop(stop.host(), Optional.empty(), stop.longest());
-      plane.node.later(
-          Times.LIMITS.stopTimeout(stop.longest()).toMillis(),
-          () -> plane.on((worlds, now) -> worlds.stopTimedOut(stop)));
+      if (plane.isNewest()) {
+        mesh.checker.changes.stopping(hostOf(stop.host()));
+      }
+      askToStop(stop, stop.host(), Optional.empty(), stop.longest());
+
     } else if (effect instanceof Effect.StartDeadline start) {
       Object timer = new Object();
       timers.put(start.deadline(), timer);
@@ -68,18 +104,18 @@ final class PlaneEffects {
     } else if (effect instanceof Effect.Reply reply) {
       reply.caller().accept(reply.report());
     } else if (effect instanceof Effect.Publish publish) {
-      publish(publish.event());
-    } else if (effect instanceof Effect.DownNode down) {
-      mesh.clock.in(mesh.clock.between(100, 1_000), () -> mesh.down(plane.node, down.node()));
+      publish(publish);
     } else if (effect instanceof Effect.TerminateSystem) {
       mesh.systemEnds(plane);
     }
   }
 
-  private void publish(WorldEvent.Change event) {
+  private void publish(Effect.Publish publish) {
+    WorldEvent.Change event = publish.event();
     mesh.clock.say("%s: %s", plane, event);
     mesh.seen.add(event.getClass().getSimpleName());
-    mesh.checker.published(event);
+    mesh.checker.worlds.published(plane, publish);
+    expire();
     leases.keySet().forEach(w -> w.tell(plane, watcher -> watcher.onChange(plane, event)));
   }
 
@@ -91,6 +127,7 @@ final class PlaneEffects {
 
   private void spawn(Effect.SpawnProcs spawn) {
     SimulatedHost host = hostOf(spawn.host());
+    mesh.checker.changes.spawning(plane, host, spawn);
     boolean[] isAnswered = {false};
     mesh.network.send(
         plane.node,
@@ -116,23 +153,29 @@ final class PlaneEffects {
         });
   }
 
-  private void terminateProcs(Effect.TerminateProcs end) {
-    SimulatedHost host = hostOf(end.host());
-    boolean[] isAnswered = {false};
-    mesh.network.send(
-        plane.node, host.node, () -> host.terminateProcs(plane, end, () -> isAnswered[0] = true));
-    plane.node.later(
-        Times.SPAWN_ANSWER,
-        () -> {
-          if (!isAnswered[0]) {
-            plane.on((worlds, now) -> worlds.terminateTimedOut(end));
+  /** Asks a host, and passes either its reply or the timeout to the core. */
+  private void ask(
+      HostNode at,
+      BiConsumer<SimulatedHost, Runnable> request,
+      BiConsumer<Worlds, Instant> onReply,
+      BiConsumer<Worlds, Instant> onTimeout) {
+    SimulatedHost host = hostOf(at);
+    boolean[] isOver = {false};
+    Consumer<BiConsumer<Worlds, Instant>> once =
+        input -> {
+          if (!isOver[0]) {
+            isOver[0] = true;
+            plane.on(input);
           }
-        });
+        };
+    mesh.network.send(
+        plane.node, host.node, () -> request.accept(host, () -> once.accept(onReply)));
+    plane.node.later(Times.SPAWN_ANSWER, () -> once.accept(onTimeout));
   }
 
-  private void askToStop(HostNode at, Optional<Effect.StopWorldOnHost> ofWorld, Duration timeout) {
+  private void askToStop(Effect stop, HostNode at, Optional<WorldId> world, Duration timeout) {
     SimulatedHost host = hostOf(at);
-    Optional<WorldId> world = ofWorld.map(Effect.StopWorldOnHost::world);
+
     boolean[] isOver = {false};
     mesh.network.send(
         plane.node,
@@ -153,9 +196,17 @@ final class PlaneEffects {
         () -> {
           if (!isOver[0]) {
             isOver[0] = true;
-            ofWorld.ifPresent(stop -> plane.on((worlds, now) -> worlds.stopTimedOut(stop)));
+            plane.on((worlds, now) -> timedOut(worlds, stop));
           }
         });
+  }
+
+  private static void timedOut(Worlds worlds, Effect stop) {
+    if (stop instanceof Effect.StopHost ofHost) {
+      worlds.stopTimedOut(ofHost);
+    } else {
+      worlds.stopTimedOut((Effect.StopWorldOnHost) stop);
+    }
   }
 
   private SimulatedHost hostOf(HostNode host) {

@@ -1,23 +1,60 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.Environment;
 import java.util.OptionalLong;
 
-/** The behavior of the processes of one rank. */
-record ProcBehavior(boolean isSlow, boolean crashes, boolean crashesBeforeJoining) {
-  static final ProcBehavior GOOD = new ProcBehavior(false, false, false);
+/** The behaviour of all processes of one rank. */
+enum ProcBehavior {
+  GOOD,
+  SLOW,
+  /** A program that exits with code 0. */
+  COMPLETES,
+  CRASHES,
+  CRASHES_BEFORE_JOINING,
+  HANGS_BEFORE_JOINING;
 
-  long millisToStart(VirtualClock clock, boolean hasOwnNode) {
-    if (!hasOwnNode) {
-      return clock.between(1, 20);
+  /**
+   * @param crashing the probability that a rank of a new world fails each time
+   * @param isAdded whether a resize has added the rank. Such ranks fail to start more often.
+   */
+  static ProcBehavior any(VirtualClock clock, Environment of, double crashing, boolean isAdded) {
+    boolean isProgram = of instanceof Environment.Exec;
+    if (clock.chance(isAdded ? 0.1 : crashing / 3)) {
+      boolean canHang = of instanceof Environment.Jvm || isProgram && isAdded;
+      return canHang && clock.chance(0.4) ? HANGS_BEFORE_JOINING : CRASHES_BEFORE_JOINING;
     }
-    return isSlow ? clock.between(5_000, 20_000) : clock.between(300, 2_500);
+    if (clock.chance(crashing)) {
+      return CRASHES;
+    }
+    return isProgram && clock.chance(0.1) ? COMPLETES : clock.chance(0.08) ? SLOW : GOOD;
   }
 
-  /** Returns the time from the start to a crash, or empty if the process never crashes. */
-  OptionalLong millisToCrash(VirtualClock clock) {
-    if (!crashes) {
-      return OptionalLong.empty();
+  boolean becomesReady() {
+    return this != CRASHES_BEFORE_JOINING && this != HANGS_BEFORE_JOINING;
+  }
+
+  boolean fails() {
+    return this == CRASHES || !becomesReady();
+  }
+
+  long millisToStart(VirtualClock clock, boolean isProcess) {
+    if (!isProcess) {
+      return clock.between(1, 20);
     }
-    return OptionalLong.of(crashesBeforeJoining ? 0 : clock.between(100, 4_000));
+    return this == SLOW ? clock.between(5_000, 20_000) : clock.between(300, 2_500);
+  }
+
+  /** Returns the time from the start to the exit, or empty if the process keeps running. */
+  OptionalLong millisToExit(VirtualClock clock) {
+    return switch (this) {
+      case COMPLETES -> OptionalLong.of(clock.between(0, 40_000));
+      case CRASHES -> OptionalLong.of(clock.between(100, 4_000));
+      case CRASHES_BEFORE_JOINING -> OptionalLong.of(0);
+      case GOOD, SLOW, HANGS_BEFORE_JOINING -> OptionalLong.empty();
+    };
+  }
+
+  int exitCode() {
+    return this == COMPLETES ? 0 : 1;
   }
 }

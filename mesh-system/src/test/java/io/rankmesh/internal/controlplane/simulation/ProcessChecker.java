@@ -1,14 +1,10 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /** Checks which processes run, and whether they may. */
 final class ProcessChecker {
@@ -16,94 +12,73 @@ final class ProcessChecker {
   private static final long AFTERMATH = 60_000;
 
   private final Mesh mesh;
-  private final Map<ProcId, List<SimulatedProc>> alive = new TreeMap<>(ProcessChecker::compare);
-  private final Map<ProcId, Long> overlapSince = new HashMap<>();
+  private final List<SimulatedProc> alive = new ArrayList<>();
   private final Set<ProcStart> everBegun = new HashSet<>();
-  private final Set<SimulatedProc> givenUp = new HashSet<>();
 
   ProcessChecker(Mesh mesh) {
     this.mesh = mesh;
   }
 
   void begun(SimulatedProc proc) {
+    WorldHistory world = proc.world;
     check(everBegun.add(proc.start), "%s was begun twice", proc);
-    of(proc.id()).stream()
-        .filter(old -> proc.incarnation().isNewerThan(old.incarnation()))
-        .forEach(old -> replaced(old, proc.start));
-    alive.computeIfAbsent(proc.id(), p -> new ArrayList<>()).add(proc);
-    mesh.checker.worlds.begun(proc);
+    int onHost = 1;
+    for (SimulatedProc other : alive) {
+      if (other.world == world) {
+        check(other.rank() != proc.rank(), "a rank runs twice: %s and %s", other, proc);
+        onHost += other.host == proc.host ? 1 : 0;
+      }
+    }
+    check(onHost <= world.spec.procsPerHost(), "%s exceeds the capacity of its host", proc);
+    alive.add(proc);
+    world.begun(proc);
+    checkRestartLimit(proc);
+  }
+
+  /** Each change may start a rank once more, and so may its rollback. Each begins a new limit. */
+  private void checkRestartLimit(SimulatedProc proc) {
+    WorldHistory world = proc.world;
+    long from = world.respawns() ? proc.begunAt - Times.RESTART_WINDOW / 2 : -1;
+    long starts = world.procs(proc.rank()).filter(other -> other.begunAt > from).count();
+    long most = (world.maxRestarts() + 1L) * (2 * mesh.checker.changes.count(world) + 1);
+    check(starts <= most, "%s is started too often", proc);
   }
 
   void ended(SimulatedProc proc) {
-    of(proc.id()).remove(proc);
+    alive.remove(proc);
+    if (!proc.isStopping() && !proc.hasCompleted()) {
+      proc.world.failed(proc);
+    }
   }
 
-  /** The proc did not join in time, so its host reports and ends it. */
-  void givenUp(SimulatedProc proc) {
-    givenUp.add(proc);
-  }
-
-  /** A newer start replaces a running process. */
-  void replaced(SimulatedProc old, ProcStart newer) {
-    boolean mayBeTakenForLost =
-        !old.hasJoined()
-            || old.isStopping()
-            || isDisturbed(old)
-            || mesh.checker.worlds.mayStop(old, newer.start());
-    check(mayBeTakenForLost, "%s runs and is started again as %s", old, newer);
-  }
-
+  /** Checks that a user has asked for the stop, or that the process may be considered lost. */
   void toldToStop(SimulatedProc proc, String by) {
-    check(mesh.checker.worlds.mayStop(proc, 0), "nobody asked for the %s of %s", by, proc);
-  }
-
-  /** The join of the process was refused, so it ends. */
-  void refused(SimulatedProc proc) {
     check(
-        mesh.checker.worlds.mayStop(proc, 0) || isDisturbed(proc) || givenUp.contains(proc),
-        "%s was not let in",
+        proc.world.isGivenUp()
+            || mesh.checker.changes.explainStop(proc)
+            || proc.world.restartsJointly(proc.rank())
+            || mayBeConsideredLost(proc),
+        "nobody asked for the %s of %s",
+        by,
         proc);
   }
 
-  private boolean isDisturbed(SimulatedProc proc) {
+  private boolean mayBeConsideredLost(SimulatedProc proc) {
     long since = mesh.clock.now() - AFTERMATH;
+    if (proc.world.isJoint()) {
+      return mesh.disturbedAt() >= proc.begunAt - AFTERMATH; // any other rank may be
+    }
     return proc.isDisturbedSince(since)
         || !mesh.network.isWhole()
         || mesh.singleton.current().filter(p -> p.node.disturbedAt() >= since).isPresent();
   }
 
-  /** Fails if a rank has had two running processes for too long. */
-  void tick() {
-    alive.forEach(
-        (id, procs) -> {
-          if (procs.size() < 2 || procs.stream().filter(SimulatedProc::isRunning).count() < 2) {
-            overlapSince.remove(id);
-          } else {
-            long since = overlapSince.computeIfAbsent(id, p -> mesh.clock.now());
-            check(
-                mesh.clock.now() - since <= Times.OVERLAP_MOST,
-                "run side by side since %s: %s",
-                since / 1000.0,
-                procs);
-          }
-        });
-  }
-
-  /** Returns the running processes in the order of their names. */
+  /** Returns the running processes in the order in which they began. */
   List<SimulatedProc> alive() {
-    return alive.values().stream().flatMap(List::stream).toList();
-  }
-
-  List<SimulatedProc> of(ProcId proc) {
-    return alive.getOrDefault(proc, new ArrayList<>());
+    return List.copyOf(alive);
   }
 
   private void check(boolean holds, String format, Object... arguments) {
     mesh.checker.check(holds, format, arguments);
-  }
-
-  private static int compare(ProcId one, ProcId other) {
-    int byWorld = one.world().name().compareTo(other.world().name());
-    return byWorld != 0 ? byWorld : one.rank().compareTo(other.rank());
   }
 }

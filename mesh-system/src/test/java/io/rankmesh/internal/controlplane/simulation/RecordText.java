@@ -26,22 +26,12 @@ final class RecordText {
     @Override
     public String toString() {
       return world.world()
-          + " of "
-          + world.request()
-          + " is "
-          + world.status()
-          + ", hosts "
-          + world.hosts().stream().map(h -> h.rank() + "=" + h.host().node()).toList()
-          + ", starts "
-          + world.ranks()
-          + ", goal "
-          + world.goal()
-          + ", deaths "
-          + world.deaths()
-          + ", eviction "
-          + world.evictionAt()
-          + ", ending "
-          + world.ending();
+          + " "
+          + world
+              .toString()
+              .replaceAll("request=WorldRequest.*?owner=[^]]*]", "shape=" + world.request().shape())
+              .replaceAll("HostNode\\[node=akka://m@(\\w+).*?mesh-host#(\\d+)]", "$1#$2")
+              .replaceAll(", \\w+=(\\[]|Optional.empty)", "");
     }
   }
 }

@@ -99,12 +99,26 @@ final class Replicas {
   }
 
   private void gossip() {
+    memories.keySet().removeIf(node -> !node.isAlive());
+    if (isConverged()) {
+      return;
+    }
     for (Node node : List.copyOf(memories.keySet()).stream().filter(Node::isRunning).toList()) {
       List<Node> others = reachable.apply(node);
       if (!others.isEmpty()) {
         write(clock.any(others), memory(node));
       }
     }
-    memories.keySet().removeIf(node -> !node.isAlive());
+  }
+
+  private boolean isConverged() {
+    StoredRecords first = null;
+    for (StoredRecords memory : memories.values()) {
+      if (first != null && memory != first) {
+        return false;
+      }
+      first = memory;
+    }
+    return true;
   }
 }

@@ -1,12 +1,13 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
@@ -17,29 +18,33 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/** The agent of a host. Starts each start of a proc once, and reports its end. */
+/** The agent of a host. Starts each start of a proc once, and reports its exit. */
 final class SimulatedHost {
   final Node node;
   private final Mesh mesh;
   private final HostNode id;
   private final Map<ProcId, SimulatedProc> children = new TreeMap<>();
-  private final Map<ProcId, Runnable> next = new TreeMap<>();
+
+  /** Starts that wait for the exit of an older one, or for the lease. */
+  private final Map<ProcId, Launch> waiting = new TreeMap<>();
+
   private final Map<ProcId, Long> newest = new HashMap<>();
-  private final Map<ProcStart, ProcExit> ended = new HashMap<>();
-  private final Set<ProcStart> reported = new HashSet<>();
+  private final Map<ProcStart, ProcExit> exits = new HashMap<>();
   private final List<HostStop> stops = new ArrayList<>();
   private final Map<WorldId, WorldRecord> records = new TreeMap<>();
   private long newestEpoch;
+  private long leaseUntil = -1;
   private boolean isShuttingDown;
+
+  private record Launch(ProcStart start, Effect.SpawnProcs spawn) {}
 
   SimulatedHost(Mesh mesh, Node node) {
     this.mesh = mesh;
@@ -50,10 +55,16 @@ final class SimulatedHost {
             new Incarnation(mesh.start.toEpochMilli() + mesh.clock.now(), node.id.uid()),
             Optional.empty(),
             new ProcAddress(node.id.address() + "/system/mesh-host#" + node.id.uid()));
+    node.atEnd(this::ended);
   }
 
   boolean isShuttingDown() {
     return isShuttingDown;
+  }
+
+  /** Returns the procs whose processes are alive. */
+  List<SimulatedProc> procs() {
+    return children.values().stream().filter(SimulatedProc::isAlive).toList();
   }
 
   void announce(Plane plane) {
@@ -74,94 +85,145 @@ final class SimulatedHost {
     return List.copyOf(records.values());
   }
 
+  // The lease and the guard
+
+  /** Renews the lease and monitors the procs. The guard also acts while the host is paused. */
+  void tick() {
+    if (leaseUntil >= 0 && !hasLease()) {
+      mesh.clock.say("the lease of %s expires", this);
+      mesh.disturbed();
+      node.disturbed();
+      leaseUntil = -1;
+      procs().stream()
+          .filter(child -> child.spawn.isLeased())
+          .forEach(child -> child.kill(new Outcome.LeaseExpired()));
+    }
+    if (node.isRunning()) {
+      if (mesh.cluster.grantsLease(node, hasLease())) {
+        leaseUntil = mesh.clock.now() + Times.HOST_LEASE;
+      }
+      if (!waiting.isEmpty()) {
+        List.copyOf(waiting.keySet()).forEach(this::beginIfPossible);
+      }
+      if (mesh.isDisturbed()) {
+        children.values().forEach(SimulatedProc::expectHeartbeat);
+      }
+    }
+  }
+
+  private boolean hasLease() {
+    return mesh.clock.now() < leaseUntil;
+  }
+
+  /** JVM procs exit with their host. The guard gives programs some time first. */
+  private void ended() {
+    if (!isShuttingDown) {
+      mesh.disturbed();
+    }
+    for (SimulatedProc child : procs()) {
+      if (child.isProgram()) {
+        mesh.clock.in(mesh.clock.between(0, Times.GUARD_MOST), child::kill);
+      } else {
+        child.kill();
+      }
+    }
+  }
+
+  // Starts
+
+  void findPort(Plane plane, Runnable replyTo) {
+    if (!isOld(plane)) {
+      mesh.network.send(node, plane.node, replyTo);
+    }
+  }
+
   void spawn(Plane plane, Effect.SpawnProcs spawn, Consumer<Optional<Refusal>> replyTo) {
     Optional<String> refusal =
-        isShuttingDown
-            ? Optional.of("it is stopping")
-            : isOld(plane) ? Optional.of("a newer control plane is there") : Optional.empty();
+        isOld(plane)
+            ? Optional.of("a newer control plane is there")
+            : isShuttingDown ? Optional.of("it is stopping") : Optional.empty();
     mesh.network.send(
         node,
         plane.node,
         () -> replyTo.accept(refusal.map(why -> new Refusal("host on " + node, why, "none"))));
-    if (refusal.isPresent()) {
+    if (refusal.isEmpty()) {
+      spawn.procs().stream().forEach(start -> spawn(new Launch(start, spawn)));
+    }
+  }
+
+  private void spawn(Launch launch) {
+    ProcStart start = launch.start;
+    if (newest.getOrDefault(start.proc(), -1L) >= start.start()) {
+      reportAgain(start);
       return;
     }
-    spawn.procs().stream().forEach(start -> spawn(start, spawn.environment()));
-  }
-
-  private void spawn(ProcStart start, Environment environment) {
-    long before = newest.getOrDefault(start.proc(), -1L);
-    SimulatedProc old = children.get(start.proc());
-    if (before >= start.start()) {
-      repeated(start);
-    } else if (old != null) {
-      newest.put(start.proc(), start.start());
-      next.put(start.proc(), () -> begin(start, environment));
-      mesh.checker.processes.replaced(old, start);
-      terminate(old);
-      node.later(Times.KILL_AFTER, old::kill);
-    } else {
-      newest.put(start.proc(), start.start());
-      begin(start, environment);
+    newest.put(start.proc(), start.start());
+    cancel(start.proc(), "a newer start has replaced it");
+    waiting.put(start.proc(), launch);
+    Optional.ofNullable(children.get(start.proc())).ifPresent(old -> old.terminate("replacement"));
+    beginIfPossible(start.proc());
+    if (launch.spawn.isLeased() && !hasLease()) {
+      String text = "is waiting for its host to acquire a lease";
+      tell((worlds, now) -> worlds.procLoading(start.proc(), start.start(), id.node(), text, now));
     }
   }
 
-  private void repeated(ProcStart start) {
+  private void cancel(ProcId proc, String why) {
+    Launch launch = waiting.remove(proc);
+    if (launch != null) {
+      report(launch.start, new ProcExit(new Outcome.NotStarted(why), List.of()));
+    }
+  }
+
+  private void reportAgain(ProcStart start) {
     SimulatedProc child = children.get(start.proc());
-    ProcExit exit = ended.get(start);
-    if (exit != null) {
-      new ExitReport(start, exit).send();
+    if (exits.containsKey(start)) {
+      report(start, exits.get(start));
     } else if (child != null && child.start.equals(start)) {
-      tell((worlds, now) -> worlds.procStarted(start.proc(), start.start(), node.id.address(), 1));
+      reportStart(start);
+      child.reportIfResponsive();
+    } else if (!isWaiting(start)) {
+      report(start, new ProcExit(new Outcome.Forgotten(), List.of()));
     }
   }
 
-  private void begin(ProcStart start, Environment environment) {
-    Node own =
-        environment instanceof Environment.Local
-            ? node
-            : mesh.newNode(node.place + ":" + start.proc(), Node.Role.PROC, node.place);
-    SimulatedProc child = new SimulatedProc(mesh, this, start, own, newestEpoch);
-    children.put(start.proc(), child);
-    mesh.clock.say("%s begins", child);
-    mesh.checker.processes.begun(child);
-    tell((worlds, now) -> worlds.procStarted(start.proc(), start.start(), node.id.address(), 1));
-    node.later(Times.PROC_START, () -> startTimeOver(child));
+  private boolean isWaiting(ProcStart start) {
+    Launch launch = waiting.get(start.proc());
+    return launch != null && launch.start.equals(start);
   }
 
-  private void startTimeOver(SimulatedProc child) {
-    if (child.isAlive() && !child.hasJoined() && !child.isStopping()) {
-      var never = new ProcExit.Outcome.NeverJoined(Duration.ofMillis(Times.PROC_START));
-      mesh.checker.processes.givenUp(child);
-      report(child.start, new ProcExit(never, List.of()));
-      terminate(child);
-      node.later(Times.KILL_AFTER, child::kill);
+  private void beginIfPossible(ProcId proc) {
+    Launch launch = waiting.get(proc);
+    if (launch != null && !children.containsKey(proc) && (hasLease() || !launch.spawn.isLeased())) {
+      waiting.remove(proc);
+      SimulatedProc child = new SimulatedProc(mesh, this, launch.start, launch.spawn, newestEpoch);
+      mesh.clock.say("%s begins", child);
+      children.put(proc, child);
+      mesh.checker.processes.begun(child);
+      reportStart(launch.start);
     }
   }
 
-  void ready(SimulatedProc child) {
-    mesh.clock.say("%s has joined", child);
+  private void reportStart(ProcStart start) {
+    tell((worlds, now) -> worlds.procStarted(start.proc(), start.start(), id.node(), 1));
   }
+
+  // Exits
 
   void childEnded(SimulatedProc child, ProcExit exit) {
     children.remove(child.id(), child);
     report(child.start, exit);
-    for (HostStop stop : List.copyOf(stops)) {
-      stop.ended(child, exit);
-    }
+    stops.forEach(stop -> stop.ended(child, exit));
     finishStops();
-    Optional.ofNullable(next.remove(child.id())).ifPresent(Runnable::run);
+    beginIfPossible(child.id());
   }
 
-  /** Reports an exit. A repeated start request repeats the report. */
+  /** Reports an exit until a control plane has acknowledged it. */
   private void report(ProcStart start, ProcExit exit) {
-    ended.putIfAbsent(start, exit);
-    if (reported.add(start)) {
-      new ExitReport(start, exit).send();
-    }
+    exits.put(start, exit);
+    new ExitReport(start, exit).send();
   }
 
-  /** The report of an exit, which the host repeats until a control plane has acknowledged it. */
   private final class ExitReport {
     private final ProcStart start;
     private final ProcExit exit;
@@ -174,23 +236,19 @@ final class SimulatedHost {
 
     void send() {
       if (!isAcknowledged) {
-        mesh.singleton
-            .seenFrom(node)
-            .ifPresent(plane -> mesh.network.send(node, plane.node, () -> arrive(plane)));
+        toPlane(this::arrive);
         node.later(Times.RETRY, this::send);
       }
     }
 
     private void arrive(Plane plane) {
-      plane.receive(
-          () ->
-              plane.on(
-                  (worlds, now) -> worlds.procExited(start.proc(), start.start(), exit, now),
-                  () -> mesh.network.send(plane.node, node, () -> isAcknowledged = true)));
+      plane.on(
+          (worlds, now) -> worlds.procExited(start.proc(), start.start(), exit, now),
+          () -> mesh.network.send(plane.node, node, () -> isAcknowledged = true));
     }
   }
 
-  /** Ends procs that start again, and reports those that have ended. */
+  /** Stops procs that are restarted or removed, and reports those that do not run. */
   void terminateProcs(Plane plane, Effect.TerminateProcs end, Runnable replyTo) {
     if (isOld(plane)) {
       return;
@@ -198,56 +256,50 @@ final class SimulatedHost {
     mesh.network.send(node, plane.node, replyTo);
     for (ProcStart start : end.procs().stream().toList()) {
       SimulatedProc child = children.get(start.proc());
-      if (child != null && child.start.equals(start)) {
-        mesh.checker.processes.toldToStop(child, "TerminateProcs of " + plane);
-        child.node.later(mesh.clock.chance(0.8) ? 50 : Times.STOP_ACTORS, () -> child.exit(0));
-        node.later(Times.STOP_ACTORS + Times.KILL_AFTER, child::kill);
-      } else if (ended.containsKey(start)) {
-        repeated(start);
+      if (exits.containsKey(start)) {
+        report(start, exits.get(start));
+      } else if (child != null && child.start.equals(start)) {
+        child.terminate("TerminateProcs");
+      } else if (isWaiting(start)) {
+        cancel(start.proc(), "it was stopped");
       } else {
-        if (newest.getOrDefault(start.proc(), -1L) == start.start()) {
-          next.remove(start.proc());
-        }
-        report(start, new ProcExit(new ProcExit.Outcome.Forgotten(), List.of()));
+        new ExitReport(start, new ProcExit(new Outcome.Forgotten(), List.of())).send();
       }
     }
   }
 
-  void stopProcs(Plane plane, Effect.StopLocalProcs stop) {
-    stop.procs().stream()
-        .map(start -> children.get(start.proc()))
-        .filter(child -> child != null && child.start.start() == stop.procs().start())
-        .toList()
-        .forEach(child -> child.stop(plane, child.incarnation(), stop.timeout()));
+  void stopProcs(Plane plane, ProcStarts procs, Duration timeout) {
+    if (!isOld(plane)) {
+      procs().stream()
+          .filter(child -> procs.stream().anyMatch(child.start::equals))
+          .forEach(child -> child.stop(plane, timeout));
+    }
   }
 
   void stop(Plane plane, Optional<WorldId> world, long timeout, Consumer<HostStopResult> replyTo) {
     Consumer<HostStopResult> reply =
         result -> mesh.network.send(node, plane.node, () -> replyTo.accept(result));
     if (isOld(plane)) {
-      reply.accept(HostStopResult.ignored(node.id.address(), "a newer control plane is there"));
+      reply.accept(HostStopResult.ignored(id.node(), "a newer control plane is there"));
       return;
     }
     isShuttingDown |= world.isEmpty();
-    next.keySet().removeIf(proc -> world.isEmpty() || proc.world().equals(world.get()));
+    Predicate<ProcId> isMeant = proc -> world.isEmpty() || proc.world().equals(world.get());
+    List.copyOf(waiting.keySet()).stream()
+        .filter(isMeant)
+        .forEach(proc -> cancel(proc, "it was stopped"));
     List<SimulatedProc> awaited =
-        children.values().stream()
-            .filter(child -> world.isEmpty() || child.id().world().equals(world.get()))
-            .toList();
-    awaited.forEach(child -> mesh.checker.processes.toldToStop(child, "stop of " + plane));
+        children.values().stream().filter(child -> isMeant.test(child.id())).toList();
+    awaited.forEach(child -> child.stopWithin(timeout, "stop"));
     stops.add(new HostStop(world, awaited, reply));
     finishStops();
-    node.later(timeout + Times.TERMINATE_AFTER, () -> awaited.forEach(this::terminate));
-    node.later(
-        timeout + Times.TERMINATE_AFTER + Times.KILL_AFTER,
-        () -> awaited.forEach(SimulatedProc::kill));
   }
 
   private void finishStops() {
     for (HostStop stop : List.copyOf(stops)) {
       if (stop.isComplete()) {
         stops.remove(stop);
-        stop.reply(node.id.address());
+        stop.reply(id.node());
       }
     }
     if (isShuttingDown && stops.isEmpty()) {
@@ -255,30 +307,35 @@ final class SimulatedHost {
     }
   }
 
-  /** Sends SIGTERM, which a paused process does not receive. */
-  private void terminate(SimulatedProc child) {
-    child.node.run(() -> child.exit(143));
-  }
-
   /**
    * Returns whether a command has an older epoch and must be ignored. A newer epoch makes all procs
    * join again.
    */
   private boolean isOld(Plane plane) {
-    long epoch = plane.epoch().value();
+    observe(plane.epoch().value());
+    return plane.epoch().value() < newestEpoch;
+  }
+
+  void observe(long epoch) {
     if (epoch > newestEpoch) {
       newestEpoch = epoch;
       children.values().forEach(child -> child.joinAgain(epoch));
     }
-    return epoch < newestEpoch;
   }
 
-  private void tell(BiConsumer<Worlds, Instant> report) {
+  /** Sends a report once. */
+  void tell(BiConsumer<Worlds, Instant> report) {
+    toPlane(plane -> plane.on(report));
+  }
+
+  /** Sends a message of the host or of one of its procs to the control plane. */
+  void toPlane(Consumer<Plane> message) {
     mesh.singleton
         .seenFrom(node)
         .ifPresent(
             plane ->
-                mesh.network.send(node, plane.node, () -> plane.receive(() -> plane.on(report))));
+                mesh.network.send(
+                    node, plane.node, () -> plane.receive(() -> message.accept(plane))));
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcExit.Outcome;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.JoinReply;
@@ -11,72 +14,103 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
-/** One start of a proc, with its own node or in the JVM of its host. */
+/** One start of a proc: a JVM, a program, or a LOCAL proc in the JVM of its host. */
 final class SimulatedProc {
   final ProcStart start;
   final SimulatedHost host;
+  final Effect.SpawnProcs spawn;
+  final WorldHistory world;
+  final long begunAt;
+
+  /** The JVM of its agent: its own, or that of its host. */
   final Node node;
+
   private final Mesh mesh;
-  private final ProcBehavior behavior;
-  private ProcExit.Outcome outcome = new ProcExit.Outcome.Signaled(9);
-  private boolean alive = true;
-  private long exitedAt;
+  private long exitedAt = -1;
+  private long joinedAt = -1;
+  private boolean hasCompleted;
   private boolean isUp;
-  private boolean isStopping;
+  private long stoppedAt = Long.MAX_VALUE;
   private long knownEpoch;
-  private long joinedEpoch = -1;
-  private long joinedAt;
+  private long silentMillis;
   private int asking;
 
-  /**
-   * @param node the proc's own node, or that of its host
-   */
-  SimulatedProc(Mesh mesh, SimulatedHost host, ProcStart start, Node node, long epoch) {
+  SimulatedProc(
+      Mesh mesh, SimulatedHost host, ProcStart start, Effect.SpawnProcs spawn, long epoch) {
     this.mesh = mesh;
     this.host = host;
     this.start = start;
-    this.node = node;
+    this.spawn = spawn;
+    this.world = mesh.checker.worlds.of(spawn);
+    this.begunAt = mesh.clock.now();
     this.knownEpoch = epoch;
-    this.behavior = mesh.behaviors.of(start.proc());
-    mesh.procs.put(address().reference(), this);
-    node.atEnd(this::ended);
-    if (hasOwnNode()) {
-      host.node.atEnd(this::hostIsGone);
-      host.node.atRemoval(this::hostIsGone);
+    this.node =
+        isJvm()
+            ? mesh.newNode(host.node.place + "-jvm", Node.Role.PROC, host.node.place)
+            : host.node;
+    mesh.procs.put(address(), this);
+    behave(world.behavior(rank()));
+  }
+
+  private void behave(ProcBehavior behavior) {
+    long ready = behavior.millisToStart(mesh.clock, isJvm() || isProgram());
+    if (behavior.becomesReady()) {
+      node.later(ready, this::up);
     }
-    node.later(behavior.millisToStart(mesh.clock, hasOwnNode()), this::up);
+    behavior
+        .millisToExit(mesh.clock)
+        .ifPresent(millis -> node.later(ready + millis, () -> exit(behavior.exitCode())));
+    if (isJvm()) {
+      host.node.later(Times.PROC_START, this::joinTimedOut);
+    }
   }
 
-  /** Ends the proc because its host has ended, or because the cluster has removed a paused host. */
-  private void hostIsGone() {
-    node.later(mesh.clock.between(0, Times.PARENT_WATCH_MOST), () -> exit(1));
+  boolean isJvm() {
+    return spawn.environment() instanceof Environment.Jvm;
   }
 
-  boolean hasOwnNode() {
-    return node != host.node;
+  boolean isProgram() {
+    return spawn.environment() instanceof Environment.Exec;
   }
 
   boolean isAlive() {
-    return alive;
+    return exitedAt < 0;
   }
 
   boolean endedBefore(long millis) {
-    return !alive && exitedAt < millis;
+    return !isAlive() && exitedAt < millis;
   }
 
   boolean isRunning() {
-    return alive && node.isRunning();
+    return isAlive() && node.isRunning();
   }
 
   boolean isStopping() {
-    return isStopping;
+    return stoppedAt < Long.MAX_VALUE;
   }
 
-  /** Returns whether a control plane of this epoch or a newer one has accepted the join. */
+  /** Returns when it was told to stop, or the largest value. */
+  long stoppedAt() {
+    return stoppedAt;
+  }
+
+  /** Returns whether it was ready to join. The exit of an independent program is its own result. */
+  boolean wasUp() {
+    return isUp || hasCompleted || !isAlive() && world.hasIndependentRanks();
+  }
+
+  /** Returns whether it is a program that has exited with code 0 on its own. */
+  boolean hasCompleted() {
+    return hasCompleted;
+  }
+
+  /** Returns whether it has heard that a control plane has accepted its join. */
   boolean hasJoined() {
-    return joinedEpoch >= 0;
+    return joinedAt >= 0;
   }
 
   long joinedAt() {
@@ -85,6 +119,10 @@ final class SimulatedProc {
 
   ProcId id() {
     return start.proc();
+  }
+
+  int rank() {
+    return id().rank().value();
   }
 
   Incarnation incarnation() {
@@ -100,148 +138,187 @@ final class SimulatedProc {
     return new ProcAddress(node.id.address() + "#" + node.id.uid() + "/" + start.agentName());
   }
 
-  private void up() {
-    if (!alive) {
-      return;
-    }
-    isUp = true;
-    if (hasOwnNode()) {
-      mesh.cluster.join(node);
-    }
-    behavior.millisToCrash(mesh.clock).ifPresent(millis -> node.later(millis, () -> exit(1)));
-    askToJoin();
-  }
+  // Joining
 
-  /** Joins a newer control plane. */
-  void joinAgain(long epoch) {
-    knownEpoch = Math.max(knownEpoch, epoch);
-    if (isUp) {
+  private void up() {
+    if (isAlive()) {
+      isUp = true;
       askToJoin();
     }
   }
 
+  /** Joins a newer control plane. */
+  void joinAgain(long epoch) {
+    if (epoch > knownEpoch) {
+      knownEpoch = epoch;
+      if (isUp) {
+        node.run(this::askToJoin);
+      }
+    }
+  }
+
   private void askToJoin() {
-    asking++;
-    ask(asking, Times.JOIN_INTERVAL);
+    ask(++asking, Times.JOIN_INTERVAL);
   }
 
   private void ask(int round, long pause) {
-    if (!alive || round != asking) {
-      return;
+    if (isAlive() && round == asking) {
+      host.node.run(() -> host.toPlane(plane -> join(plane, round)));
+      node.later(pause, () -> ask(round, Math.min(2 * pause, Times.JOIN_INTERVAL_MOST)));
     }
-    if (mesh.cluster.isMember(node)) {
-      mesh.singleton.seenFrom(node).ifPresent(plane -> askOnce(plane, round));
-    }
-    node.later(pause, () -> ask(round, Math.min(2 * pause, Times.JOIN_INTERVAL_MOST)));
   }
 
-  private void askOnce(Plane plane, int round) {
-    JoinRequest request =
+  private void join(Plane plane, int round) {
+    plane.onJoin(
         new JoinRequest(
             id(),
             incarnation(),
             node.id.address(),
+            host.node.id,
             1,
             address(),
             Labels.none(),
-            ProcLifecycle.MANAGED_BY_SYSTEM);
-    mesh.network.send(
-        node,
-        plane.node,
-        () ->
-            plane.receive(
-                () ->
-                    plane.onJoin(
-                        request,
-                        reply ->
-                            mesh.network.send(
-                                plane.node,
-                                node,
-                                () -> replied(plane.epoch().value(), reply, round)))));
+            ProcLifecycle.MANAGED_BY_SYSTEM),
+        reply ->
+            mesh.network.send(
+                plane.node, node, () -> replied(plane.epoch().value(), reply, round)));
   }
 
   private void replied(long epoch, JoinReply reply, int round) {
-    if (!alive || round != asking || epoch < knownEpoch) {
+    if (!isAlive() || round != asking || epoch < knownEpoch) {
       return;
     }
     knownEpoch = epoch;
     asking++;
     if (reply instanceof JoinReply.Joined) {
-      joinedAt = joinedEpoch < 0 ? mesh.clock.now() : joinedAt;
-      joinedEpoch = epoch;
-      host.node.run(() -> host.ready(this));
+      mesh.clock.say("%s has joined", this);
+      joinedAt = hasJoined() ? joinedAt : mesh.clock.now();
+      world.joined(rank());
+      host.node.run(() -> host.observe(epoch));
     } else {
       mesh.clock.say("%s is refused: %s", this, reply);
-      mesh.checker.processes.refused(this);
-      exit(3);
+      beginsToStop("refusal");
+      end(new Outcome.Exited(3), false);
     }
   }
 
-  void stop(Plane plane, Incarnation meant, Duration timeout) {
-    if (!alive) {
+  /** Its host terminates the proc. */
+  private void joinTimedOut() {
+    if (isAlive() && !hasJoined() && !isStopping()) {
+      mesh.clock.say("%s has not joined in time", this);
+      stoppedAt = mesh.clock.now();
+      world.failed(this);
+      var never = new Outcome.NeverJoined(Duration.ofMillis(Times.PROC_START));
+      host.node.later(mesh.clock.between(0, Times.KILL_AFTER), () -> kill(never));
+    }
+  }
+
+  // Heartbeats
+
+  /** Its host reports a paused JVM, and kills it if it stays paused. */
+  void expectHeartbeat() {
+    if (!isAlive() || !hasJoined() || isStopping()) {
       return;
     }
-    if (plane.epoch().value() < knownEpoch || !meant.equals(incarnation())) {
-      reply(plane, ProcStopResult.ignored(id(), meant, "not for this one"));
-      return;
+    boolean wasResponsive = isResponsive();
+    silentMillis = node.isPaused() ? silentMillis + Times.TICK : 0;
+    if (wasResponsive != isResponsive()) {
+      reportResponsiveness();
     }
-    knownEpoch = plane.epoch().value();
-    mesh.checker.processes.toldToStop(this, "StopProc of " + plane);
-    isStopping = true;
-    asking++;
-    if (!mesh.clock.chance(0.1)) {
-      long needs = mesh.clock.chance(0.7) ? 50 : timeout.toMillis();
-      node.later(
-          needs,
-          () -> {
-            if (alive) {
-              reply(
-                  plane, ProcStopResult.done(id(), incarnation(), List.of(), List.of(), List.of()));
-              node.later(20, () -> exit(0));
-            }
-          });
+    if (silentMillis > Times.HOST_LEASE) {
+      kill(new Outcome.Unresponsive(Duration.ofMillis(Times.HOST_LEASE)));
     }
   }
 
-  private void reply(Plane plane, ProcStopResult result) {
-    mesh.network.send(
-        node,
-        plane.node,
-        () -> plane.receive(() -> plane.on((worlds, now) -> worlds.procStopped(result))));
+  private boolean isResponsive() {
+    return silentMillis < Times.DETECTION_LEAST;
   }
 
+  void reportIfResponsive() {
+    if (isJvm() && hasJoined() && !isStopping() && isResponsive()) {
+      reportResponsiveness();
+    }
+  }
+
+  private void reportResponsiveness() {
+    boolean isResponsive = isResponsive();
+    host.tell((worlds, now) -> worlds.procResponsiveness(id(), start.start(), isResponsive, now));
+  }
+
+  // Stops and exits
+
+  /** Stops the proc within the grace period of its world. */
+  void terminate(String by) {
+    stopWithin(spawn.gracePeriod().toMillis(), by);
+  }
+
+  /** Most procs stop quickly. Others use their grace period or must be killed. */
+  void stopWithin(long graceMillis, String by) {
+    if (!isStopping()) {
+      beginsToStop(by);
+      Outcome outcome =
+          !isUp
+              ? new Outcome.Signaled(15)
+              : isProgram() ? new Outcome.Preempted() : new Outcome.Exited(0);
+      long needs = mesh.clock.chance(0.7) ? 50 : mesh.clock.between(0, graceMillis * 3 / 2);
+      node.later(needs, () -> end(outcome, false));
+    }
+    host.node.later(graceMillis + Times.KILL_AFTER, this::kill);
+  }
+
+  /** Handles the request of the control plane to the agent, when the world stops. */
+  void stop(Plane plane, Duration timeout) {
+    if (isAlive() && plane.epoch().value() >= knownEpoch) {
+      knownEpoch = plane.epoch().value();
+      asking++;
+      stopWithin(timeout.toMillis(), "StopProc");
+      var result = ProcStopResult.done(id(), incarnation(), List.of(), List.of(), List.of());
+      if (mesh.clock.chance(0.8)) {
+        node.later(
+            30, () -> host.node.run(() -> host.tell((worlds, now) -> worlds.procStopped(result))));
+      }
+    }
+  }
+
+  private void beginsToStop(String by) {
+    if (isAlive() && !isStopping()) {
+      mesh.clock.say("%s begins to stop: %s", this, by);
+      mesh.checker.processes.toldToStop(this, by);
+      stoppedAt = mesh.clock.now();
+    }
+  }
+
+  /** The process exits on its own, unless it is being stopped. */
   void exit(int code) {
-    end(new ProcExit.Outcome.Exited(code));
+    if (isAlive() && !isStopping()) {
+      hasCompleted = isProgram() && code == 0;
+      end(new Outcome.Exited(code), true);
+    }
   }
 
   void kill() {
-    end(new ProcExit.Outcome.Signaled(9));
+    kill(new Outcome.Signaled(9));
   }
 
-  private void end(ProcExit.Outcome how) {
-    if (!alive) {
-      return;
-    }
-    outcome = how;
-    if (hasOwnNode()) {
-      node.end();
-    } else {
-      ended();
-    }
+  void kill(Outcome outcome) {
+    end(outcome, !isStopping() && outcome instanceof Outcome.Signaled);
   }
 
-  private void ended() {
-    if (alive) {
-      alive = false;
+  private void end(Outcome outcome, boolean isOnItsOwn) {
+    if (isAlive()) {
       exitedAt = mesh.clock.now();
       mesh.clock.say("%s has ended: it %s", this, outcome);
+      if (isJvm()) {
+        node.end();
+      }
       mesh.checker.processes.ended(this);
-      host.node.later(5, () -> host.childEnded(this, new ProcExit(outcome, List.of())));
+      Optional<Instant> at = Optional.of(mesh.start.plusMillis(exitedAt)).filter(t -> isOnItsOwn);
+      host.node.later(5, () -> host.childEnded(this, new ProcExit(outcome, List.of(), at)));
     }
   }
 
   @Override
   public String toString() {
-    return id() + "#" + start.start() % 10_000_000 + (hasOwnNode() ? " own " : " in ") + node;
+    return id() + "#" + start.start() % 10_000_000 + " on " + host.node;
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRequest;
@@ -19,7 +20,10 @@ import java.util.Set;
  * and are repaired. At the end, all worlds must be in the state that their users requested.
  */
 final class Simulation {
-  private static final long QUIET = 160_000;
+  /** A mesh has settled if nothing has happened for longer than any timeout. */
+  private static final long QUIET = 80_000;
+
+  private static final long SETTLING_MOST = 900_000;
   private static final long STOPPING = 60_000;
 
   private final Mesh mesh;
@@ -28,16 +32,8 @@ final class Simulation {
   private final EventChecker faithful;
   private final EventChecker latecomer;
   private final Faults faults;
-  private final int hosts;
+  private final Operator operator;
   private int requests;
-
-  /**
-   * The disks of the control plane and all hosts with copies were lost at the same time, so nobody
-   * can know the worlds.
-   */
-  static final class AllCopiesLost extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-  }
 
   Simulation(long seed) {
     int controlPlaneNodes = List.of(1, 3, 3, 5).get(Math.floorMod(seed, 4));
@@ -47,12 +43,12 @@ final class Simulation {
     this.faithful = new EventChecker(mesh);
     this.latecomer = new EventChecker(mesh);
     this.faults = new Faults(mesh);
-    this.hosts = (int) clock.between(3, 6);
+    this.operator = new Operator(mesh);
     if (clock.chance(0.2)) {
       mesh.network.cutsLose();
     }
     start("cp", controlPlaneNodes, Node.Role.CONTROL_PLANE);
-    start("host", hosts, Node.Role.HOST);
+    start("host", mesh.hostCount, Node.Role.HOST);
   }
 
   private void start(String name, int count, Node.Role role) {
@@ -62,17 +58,8 @@ final class Simulation {
     }
   }
 
-  /** Runs to the end, or until all copies are lost. Fails at the first violation. */
+  /** Runs to the end. Fails at the first violation. */
   void run() {
-    try {
-      runToTheEnd();
-    } catch (AllCopiesLost e) {
-      clock.say("all copies are lost");
-      mesh.seen.add("all copies lost");
-    }
-  }
-
-  private void runToTheEnd() {
     long faultsEnd = clock.between(30_000, 130_000);
     clock.in(clock.between(0, 15_000), faithful::start);
     clock.in(clock.between(0, faultsEnd), latecomer::start);
@@ -80,28 +67,61 @@ final class Simulation {
     for (int i = 0; i < worlds; i++) {
       worldOf(List.of("a", "b", "c").get(i), faultsEnd);
     }
-    long count = clock.chance(0.1) ? 0 : clock.between(1, 10);
+    long count = clock.chance(0.2) ? 0 : clock.between(1, clock.chance(0.5) ? 3 : 10);
     for (int i = 0; i < count; i++) {
       clock.in(clock.between(5_000, faultsEnd), faults::happen);
     }
-    long operations = mesh.isCalm ? 0 : clock.between(0, 4);
-    for (int i = 0; i < operations; i++) {
-      clock.in(clock.between(5_000, faultsEnd), user::operate);
+    long bursts = clock.between(0, 5);
+    for (int i = 0; i < bursts; i++) {
+      burst(clock.between(5_000, faultsEnd));
     }
     clock.in(faultsEnd, faults::end);
-    clock.runUntil(faultsEnd + QUIET, () -> {});
+    clock.runUntil(faultsEnd + QUIET);
+    while (clock.silentMillis() < QUIET || !mesh.checker.changes.open().isEmpty()) {
+      check(
+          clock.now() < faultsEnd + SETTLING_MOST,
+          "it does not settle; pending: %s",
+          mesh.checker.changes.open().stream().map(this::progress).toList());
+      clock.runUntil(clock.now() + QUIET / 4);
+    }
     checkFinalState();
     if (clock.chance(0.4)) {
       stopEverything();
     }
   }
 
+  /** Requests changes in quick succession, often with a fault in the middle. */
+  private void burst(long at) {
+    clock.in(
+        at,
+        () -> {
+          operator.operate();
+          if (clock.chance(0.3)) {
+            faults.happenSoon();
+          }
+        });
+    if (clock.chance(0.55)) {
+      burst(at + clock.between(0, clock.any(List.of(100, 2_000, 10_000))));
+    }
+  }
+
+  private String progress(ChangeHistory change) {
+    return change
+        + ": "
+        + mesh.singleton
+            .current()
+            .filter(Plane::isRestored)
+            .map(plane -> plane.worlds().progress(change.generation));
+  }
+
   private void checkFinalState() {
+    check(operator.waiting().isEmpty(), "still waiting: %s", operator.waiting());
     check(user.unanswered().isEmpty(), "not answered: %s", user.unanswered());
     check(mesh.singleton.isPresent(), "there is no control plane");
     var worlds = mesh.singleton.current().orElseThrow().worlds().snapshot(SnapshotFilter.all());
     new FinalChecker(mesh).atTheEnd(worlds);
     Plane plane = mesh.singleton.current().orElseThrow();
+    mesh.checker.changes.checkOutcomes(plane);
     faithful.agreesWith(plane, worlds);
     latecomer.agreesWith(plane, worlds);
   }
@@ -113,7 +133,7 @@ final class Simulation {
           clock.between(0, 5_000),
           () -> mesh.singleton.current().ifPresent(plane -> plane.node.end()));
     }
-    clock.runUntil(clock.now() + STOPPING, () -> {});
+    clock.runUntil(clock.now() + STOPPING);
     check(mesh.checker.worlds.isOver(), "the system has not ended");
     var left = mesh.checker.processes.alive();
     check(left.isEmpty(), "left over after the end: %s", left);
@@ -151,24 +171,33 @@ final class Simulation {
 
   private WorldRequest spec(WorldId world) {
     int perHost = (int) clock.between(1, 3);
-    int size = (int) clock.between(1, Math.min(7, perHost * hosts));
+    int size = (int) clock.between(1, Math.min(7, perHost * mesh.hostCount));
     Environment environment =
-        clock.chance(0.3) ? new Environment.Local() : new Environment.Jvm(List.of());
+        clock.any(
+            List.of(
+                new Environment.Local(),
+                new Environment.Jvm(List.of()),
+                new Environment.Jvm(List.of()),
+                new Environment.Exec("train", List.of())));
     Recovery recovery =
-        clock.chance(0.6)
-            ? new Recovery.Respawn((int) clock.between(1, 3), Duration.ofSeconds(120))
+        clock.chance(0.75)
+            ? new Recovery.Respawn(
+                (int) clock.between(1, 3),
+                Duration.ofMillis(Times.RESTART_WINDOW),
+                clock.chance(0.35))
             : new Recovery.Evict();
+    String id = "request " + requests++;
     return new WorldRequest(
-        "request " + requests++,
+        id,
         world,
         Shape.of(size),
         perHost,
         environment,
-        Labels.of("of", world.name() + requests),
+        new OutputSelection.OfReader(id).label(),
         Labels.none(),
         recovery,
         ProcLifecycle.MANAGED_BY_SYSTEM,
-        Duration.ofSeconds(2),
+        Duration.ofSeconds(clock.any(List.of(2, 2, 10, 40))),
         Optional.empty());
   }
 
@@ -184,9 +213,5 @@ final class Simulation {
   /** Returns the kinds of events that have occurred. */
   Set<String> seen() {
     return mesh.seen;
-  }
-
-  long events() {
-    return clock.count();
   }
 }

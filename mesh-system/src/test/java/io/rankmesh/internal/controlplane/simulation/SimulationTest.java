@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
@@ -15,13 +16,13 @@ import org.junit.jupiter.api.Test;
  * -Dmesh.simulation.seed=7} runs only that one and prints its complete log.
  */
 class SimulationTest {
-  private static final int SCHEDULES = Integer.getInteger("mesh.simulation.schedules", 250);
+  private static final int SCHEDULES = Integer.getInteger("mesh.simulation.schedules", 200);
   private static final Long SEED = Long.getLong("mesh.simulation.seed");
   private static final int LINES = 60;
 
   @Test
-  @DisplayName("SA-19: worlds survive crashes, pauses and partitions of any nodes")
-  void worldsSurvive() {
+  @DisplayName("SA-19, SA-26, SA-27, SA-28: changes compose with each other and with any fault")
+  void changesCompose() {
     if (SEED != null) {
       run(SEED).trace(Integer.MAX_VALUE).forEach(System.out::println);
       return;
@@ -31,30 +32,36 @@ class SimulationTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("SA-19: worlds survive in further histories")
-  void worldsSurviveInFurtherHistories() {
-    runSeeds(SCHEDULES, 750);
+  @DisplayName("SA-19, SA-26, SA-27, SA-28: the same holds in further histories")
+  void changesComposeInFurtherHistories() {
+    assertThat(runSeeds(SCHEDULES, 5_000))
+        .contains(
+            "superseded", "records from hosts", "restart limit exceeded", "Completed", "Failed");
   }
 
-  private static void runSeeds(long first, int count) {
+  /** Returns the kinds of events that have occurred. */
+  private static Set<String> runSeeds(long first, int count) {
     Set<String> seen = new TreeSet<>();
-    long lost = 0;
+
     for (long seed = first; seed < first + count; seed++) {
-      Set<String> inThisRun = run(seed).seen();
-      seen.addAll(inThisRun);
-      lost += inThisRun.contains("all copies lost") ? 1 : 0;
+      seen.addAll(run(seed).seen());
     }
 
     assertThat(seen)
-        .contains("SpawnProcs", "StopProc", "StopWorldOnHost", "StopHost", "DownNode", "Reply")
-        .contains(
-            "StartDeadline", "CancelDeadline", "TerminateSystem", "Created", "Live", "Unhealthy")
-        .contains("ProcJoined", "ProcLost", "Stopped", "Evicted", "evicted while calm")
-        .contains("TerminateProcs", "restart: Accepted", "move: Accepted", "move: Refused")
-        .contains(
-            "Resized", "grow: Accepted", "shrink: Accepted", "drain: Accepted", "drain: Refused")
-        .contains("restored", "restore time over", "superseded", "records from hosts");
-    assertThat(lost).as("runs that lost all copies").isLessThan(count / 20);
+        .contains("SpawnProcs", "FindPort", "TerminateProcs", "StopProc", "StopWorldOnHost")
+        .contains("StopHost", "Reply", "StartDeadline", "CancelDeadline", "TerminateSystem")
+        .contains("Created", "Live", "Unhealthy", "ProcJoined", "ProcLost", "ProcCompleted")
+        .contains("Resized", "Stopped", "Evicted", "overlap", "repeated", "forgotten")
+        .contains("restored", "restore time over", "Updating");
+    for (String change : List.of("Restart", "Move", "Drain", "Resize")) {
+      assertThat(seen)
+          .contains(
+              change + " Reached",
+              change + " Failed",
+              change + " refused",
+              "takeover during " + change);
+    }
+    return seen;
   }
 
   private static Simulation run(long seed) {

@@ -1,10 +1,11 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -16,7 +17,7 @@ final class Singleton {
   private final Cluster cluster;
   private final Function<Node, Plane> start;
   private final List<Plane> all = new ArrayList<>();
-  private final Map<Node, Plane> lastKnown = new HashMap<>();
+  private final NavigableMap<Long, Plane> byStart = new TreeMap<>();
   private Optional<Plane> current = Optional.empty();
   private boolean isFree = true;
   private long freeAt;
@@ -38,7 +39,7 @@ final class Singleton {
     if (isFree && clock.now() >= freeAt && cluster.hasMajority()) {
       cluster.oldestVoter().ifPresent(oldest -> startOn(oldest.node));
     }
-    current.ifPresent(plane -> cluster.inAnyOrder().forEach(m -> lastKnown.put(m.node, plane)));
+
     if (!isPresent()) {
       presentSince = -1;
     } else if (presentSince < 0) {
@@ -56,7 +57,9 @@ final class Singleton {
 
   /** Returns the control plane that receives messages from this node. */
   Optional<Plane> seenFrom(Node node) {
-    return cluster.isMember(node) ? current : Optional.ofNullable(lastKnown.get(node));
+    return node.wasRemoved()
+        ? Optional.ofNullable(byStart.lowerEntry(node.removedAt())).map(Map.Entry::getValue)
+        : current;
   }
 
   Optional<Plane> current() {
@@ -67,7 +70,7 @@ final class Singleton {
   boolean isPresent() {
     return current
         .filter(plane -> plane.node.isRunning() && cluster.isInMajority(plane.node))
-        .filter(Plane::isRestored)
+        .filter(plane -> plane.isRestored() && cluster.reachesMajority(plane.node))
         .isPresent();
   }
 
@@ -80,6 +83,7 @@ final class Singleton {
     isFree = false;
     Plane plane = start.apply(node);
     all.add(plane);
+    byStart.put(clock.now(), plane);
     current = Optional.of(plane);
     plane.start();
   }

@@ -27,9 +27,19 @@ final class Times {
   /** The maximum time for which a removed node still acts, without pauses. */
   static final long SELF_END_MOST = 5_000;
 
-  /** The maximum time after which a process detects the end of its host. */
-  static final long PARENT_WATCH_MOST = 2_000;
+  /** The duration of a host's lease. */
+  static final long HOST_LEASE = DETECTION_LEAST + REMOVAL_LEAST;
 
+  /** The time from the removal of a host until its lease has certainly expired. */
+  static final long LEASE_EXPIRY = HOST_LEASE + HOST_LEASE / 10;
+
+  /** The maximum time from the end of a host until its guard has killed its programs. */
+  static final long GUARD_MOST = 4_000;
+
+  /** The maximum time from a decision to the arrival of its command, without faults. */
+  static final long IN_TRANSIT_MOST = 5_000;
+
+  static final long RESTART_WINDOW = 300_000;
   static final long RESTORE = 5_000;
   static final long SPAWN_ANSWER = 2_000;
   static final long GREETING = 500;
@@ -42,9 +52,9 @@ final class Times {
   static final long RETRY = 1_000;
 
   static final long PROC_START = 45_000;
-  static final long TERMINATE_AFTER = 1_000;
+
   static final long KILL_AFTER = 3_000;
-  static final long STOP_ACTORS = 10_000;
+
   static final long EVICTION = 30_000;
   static final long CLOCK_SKEW_MOST = 4_000;
 
@@ -60,12 +70,6 @@ final class Times {
 
   /** The time from the last message of a node to its removal, if there is a majority. */
   static final long SILENCE_TO_REMOVAL = DETECTION_MOST + REMOVAL_MOST + 2 * TICK;
-
-  /**
-   * The maximum time for which two processes of one rank may run. A host that was disconnected or
-   * paused acts until it ends itself, and its processes until they detect that.
-   */
-  static final long OVERLAP_MOST = SELF_END_MOST + PARENT_WATCH_MOST + 2 * TICK;
 
   private Times() {}
 }

@@ -1,18 +1,12 @@
 package io.rankmesh.internal.controlplane.simulation;
 
-import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -32,10 +26,16 @@ final class User {
 
   void create(WorldRequest spec) {
     mesh.checker.worlds.wanted(spec);
+    mesh.clock.say("%s", spec);
     ask("create " + spec.id(), (plane, question) -> createBy(plane, spec, question));
   }
 
+  /** A creator follows the events of its world, and gives up when it is evicted. */
   private void createBy(Plane plane, WorldRequest spec, String question) {
+    if (mesh.checker.worlds.of(spec.labels()).evictedAt >= 0) {
+      replied(plane, question, () -> {});
+      return;
+    }
     plane.onCreate(
         spec,
         reply ->
@@ -69,71 +69,6 @@ final class User {
                 scope, STOP_TIMEOUT, awaitOutcome, () -> replied(plane, question, () -> {})));
   }
 
-  /** Restarts a rank, moves one, resizes a world, or drains a host; or cancels a drain. */
-  void operate() {
-    Optional<Plane> plane = mesh.singleton.current().filter(Plane::isRestored);
-    if (plane.isEmpty() || mesh.isShuttingDown()) {
-      return;
-    }
-    List<Node> hosts = mesh.nodes().stream().filter(node -> node.role == Node.Role.HOST).toList();
-    List<WorldSnapshot> worlds =
-        plane.get().worlds().snapshot(SnapshotFilter.all()).stream()
-            .filter(world -> world.shape().isKnown())
-            .toList();
-    if (mesh.clock.chance(0.25)) {
-      drain(mesh.clock.any(hosts).id.address());
-    } else if (!worlds.isEmpty() && mesh.clock.chance(0.5)) {
-      resize(mesh.clock.any(worlds), hosts.size());
-    } else if (!worlds.isEmpty()) {
-      restart(mesh.clock.any(worlds));
-    }
-  }
-
-  /** Selects a size for which there are enough hosts. */
-  private void resize(WorldSnapshot world, int hosts) {
-    int size = (int) mesh.clock.between(1, mesh.checker.worlds.mostRanks(world.world(), hosts));
-    Shape after = world.shape().withOutermostSize(size);
-    mesh.checker.worlds.resizeWanted(world.world(), after);
-    String what = after.size() > world.shape().size() ? "grow" : "shrink";
-    change(what, new Change.Resize(world.world(), after.dimensions().get(0).name(), size));
-  }
-
-  private void restart(WorldSnapshot world) {
-    int rank = (int) mesh.clock.between(0, world.shape().size() - 1);
-    RankSet ranks = RankSet.range(rank, (int) mesh.clock.between(rank + 1, world.shape().size()));
-    mesh.checker.worlds.restartWanted(world.world());
-    if (mesh.clock.chance(0.5)) {
-      change("move", new Change.Move(world.world(), ranks, Optional.empty()));
-    } else {
-      change("restart", new Change.Restart(world.world(), ranks));
-    }
-  }
-
-  private void drain(String host) {
-    mesh.checker.worlds.drainWanted();
-    change(
-        "drain",
-        mesh.clock.any(
-            List.of(
-                new Change.Drain(host, false),
-                new Change.Drain(host, false),
-                new Change.Drain(host, true),
-                new Change.CancelDrain(host))));
-  }
-
-  private void change(String what, Change change) {
-    ask(
-        change + " at " + mesh.clock.now(),
-        (plane, question) ->
-            plane.onChange(
-                question, change, reply -> replied(plane, question, () -> heard(what, reply))));
-  }
-
-  private void heard(String what, Object reply) {
-    mesh.clock.say("user hears %s of %s", reply, what);
-    mesh.seen.add(what + ": " + reply.getClass().getSimpleName());
-  }
-
   /** Returns the unanswered requests. */
   Set<String> unanswered() {
     return unanswered;
@@ -149,21 +84,13 @@ final class User {
     if (done.contains(question)) {
       return;
     }
-    mesh.singleton
-        .current()
-        .ifPresent(
-            plane ->
-                mesh.network.send(
-                    mesh.client,
-                    plane.node,
-                    () -> plane.receiveRequest(() -> how.accept(plane, question))));
+    mesh.request(plane -> how.accept(plane, question));
     mesh.clock.in(REPEAT, () -> repeat(question, how));
   }
 
   private void replied(Plane plane, String question, Runnable then) {
-    mesh.network.send(
-        plane.node,
-        mesh.client,
+    mesh.reply(
+        plane,
         () -> {
           if (done.add(question)) {
             unanswered.remove(question);

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.controlplane.simulation;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -9,15 +8,19 @@ import java.util.function.Supplier;
 
 /** Simulated time, random decisions from a seed, and the log of a simulation. */
 final class VirtualClock {
-  private final PriorityQueue<Event> events =
-      new PriorityQueue<>(
-          Comparator.comparingLong((Event event) -> event.at).thenComparing(event -> event.number));
+  private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final List<Supplier<String>> trace = new ArrayList<>();
   private final SplittableRandom random;
   private long nowMillis;
   private long count;
+  private long saidAt;
 
-  private record Event(long at, long number, Runnable what) {}
+  private record Event(long at, long number, Runnable what) implements Comparable<Event> {
+    @Override
+    public int compareTo(Event other) {
+      return at != other.at ? Long.compare(at, other.at) : Long.compare(number, other.number);
+    }
+  }
 
   VirtualClock(long seed) {
     this.random = new SplittableRandom(seed);
@@ -27,9 +30,9 @@ final class VirtualClock {
     return nowMillis;
   }
 
-  /** Returns the number of events. */
-  long count() {
-    return count;
+  /** Returns the time since the last line of the log. */
+  long silentMillis() {
+    return nowMillis - saidAt;
   }
 
   void in(long millis, Runnable what) {
@@ -46,12 +49,11 @@ final class VirtualClock {
   }
 
   /** Runs all events up to this time. */
-  void runUntil(long millis, Runnable afterEach) {
+  void runUntil(long millis) {
     while (!events.isEmpty() && events.peek().at <= millis) {
       Event next = events.remove();
       nowMillis = next.at;
       next.what.run();
-      afterEach.run();
     }
     nowMillis = Math.max(nowMillis, millis);
   }
@@ -72,6 +74,7 @@ final class VirtualClock {
   /** Adds a line to the log. The text is formatted only when the log is read. */
   void say(String format, Object... arguments) {
     long at = nowMillis;
+    saidAt = at;
     trace.add(() -> String.format("%8.3f  ", at / 1000.0) + String.format(format, arguments));
   }
 

@@ -1,17 +1,20 @@
 package io.rankmesh.internal.controlplane.simulation;
 
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.system.Recovery;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Checks that worlds are in the state that their users requested, under any control plane. */
 final class WorldChecker {
@@ -21,11 +24,15 @@ final class WorldChecker {
   /** The maximum time for which a world may exist after its deadline, even with a takeover. */
   private static final long LATE = Times.RESTORE + Times.CLOCK_SKEW_MOST + 3_000;
 
+  /** The time in which a control plane hears of a failure and stores its deadline. */
+  private static final long TOLD_WITHIN = 5_000;
+
   private final Mesh mesh;
   private final Map<String, WorldHistory> histories = new LinkedHashMap<>();
   private final Map<WorldId, WorldHistory> newest = new HashMap<>();
-  private final Map<WorldId, Long> newestStartOfStopped = new HashMap<>();
-  private int drainsWanted;
+
+  private final Map<Labels, WorldHistory> byLabels = new HashMap<>();
+
   private boolean isEverythingStopWanted;
   private boolean hasSystemEnded;
 
@@ -37,10 +44,19 @@ final class WorldChecker {
     return histories.values();
   }
 
+  /** Returns the world of a request. Its output reader has the id of its creation as a name. */
+  WorldHistory of(Effect.SpawnProcs spawn) {
+    return histories.get(spawn.outputReader().orElseThrow());
+  }
+
+  WorldHistory of(Labels labels) {
+    return byLabels.get(labels);
+  }
+
   void wanted(WorldRequest spec) {
-    WorldHistory history = new WorldHistory(spec);
-    history.restartsWanted = drainsWanted;
+    WorldHistory history = new WorldHistory(mesh, spec);
     histories.put(spec.id(), history);
+    byLabels.put(spec.labels(), history);
   }
 
   void acknowledged(WorldRequest spec) {
@@ -55,38 +71,13 @@ final class WorldChecker {
         .forEach(history -> history.isStopWanted = true);
   }
 
-  void restartWanted(WorldId world) {
-    histories.values().stream()
-        .filter(history -> history.spec.world().equals(world))
-        .forEach(history -> history.restartsWanted++);
-  }
-
-  /** Returns the maximum size of a world with this number of hosts. */
-  int mostRanks(WorldId world, int hosts) {
-    return histories.values().stream()
-        .filter(history -> history.spec.world().equals(world))
-        .mapToInt(history -> Math.min(8, hosts * history.spec.procsPerHost()))
-        .min()
-        .orElseThrow();
-  }
-
-  /** A resize can end and start each rank that it removes or adds. */
-  void resizeWanted(WorldId world, Shape shape) {
-    restartWanted(world);
-    histories.values().stream()
-        .filter(history -> history.spec.world().equals(world))
-        .forEach(history -> history.shapes.add(shape));
-  }
-
-  /** A drain can restart each rank, in each world. */
-  void drainWanted() {
-    drainsWanted++;
-    histories.values().forEach(history -> history.restartsWanted++);
-  }
-
   void everythingStopWanted() {
     isEverythingStopWanted = true;
     histories.values().forEach(history -> history.isStopWanted = true);
+  }
+
+  boolean isEverythingStopWanted() {
+    return isEverythingStopWanted;
   }
 
   boolean isOver() {
@@ -98,13 +89,13 @@ final class WorldChecker {
     hasSystemEnded = true;
   }
 
-  void kept(Epoch by, WorldRecord record) {
-    mesh.clock.say("kept by epoch %s: %s", by, RecordText.of(record));
+  // Records
+
+  void kept(WorldRecord record) {
     if (record instanceof WorldRecord.Created created) {
       created(created);
-    } else if (record instanceof WorldRecord.Ended ended) {
+    } else if (record instanceof WorldRecord.Ended ended && newest.containsKey(ended.world())) {
       end(newest.get(ended.world()));
-      newestStartOfStopped.merge(ended.world(), ended.newestStart(), Math::max);
     } else if (record instanceof WorldRecord.SystemEnding) {
       check(isEverythingStopWanted, "the system is ending and nobody asked for it");
     }
@@ -117,160 +108,162 @@ final class WorldChecker {
     if (before != null && before != history) {
       end(before);
     }
-    check(!history.isEnded || before != history, "%s has ended and is there again", history);
+    check(!history.isEnded, "%s has ended and is there again", history);
+    int size = record.request().shape().size();
     check(
         record.request().withShape(spec.shape()).equals(spec)
-            && history.shapes.contains(record.request().shape()),
+            && (size == spec.shape().size() || mesh.checker.changes.isSizeWanted(history, size)),
         "%s is kept as %s",
         history,
         record);
-    history.isEnded = false;
-    history.createdAt = history.kept.isEmpty() ? mesh.clock.now() : history.createdAt;
-    history.kept = java.util.Optional.of(record);
-    record
-        .ending()
-        .ifPresent(
-            ending -> {
-              if (ending.evictedFor().isPresent()) {
-                evicted(history);
-              } else {
-                check(history.isStopWanted, "nobody asked for the stop of %s", history);
-              }
-            });
+    if (history.kept.isEmpty()) {
+      history.lastWhole = mesh.clock.now();
+    }
+    history.kept = Optional.of(record);
+    if (record.ending().filter(ending -> ending.evictedFor().isPresent()).isPresent()) {
+      evicted(history);
+    } else if (record.ending().isPresent()) {
+      check(history.isStopWanted, "nobody asked for the stop of %s", history);
+    }
   }
 
   private void end(WorldHistory history) {
-    if (!history.isEnded) {
-      history.isEnded = true;
-      history.kept.ifPresent(
-          record ->
-              record
-                  .ranks()
-                  .forEach(
-                      s ->
-                          newestStartOfStopped.merge(
-                              record.world(), s.assignment().start(), Math::max)));
-      if (!history.isStopWanted) {
-        evicted(history);
-      }
+    if (!history.isEnded && !history.isStopWanted) {
+      evicted(history);
     }
+    history.isEnded = true;
   }
 
-  /** Checks that the world was unhealthy for long enough. */
+  /** Checks that the world has lost a rank, and for long enough. */
   private void evicted(WorldHistory history) {
-    if (history.evictedAt < 0) {
-      history.evictedAt = mesh.clock.now();
-      long since = Math.max(history.lastWhole, history.createdAt);
-      check(
-          history.evictedAt - since >= Times.EVICTION - Times.CLOCK_SKEW_MOST - Times.TICK,
-          "%s is given up at once: it was whole until %s",
-          history,
-          since / 1000.0);
+    if (history.evictedAt >= 0) {
+      return;
     }
-  }
-
-  void live(WorldId world) {
-    newest.get(world).liveAt = mesh.clock.now();
-  }
-
-  void begun(SimulatedProc proc) {
-    if (proc.start.start() <= newestStartOfStopped.getOrDefault(proc.id().world(), -1L)) {
-      return; // a host that was paused starts a rank of an earlier world of this name
-    }
-    WorldHistory history = newest.get(proc.id().world());
-    history.begun(proc, mesh.clock.now());
+    history.evictedAt = mesh.clock.now();
+    check(!history.hasIndependentRanks(), "%s is evicted with independent programs", history);
+    check(history.mayBeEvicted || mesh.isDisturbed(), "%s is evicted without a loss", history);
+    boolean hasGivenUp =
+        history.isJoint() && (history.failures() > history.maxRestarts() || mesh.isDisturbed());
     check(
-        !history.isStartedTooOften(proc.id(), mesh.clock.now()),
-        "%s is started too often",
-        proc.id());
+        hasGivenUp
+            || history.evictedAt - history.lastWhole
+                >= Times.EVICTION - Times.CLOCK_SKEW_MOST - Times.TICK,
+        "%s is given up at once: it was whole until %s",
+        history,
+        history.lastWhole / 1000.0);
+  }
+
+  /** Checks that each world reported to a user still exists after a takeover. */
+  void restored(List<WorldSnapshot> worlds) {
+    for (WorldHistory history : newest.values()) {
+      Optional<WorldSnapshot> world =
+          worlds.stream().filter(some -> of(some.labels()) == history).findAny();
+      check(
+          history.isEnded || world.filter(some -> some.shape().equals(history.shape())).isPresent(),
+          "%s is not there after the takeover: %s",
+          history,
+          world);
+      boolean hadDeadline = world.flatMap(some -> some.problems().keptUntil()).isPresent();
+      history.timeAfterTakeover = history.recoveryMillis() / (hadDeadline ? 2 : 1);
+    }
+  }
+
+  // Events
+
+  void published(Plane plane, Effect.Publish publish) {
+    WorldHistory history = of(publish.worldLabels());
+    WorldEvent.Change event = publish.event();
+    if (event instanceof WorldEvent.ProcJoined joined && history != null) {
+      history.joined(joined.proc().rank().value());
+    } else if (event instanceof WorldEvent.Evicted evicted) {
+      check(!evicted.causes().isEmpty(), "%s was evicted without a cause", evicted.world());
+      evictedFor(history, evicted.causes());
+    } else if (event instanceof WorldEvent.ProcLost lost && !mesh.isDisturbed()) {
+      check(
+          lost.health().isStoppedOnRequest() || history.failures(lost.proc().rank().value()) > 0,
+          "a planned stop appears as a failure: %s",
+          lost);
+      plane.snapshot(lost.world()).ifPresent(this::checkProblems);
+    } else if (event instanceof WorldEvent.Unhealthy && !mesh.isDisturbed()) {
+      check(history.failures() > 0, "a planned change makes %s unhealthy", history);
+    } else if (event instanceof WorldEvent.Live && !mesh.isDisturbed()) {
+      plane.snapshot(event.world()).ifPresent(this::checkProblems);
+    }
+  }
+
+  /** Checks that only failures appear as problems and count against the restart limit. */
+  private void checkProblems(WorldSnapshot world) {
+    WorldHistory history = of(world.labels());
+    WorldProblems problems = world.problems();
+    check(
+        (problems.isEmpty() || history.failures() > 0)
+            && problems.restarts().filter(limit -> limit.used() > history.failures()).isEmpty()
+            && problems.abandoned().stream()
+                .allMatch(rank -> history.failures(rank) > history.maxRestarts()),
+        "%s has had %s failures, but reports %s, %s, abandoned %s",
+        history,
+        history.failures(),
+        problems,
+        problems.restarts(),
+        problems.abandoned());
   }
 
   /** Checks that the causes contain each exit of a rank that has used up its restarts. */
-  void evictedFor(WorldId world, List<String> causes) {
-    WorldHistory history = newest.get(world);
-    boolean onlyProcsEnded =
-        mesh.isCalm && mesh.hosts.values().stream().allMatch(host -> host.node.isAlive());
-    if (onlyProcsEnded && history.spec.recovery() instanceof Recovery.Respawn limits) {
-      mesh.seen.add("evicted while calm");
-      int times = limits.maxRestarts() + 1;
-      String reported =
-          " has exceeded its restart limit: it died " + times + " times: exited with code 1";
+  private void evictedFor(WorldHistory history, List<String> causes) {
+    int times = history.maxRestarts() + 1;
+    boolean hasUsedUpItsRestarts =
+        IntStream.range(0, history.size())
+            .filter(rank -> history.behavior(rank) == ProcBehavior.CRASHES)
+            .anyMatch(
+                rank ->
+                    history
+                            .procs(rank)
+                            .filter(p -> p.endedBefore(history.evictedAt - TOLD_WITHIN))
+                            .count()
+                        >= times);
+    if (hasUsedUpItsRestarts
+        && history.respawns()
+        && !history.isJoint()
+        && !mesh.isDisturbed()
+        && mesh.checker.changes.count(history) == 0) {
+      mesh.seen.add("restart limit exceeded");
+      String reported = " has exceeded its restart limit: it died " + times + " times";
       check(
-          !history.hadUsedUpItsRestarts(times)
-              || causes.stream().anyMatch(c -> c.endsWith(reported)),
+          causes.stream().anyMatch(cause -> cause.contains(reported)),
           "%s is evicted for %s",
           history,
           causes);
     }
   }
 
-  /**
-   * Returns whether the process may be stopped: a user requested it, or another start replaces the
-   * process.
-   */
-  boolean mayStop(SimulatedProc proc, long newerStart) {
-    WorldHistory history = newest.get(proc.id().world());
-    long start = proc.start.start();
-    boolean isOfEndedWorld = start <= newestStartOfStopped.getOrDefault(proc.id().world(), -1L);
-    return isOfEndedWorld
-        || isEverythingStopWanted
-        || history.isStopWanted
-        || history.isEnded
-        || history.isShuttingDown()
-        || newerStart == 0 && history.restartsWanted > 0
-        || newerStart == 0 && newestStart(history, proc) > start;
-  }
-
-  private static long newestStart(WorldHistory history, SimulatedProc proc) {
-    WorldRecord.Created kept = history.kept.orElseThrow();
-    if (kept.goal().restarts().stream()
-        .anyMatch(
-            restart ->
-                restart.ranks().contains(proc.id().rank().value())
-                    && restart.goal().minStart() > proc.start.start())) {
-      return Long.MAX_VALUE;
-    }
-    return kept.ranks().stream()
-        .filter(starts -> starts.ranks().contains(proc.id().rank().value()))
-        .mapToLong(some -> some.assignment().start())
-        .max()
-        .orElse(-1);
-  }
-
-  /** Checks that each world reported to a user still exists after a takeover. */
-  void restored(List<WorldSnapshot> worlds) {
-    Map<WorldId, WorldSnapshot> there = new HashMap<>();
-    worlds.forEach(world -> there.put(world.world(), world));
-    for (WorldHistory history : histories.values()) {
-      history.takenOver();
-      WorldSnapshot world = there.get(history.spec.world());
-      if (history.isAcknowledged
-          && history.isThere()
-          && newest.get(history.spec.world()) == history) {
-        check(
-            world != null
-                && world.shape().equals(history.shape())
-                && world.labels().equals(history.spec.labels()),
-            "%s is not there after the take-over: %s",
-            history,
-            world);
-      }
-    }
-  }
-
+  /** Checks that a world is evicted in time if a failed rank does not return. */
   void tick() {
     long now = mesh.clock.now();
-    boolean isCalm = mesh.network.isWhole() && mesh.singleton.isPresent();
-    for (WorldHistory history : histories.values()) {
-      if (history.isThere() && !history.isShuttingDown() && !hasSystemEnded) {
-        history.lookIfWhole(now, isCalm, CALM);
-        long presentFor = mesh.singleton.presentMillis();
-        long broken = history.brokenFor(now, presentFor);
+    long presentFor = mesh.singleton.presentMillis();
+    for (WorldHistory history : newest.values()) {
+      if (history.isGivenUp() || history.hasIndependentRanks()) {
+        continue;
+      }
+      if (presentFor >= CALM && mesh.network.isWhole() && history.isWholeSince(now - 2 * CALM)) {
+        history.lastWhole = now;
+      }
+      long missing = history.missingMillis(now, presentFor > TOLD_WITHIN);
+      if (missing > history.recoveryMillis() + LATE) {
+        // The deadline begins again if it has waited for a lease, a change or a grace period.
+        long restarted = Math.max(mesh.disturbedAt(), mesh.checker.changes.lastOpenAt(history));
         check(
-            broken <= Times.EVICTION + LATE || presentFor <= history.leastTimeout() + LATE,
+            history.respawns()
+                    && history
+                        .procs()
+                        .anyMatch(
+                            proc ->
+                                proc.isStopping()
+                                    && !proc.endedBefore(now - history.recoveryMillis() - LATE))
+                || now - restarted <= history.recoveryMillis() + LATE
+                || presentFor <= history.timeAfterTakeover + LATE,
             "%s has lost a rank for %s ms",
             history,
-            broken);
+            missing);
       }
     }
   }

@@ -1,0 +1,238 @@
+package io.rankmesh.internal.controlplane.simulation;
+
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.protocol.RecordVersion;
+import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.Generation;
+import io.rankmesh.protocol.system.Progress;
+import io.rankmesh.topology.RankSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** One change that a control plane has accepted, and what it means for the processes. */
+final class ChangeHistory {
+  final String id;
+  final Change change;
+  final Generation generation;
+  final Plane acceptedBy;
+  final long acceptedAt;
+
+  /** The world that it changes, or empty if it changes a host. */
+  final Optional<WorldHistory> world;
+
+  /** The host that it changes, or empty if it changes a world. */
+  final Optional<SimulatedHost> host;
+
+  /** The first record that contains it. */
+  Optional<RecordVersion> version = Optional.empty();
+
+  /** False until a majority has it. A control plane that is replaced before that may forget it. */
+  boolean isStored;
+
+  /** Whether the reply was sent, and so all earlier effects have run. */
+  boolean isAcknowledged;
+
+  /** The last control plane that has found an outcome, which it may not have stored yet. */
+  Optional<Plane> decidedBy = Optional.empty();
+
+  Optional<Progress> outcome = Optional.empty();
+
+  /** The time at which it got its outcome or was forgotten. */
+  long endedAt = Long.MAX_VALUE;
+
+  /** The smallest size that the world has had since the change was accepted. */
+  int smallestSize;
+
+  /** Whether a later change may have moved its ranks again. */
+  boolean isOvertaken;
+
+  /** The size of the world when it was accepted. */
+  private final int sizeBefore;
+
+  /** The size below which no rank was removed by it or by its rollback. */
+  private final int safeSize;
+
+  /** The worlds that used the host when it was accepted, even if only for a future start. */
+  private final List<WorldHistory> usingHost;
+
+  private final List<SimulatedProc> runningBefore;
+  private final Map<Integer, Integer> stops = new HashMap<>();
+
+  ChangeHistory(
+      Mesh mesh,
+      Plane plane,
+      String id,
+      Change change,
+      Generation generation,
+      List<WorldSnapshot> before) {
+    this.id = id;
+    this.change = change;
+    this.generation = generation;
+    this.acceptedBy = plane;
+    this.acceptedAt = mesh.clock.now();
+    Optional<WorldSnapshot> snapshot =
+        before.stream().filter(some -> some.world().equals(generation.world())).findAny();
+    this.world = snapshot.map(some -> mesh.checker.worlds.of(some.labels()));
+    this.host =
+        plane.worlds().hostNodes().stream()
+            .filter(node -> Optional.of(node.address()).equals(node(change)))
+            .findAny()
+            .map(node -> mesh.hosts.get(node.uid()));
+    this.sizeBefore = snapshot.map(some -> some.shape().size()).orElse(0);
+    this.smallestSize = sizeBefore;
+    this.safeSize =
+        change instanceof Change.Resize resize
+            ? Math.min(resize.size(), Math.min(sizeBefore, world.orElseThrow().settledSize))
+            : Integer.MAX_VALUE;
+    this.usingHost =
+        before.stream()
+            .filter(
+                some ->
+                    some.hosts().stream()
+                        .anyMatch(its -> Optional.of(its.node()).equals(node(change))))
+            .map(some -> mesh.checker.worlds.of(some.labels()))
+            .toList();
+    this.runningBefore = mesh.checker.processes.alive();
+  }
+
+  private static Optional<String> node(Change change) {
+    if (change instanceof Change.Drain drain) {
+      return Optional.of(drain.node());
+    }
+    return change instanceof Change.CancelDrain cancel
+        ? Optional.of(cancel.node())
+        : Optional.empty();
+  }
+
+  boolean isOpen() {
+    return endedAt == Long.MAX_VALUE;
+  }
+
+  boolean isReached() {
+    return outcome.filter(Progress.Reached.class::isInstance).isPresent();
+  }
+
+  boolean overlaps(ChangeHistory other) {
+    return other != this && acceptedAt <= other.endedAt && other.acceptedAt <= endedAt;
+  }
+
+  boolean drains(SimulatedHost some) {
+    return change instanceof Change.Drain && host.equals(Optional.of(some));
+  }
+
+  /** Returns whether it changes the world, or drains one of its hosts. */
+  boolean concerns(WorldHistory some) {
+    return world.equals(Optional.of(some))
+        || change instanceof Change.Drain && usingHost.contains(some);
+  }
+
+  /** Returns the ranks that the user has asked to restart or move. */
+  private IntStream ranksAsked() {
+    RankSet ranks =
+        change instanceof Change.Restart restart ? restart.ranks() : ((Change.Move) change).ranks();
+    return ranks.isEmpty() ? IntStream.range(0, sizeBefore) : ranks.stream();
+  }
+
+  /** Returns whether it empties the host of the process or may remove its rank. */
+  boolean displaces(SimulatedProc proc) {
+    return proc.begunAt - Times.IN_TRANSIT_MOST <= endedAt
+        && concerns(proc.world)
+        && (drains(proc.host)
+            || change instanceof Change.Drain && proc.world.isJoint()
+            || proc.rank() >= safeSize && !(isReached() && proc.rank() < size()));
+  }
+
+  private int size() {
+    return ((Change.Resize) change).size();
+  }
+
+  /**
+   * Returns whether it restarts the process, and counts that. A change restarts a rank once. The
+   * rollback of a resize does so again if the world restarts jointly.
+   */
+  boolean restarts(SimulatedProc proc) {
+    if (!isStored || isReached() || !world.equals(Optional.of(proc.world))) {
+      return false;
+    }
+    boolean isResize = change instanceof Change.Resize;
+    boolean isMeant =
+        proc.world.isJoint() || !isResize && ranksAsked().anyMatch(rank -> rank == proc.rank());
+    return isMeant && stops.merge(proc.rank(), 1, Integer::sum) <= (isResize ? 2 : 1);
+  }
+
+  /** Returns how the processes contradict the claim that the change is reached, if they do. */
+  Optional<String> contradiction(Progress.Reached reached) {
+    if (change instanceof Change.CancelDrain) {
+      return Optional.empty();
+    }
+    if (change instanceof Change.Drain) {
+      SimulatedHost drained = host.orElseThrow();
+      boolean isGone = drained.isShuttingDown() || drained.node.wasRemoved();
+      return !drained.node.isAlive() || isGone && drained.procs().isEmpty()
+          ? Optional.empty()
+          : Optional.of(drained + " is still running, with " + drained.procs());
+    }
+    return change instanceof Change.Resize
+        ? contradictionOfResize()
+        : contradictionOfRestart(reached.ranks());
+  }
+
+  private Optional<String> contradictionOfResize() {
+    WorldHistory of = world.orElseThrow();
+    return first(
+            IntStream.range(Math.min(safeSize, size()), size())
+                .filter(rank -> of.procs(rank).noneMatch(SimulatedProc::wasUp)),
+            "has never started")
+        .or(
+            () ->
+                first(
+                    runningBefore.stream()
+                        .filter(proc -> proc.world == of && proc.rank() >= size() && isLeft(proc))
+                        .mapToInt(SimulatedProc::rank),
+                    "is still running"));
+  }
+
+  /** Only its host can stop a process without a lease. */
+  private static boolean isLeft(SimulatedProc proc) {
+    return proc.isAlive() && !proc.host.node.wasRemoved();
+  }
+
+  private Optional<String> contradictionOfRestart(RankSet reported) {
+    IntStream asked = ranksAsked().filter(rank -> rank < smallestSize);
+    return first(asked.filter(rank -> !reported.contains(rank)), "is not reported")
+        .or(() -> first(reported.stream().filter(rank -> !hasRestarted(rank)), "is not as asked"));
+  }
+
+  private boolean hasRestarted(int rank) {
+    boolean isAsked = ranksAsked().anyMatch(asked -> asked == rank);
+    return world
+        .orElseThrow()
+        .procs(rank)
+        .filter(proc -> proc.wasUp() && !runningBefore.contains(proc) && proc.begunAt >= acceptedAt)
+        .anyMatch(proc -> isAsked ? isPlaced(proc) : proc.world.isJoint());
+  }
+
+  private boolean isPlaced(SimulatedProc proc) {
+    if (!(change instanceof Change.Move move)) {
+      return true;
+    }
+    return move.node().isPresent()
+        ? proc.host.node.id.address().equals(move.node().get())
+        : isOvertaken
+            || runningBefore.stream()
+                .filter(old -> old.world == proc.world && old.rank() == proc.rank())
+                .noneMatch(old -> old.host == proc.host && old.stoppedAt() >= acceptedAt);
+  }
+
+  private static Optional<String> first(IntStream ranks, String what) {
+    return ranks.boxed().findFirst().map(rank -> "rank " + rank + " " + what);
+  }
+
+  @Override
+  public String toString() {
+    return id + " " + change;
+  }
+}
