@@ -46,6 +46,19 @@ final class Fleet {
       return new ClusterNode(node, nodeUid);
     }
 
+    /** Returns the join request of the proc if it depends on its host's node instead. */
+    JoinRequest join(long start, HostNode host) {
+      return new JoinRequest(
+          proc,
+          new Incarnation(start, nodeUid),
+          node,
+          host.clusterNode(),
+          pid,
+          address,
+          labels,
+          ProcLifecycle.MANAGED_BY_SYSTEM);
+    }
+
     /** Returns the join request of the proc for this start. */
     JoinRequest join(long start) {
       return new JoinRequest(
@@ -63,7 +76,7 @@ final class Fleet {
     this.random = new Random(procs);
     int hostCount = (procs + PROCS_PER_HOST - 1) / PROCS_PER_HOST;
     this.hosts = IntStream.range(0, hostCount).mapToObj(this::host).toList();
-    this.members = IntStream.range(0, procs).mapToObj(this::member).toList();
+    this.members = IntStream.range(0, procs).mapToObj(this::newMember).toList();
     this.joinOrder = new ArrayList<>(IntStream.range(0, procs).boxed().toList());
     Collections.shuffle(joinOrder, random);
   }
@@ -93,13 +106,18 @@ final class Fleet {
     return new ClusterNode(host.node(), host.incarnation().nodeUid());
   }
 
-  private HostNode host(int index) {
+  HostNode host(int index) {
     String node = node(index, HOST_PORT);
     return new HostNode(
         node, new Incarnation(1, random.nextLong()), Optional.empty(), agent(node, "mesh-host"));
   }
 
-  private Member member(int rank) {
+  /** Returns the proc of a rank, which may be one that a resize adds. */
+  Member member(int rank) {
+    return rank < size() ? members.get(rank) : newMember(rank);
+  }
+
+  private Member newMember(int rank) {
     String node = node(rank / PROCS_PER_HOST, FIRST_PROC_PORT + rank % PROCS_PER_HOST);
     return new Member(
         ProcId.parse(WORLD + "[" + rank + "]"),

@@ -1,5 +1,6 @@
 package io.rankmesh.benchmarks.scale;
 
+import java.util.Map;
 import java.util.OptionalDouble;
 import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
@@ -11,13 +12,22 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Runs a JMH benchmark method of this package. */
-record JmhMeasurement(Class<?> benchmark, String method) implements Operation.Measurement {
+/**
+ * Runs a JMH benchmark method of this package.
+ *
+ * @param parameters values of the benchmark's parameters other than the number of procs
+ */
+record JmhMeasurement(Class<?> benchmark, String method, Map<String, String> parameters)
+    implements Operation.Measurement {
   /** Disables a warning of JDK 24 and later about the memory access of JMH. */
   private static final String[] JVM_OPTIONS =
       Runtime.version().feature() < 24
           ? new String[0]
           : new String[] {"--sun-misc-unsafe-memory-access=allow"};
+
+  JmhMeasurement(Class<?> benchmark, String method) {
+    this(benchmark, method, Map.of());
+  }
 
   @Override
   public Figure result(int procs, boolean quick) throws RunnerException {
@@ -28,6 +38,7 @@ record JmhMeasurement(Class<?> benchmark, String method) implements Operation.Me
             .verbosity(VerboseMode.SILENT)
             .jvmArgsAppend(JVM_OPTIONS)
             .shouldFailOnError(true);
+    parameters.forEach(options::param);
     if (quick) {
       options
           .forks(1)

@@ -28,8 +28,8 @@ import java.util.Set;
  * evict it. Each step checks its result, so that a benchmark can't measure a step without effect.
  */
 final class LiveWorld {
-  private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
-  private static final Limits LIMITS =
+  static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
+  static final Limits LIMITS =
       new Limits(
           Duration.ofSeconds(6),
           Duration.ofMinutes(2),
@@ -74,21 +74,23 @@ final class LiveWorld {
             });
   }
 
+  static WorldRequest request(Fleet fleet, Recovery recovery) {
+    return new WorldRequest(
+        "benchmark",
+        fleet.world(),
+        Shape.of(fleet.size()),
+        Fleet.PROCS_PER_HOST,
+        new Environment.Jvm(List.of()),
+        Labels.none(),
+        Labels.none(),
+        recovery,
+        ProcLifecycle.MANAGED_BY_SYSTEM,
+        Duration.ofSeconds(30),
+        Optional.empty());
+  }
+
   void create() {
-    WorldRequest spec =
-        new WorldRequest(
-            "benchmark",
-            fleet.world(),
-            Shape.of(fleet.size()),
-            Fleet.PROCS_PER_HOST,
-            new Environment.Jvm(List.of()),
-            Labels.none(),
-            Labels.none(),
-            new Recovery.Evict(),
-            ProcLifecycle.MANAGED_BY_SYSTEM,
-            Duration.ofSeconds(30),
-            Optional.empty());
-    worlds.upsert(spec, NOW);
+    worlds.upsert(request(fleet, new Recovery.Evict()), NOW);
     heed();
   }
 
@@ -169,7 +171,7 @@ final class LiveWorld {
     }
   }
 
-  private static void require(boolean condition, String otherwise) {
+  static void require(boolean condition, String otherwise) {
     if (!condition) {
       throw new IllegalStateException(otherwise);
     }

@@ -1,7 +1,10 @@
 package io.rankmesh.benchmarks.scale;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.openjdk.jmh.runner.RunnerException;
 
 /** An operation to measure. It has a row in the result table. */
@@ -11,7 +14,38 @@ record Operation(String name, String unit, Measurement measurement) {
     Figure result(int procs, boolean quick) throws RunnerException;
   }
 
-  static List<Operation> all() {
+  /** Returns the cost of each event, first of the decision alone and then with its records. */
+  static List<Operation> events() {
+    return Stream.of(false, true)
+        .flatMap(
+            records ->
+                Stream.of(
+                    event("join", JoinBenchmark.class, "join", records),
+                    event("exit, respawn and join", ChangeBenchmark.class, "respawn", records),
+                    event("move of a rank", ChangeBenchmark.class, "move", records),
+                    event("drain of a host", ChangeBenchmark.class, "drain", records),
+                    event("resize by a rank", ChangeBenchmark.class, "resize", records),
+                    event(
+                        "exit or join in a restart of all",
+                        RestartBenchmark.class,
+                        "exitOrJoin",
+                        records),
+                    event(
+                        "progress of a restart of all",
+                        RestartBenchmark.class,
+                        "progress",
+                        records)))
+        .toList();
+  }
+
+  private static Operation event(String name, Class<?> benchmark, String method, boolean records) {
+    return new Operation(
+        records ? name + " with records" : name,
+        "µs",
+        new JmhMeasurement(benchmark, method, Map.of("records", Boolean.toString(records))));
+  }
+
+  static List<Operation> ofWorlds() {
     return List.of(
         new Operation(
             "create and join all, hosts first",
@@ -34,10 +68,15 @@ record Operation(String name, String unit, Measurement measurement) {
             "memory per proc", "B", (procs, quick) -> Figure.of(MemoryPerProc.bytes(procs))));
   }
 
-  /** Returns, for example, {@code | health change, µs | 0.3 | 0.7 | 0.9 |}. */
+  /** Returns, for example, {@code | health change, µs | 0.3 | 0.9 | 3.0 |}, with the ratio last. */
   String row(List<Figure> figures) {
+    double ratio = figures.get(figures.size() - 1).value() / figures.get(0).value();
     return figures.stream()
         .map(Figure::toString)
-        .collect(Collectors.joining(" | ", "| " + name + ", " + unit + " | ", " |"));
+        .collect(
+            Collectors.joining(
+                " | ",
+                "| " + name + ", " + unit + " | ",
+                String.format(Locale.ROOT, " | %.1f |", ratio)));
   }
 }

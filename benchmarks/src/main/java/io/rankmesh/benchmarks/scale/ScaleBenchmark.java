@@ -38,6 +38,11 @@ public final class ScaleBenchmark implements Callable<Integer> {
       description = "Run each measurement briefly and without warm-up, to check that it works.")
   private boolean quick;
 
+  @Option(
+      names = "--events",
+      description = "Measure the cost per event of respawns, moves, drains and resizes instead.")
+  private boolean events;
+
   @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
   private boolean help;
 
@@ -59,12 +64,12 @@ public final class ScaleBenchmark implements Callable<Integer> {
           spec.commandLine(), "--procs must be multiples of " + STEP + ", were " + sizes);
     }
     List<String> rows = new ArrayList<>();
-    for (Operation operation : Operation.all()) {
+    for (Operation operation : events ? Operation.events() : Operation.ofWorlds()) {
       rows.add(operation.row(measure(operation)));
     }
     out.println();
     out.println(header());
-    out.println("|---|" + "---:|".repeat(sizes.size()));
+    out.println("|---|" + "---:|".repeat(sizes.size() + 1));
     rows.forEach(out::println);
     out.println(machine());
     return 0;
@@ -103,6 +108,6 @@ public final class ScaleBenchmark implements Callable<Integer> {
   private String header() {
     return sizes.stream()
         .map(size -> String.format(Locale.ROOT, " %,d procs |", size))
-        .collect(Collectors.joining("", "| operation |", ""));
+        .collect(Collectors.joining("", "| operation |", " ratio |"));
   }
 }

@@ -14,7 +14,7 @@ class OperationTest {
   void isOneLineOfAMarkdownTable() {
     Operation joins = new Operation("join all", "s", (procs, quick) -> Figure.of(procs));
 
-    assertThat(joins.row(FIGURES)).isEqualTo("| join all, s | 0.031 | 2.500 | 1234 |");
+    assertThat(joins.row(FIGURES)).isEqualTo("| join all, s | 0.031 | 2.500 | 1234 | 39564.1 |");
   }
 
   @Test
