@@ -1,7 +1,7 @@
 package io.rankmesh.internal.controlplane.core;
 
-import static io.rankmesh.internal.controlplane.core.Given.TRAIN;
 import static io.rankmesh.internal.controlplane.core.Given.respawning;
+import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Environment;

@@ -247,8 +247,9 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     if (isResize(change.record())) {
       leaving(world).limit(max).forEach(lines::add);
     }
-    change.awaited().toSet().stream()
-        .limit(max)
+    change
+        .awaited()
+        .first(max)
         .mapToObj(world.ranks()::get)
         .flatMap(Optional::stream)
         .forEach(slot -> lines.add(line(world, slot)));

@@ -90,7 +90,15 @@ final class Placement {
         return chosen.isPresent();
       }
     }
-    return placeAnywhere(rank, any -> true);
+    return placeAnywhere(rank, any -> true) || stay(rank);
+  }
+
+  /** Keeps a rank on its host if the one that was reserved for it is no longer available. */
+  private boolean stay(int rank) {
+    Optional<Integer> own = world.ranks().get(rank).flatMap(ProcSlot::hostRank);
+    Optional<HostNode> host = own.flatMap(this::hostAt).filter(state.hosts()::isUsable);
+    host.ifPresent(its -> add(rank, own.get(), its));
+    return host.isPresent();
   }
 
   private boolean placeAnywhere(int rank, Predicate<HostNode> isPermitted) {
@@ -157,7 +165,7 @@ final class Placement {
   private List<HostNode> candidates() {
     if (candidates.isEmpty()) {
       HostPool pool = state.hosts();
-      Stream<HostNode> own = world.hosts().byRank().values().stream().filter(pool::isUsable);
+      Stream<HostNode> own = world.hosts().withRoom().filter(pool::isUsable);
       candidates =
           Optional.of(
               Stream.concat(own, pool.spareFor(world.id())).sorted(pool.newestFirst()).toList());

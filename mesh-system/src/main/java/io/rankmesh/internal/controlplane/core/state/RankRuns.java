@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** A mutable {@link RankSet}. Its memory grows with the number of runs, not of ranks. */
 public final class RankRuns {
@@ -70,6 +71,14 @@ public final class RankRuns {
     ends.clear();
     size = 0;
     return all;
+  }
+
+  /** Returns at most this many of the lowest ranks, in order. */
+  public IntStream first(int count) {
+    return ends.entrySet().stream()
+        .limit(count)
+        .flatMapToInt(run -> IntStream.range(run.getKey(), run.getValue()))
+        .limit(count);
   }
 
   public RankSet toSet() {

@@ -6,8 +6,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The hosts of one world by host rank, and the room on them. Ranks belong to a host rank, so that
@@ -18,6 +21,9 @@ public final class WorldHosts {
   private final WorldState world;
   private final SortedMap<Integer, HostNode> byRank = new TreeMap<>();
   private final Map<String, Integer> byNode = new HashMap<>();
+
+  /** All host ranks that have room or a reservation, and some that have become full since. */
+  private final Set<Integer> mayHaveRoom = new TreeSet<>();
 
   /** The host for the next start of a rank, with the host rank that it has or gets. */
   public record Target(int hostRank, HostNode host) {}
@@ -60,6 +66,14 @@ public final class WorldHosts {
     return world.ranks().countOn(hostRank) + world.goal().countOn(hostRank);
   }
 
+  /** Returns the hosts that have room for a rank or are reserved for one, by host rank. */
+  public Stream<HostNode> withRoom() {
+    int max = world.request().orElseThrow().procsPerHost();
+    mayHaveRoom.removeIf(
+        hostRank -> !byRank.containsKey(hostRank) || world.ranks().countOn(hostRank) >= max);
+    return mayHaveRoom.stream().map(byRank::get);
+  }
+
   /** Returns whether no rank has left, or is leaving, the host that its number determines. */
   public boolean isRegular() {
     return !world.ranks().hasMoved() && !world.goal().isMoving();
@@ -96,6 +110,7 @@ public final class WorldHosts {
           "host rank " + hostRank + " is taken by " + byRank.get(hostRank).node());
     }
     byNode.put(host.node(), hostRank);
+    mayHaveRoom.add(hostRank);
     mesh.hosts().used(host, world.id(), true);
     mesh.changed(world);
     if (first().equals(Optional.of(host))) {
@@ -119,6 +134,7 @@ public final class WorldHosts {
   /** Offers the room that a rank has left to others. A drain releases its host itself. */
   void vacate(Optional<Integer> before, Optional<Integer> after) {
     if (before.isPresent() && !before.equals(after)) {
+      mayHaveRoom.add(before.get());
       world.queue().retryPlacement();
       at(before.get())
           .filter(host -> !mesh.drains().containsKey(host))
