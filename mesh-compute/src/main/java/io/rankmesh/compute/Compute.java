@@ -46,8 +46,7 @@ public final class Compute {
 
   /**
    * Returns a copy whose jobs keep {@linkplain RankContext#checkpoint checkpoints} in a directory.
-   * If such a job loses a rank and the world {@linkplain WorldSpec#respawn() restarts it}, the
-   * function is called again on all ranks.
+   * If such a job loses a rank and the world {@linkplain WorldSpec#respawn() restarts it}, or a rank is restarted or moved on request, the function is called again on all ranks.
    *
    * @param directory is created if necessary. All ranks must see it under the same absolute path. A
    *     job takes it over from any earlier one, and leaves its last two checkpoints in it.
@@ -104,7 +103,7 @@ public final class Compute {
    * its own copy of the captured values. Cancelling the future interrupts the tasks.
    *
    * <p>The tasks of a lost rank are retried on the others. An item fails if it has lost its rank
-   * three times. A task that throws is not retried.
+   * three times, not counting restarts, moves and drains. A task that throws is not retried.
    *
    * @param items are serialized only when it is their turn, so do not modify them until the end
    * @param listener called at most ten times per second, and at the end, before the future

@@ -1,5 +1,7 @@
 package io.rankmesh.compute;
 
+import org.slf4j.event.Level;
+import io.rankmesh.actor.FailureKind;
 import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 
 import akka.Done;
@@ -84,7 +86,8 @@ final class Job {
   private final CompletableFuture<MeshFailure> meshFailure;
   private final JobState state;
   private final CompletableFuture<List<byte[]>> result;
-  private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // while it is awaited
+  private CompletableFuture<?> aborted = CompletableFuture.completedFuture(null);
+private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // while it is awaited
 
   private Job(
       ActorContext<Command> context,
@@ -177,7 +180,8 @@ final class Job {
       state.onOutcome(replied.attempt(), index, value.value());
     } else if (replied.reply() instanceof Reply.Failure<Outcome> failure
         && state.awaits(replied.attempt(), index)) {
-      faultOf(index, failure)
+if (failure.kind() == FailureKind.STOPPED_ON_REQUEST) { onStoppedOnRequest(index); }
+faultOf(index, failure)
           .ifPresentOrElse(
               fault -> state.onOutcome(replied.attempt(), index, new JobMember.Failed(fault)),
               () -> ask(index));
@@ -192,7 +196,7 @@ final class Job {
       case NO_REPLY -> Optional.empty();
       case INVALID_REPLY, WORLD_TERMINATED ->
           Optional.of(Fault.of(proc, "has no result: " + failure.cause()));
-      case UNDELIVERABLE, ACTOR_TERMINATED, PROC_LOST, REPLY_LOST ->
+      case UNDELIVERABLE, ACTOR_TERMINATED, PROC_LOST, STOPPED_ON_REQUEST, REPLY_LOST ->
           Optional.of(Fault.lost(proc, failure.cause()));
     };
   }
@@ -213,13 +217,15 @@ final class Job {
     return advance();
   }
 
-  /** A member that was stopped on request has not been reported as lost, but its function is. */
+  private void onStoppedOnRequest(int index) {
+ProcId proc = ranks.id().proc(members.slice().baseRank(index));
+state.onStoppedOnRequest(index, Fault.lost(proc, "proc " + proc + " was stopped on request"));
+}
+
+/** A member that was stopped on request has not been reported as lost, but its function is. */
   private Behavior<Command> onMemberRestarted(MemberReplacement replacement) {
     int index = members.slice().rankOf(replacement.rank());
-    if (replacement.failure().isEmpty()) {
-      ProcId proc = replacement.actor().owner();
-      state.onMemberLost(index, Fault.lost(proc, "proc " + proc + " was stopped on request"));
-    }
+    if (replacement.failure().isEmpty()) { onStoppedOnRequest(index); }
     state.onMemberRestarted(index);
     if (state.hasAllMembers()) {
       checkProcs();
@@ -229,13 +235,13 @@ final class Job {
 
   /**
    * A proc may have been replaced although the loss of its member is not reported yet. Asking for
-   * the failures puts each such {@link MemberLost} ahead of {@link ProcsRunning}.
-   */
+   * the failures puts each such {@link MemberLost} ahead of {@link ProcsRunning}. A proc that is stopping on request still counts as running, but the abort of its member waits for the successor.
+*/
   private Behavior<Command> checkProcs() {
     if (state.phase() == JobState.Phase.RECOVERING && procsRunning.isEmpty()) {
       procsRunning = Optional.of(ranks.whenRunning());
-      context.pipeToSelf(
-          procsRunning.get().thenCompose(running -> members.failures()),
+context.pipeToSelf(
+procsRunning.get().thenCombine(aborted, (running, replies) -> running).thenCompose(running -> members.failures()),
           (reported, failure) -> failure == null ? new ProcsRunning() : cannotContinue(failure));
     }
     return Behaviors.same();
@@ -267,9 +273,7 @@ final class Job {
           timers.startSingleTimer(new GraceExpired(state.attempt()), GRACE);
         }
         case RECOVERING -> {
-          context
-              .getLog()
-              .warn("{}\n  so the job will resume from its last checkpoint", state.fault().text());
+          context.getLog().atLevel(state.isPlanned() ? Level.INFO : Level.WARN).log("{}\n  so the job will resume from its last checkpoint", state.fault().text());
           timers.startTimerWithFixedDelay(
               CheckProcs.class, new CheckProcs(), Duration.ZERO, CHECK_PROCS);
         }
@@ -284,11 +288,9 @@ final class Job {
     return Behaviors.same();
   }
 
-  /** Ignores the replies. A cast would be returned for a lost member, and logged. */
+  /** Ignores failed replies. A cast would be returned for a lost member, and logged. */
   private void abort(int attempt, Fault fault) {
-    members
-        .ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(attempt, fault, replyTo))
-        .gather();
+    aborted = members.ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(attempt, fault, replyTo)).within(POLL).gather();
   }
 
   /** The world has terminated, or no member is left, or one has failed too often. */

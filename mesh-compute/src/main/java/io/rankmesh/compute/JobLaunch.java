@@ -1,5 +1,7 @@
 package io.rankmesh.compute;
 
+import io.rankmesh.Reply;
+import io.rankmesh.actor.FailureKind;
 import akka.Done;
 import akka.actor.typed.Props;
 import io.rankmesh.MeshException;
@@ -34,13 +36,13 @@ final class JobLaunch {
   private JobLaunch(WorldSlice ranks, JobMember.Params params) {
     this.ranks = ranks;
     this.params = params;
-    this.recovers = params.checkpoints().isPresent() && ranks.restartsLostRanks();
+    this.recovers = params.checkpoints().isPresent();
   }
 
   /** Returns the serialized result of each rank. Cancelling the future stops the job. */
   static CompletableFuture<List<byte[]>> start(WorldSlice ranks, JobMember.Params params) {
     JobLaunch launch = new JobLaunch(ranks, params);
-    launch.spawn(launch.recovers ? MAX_RETRIES : 0);
+    launch.spawn(MAX_RETRIES);
     return launch.results;
   }
 
@@ -59,18 +61,37 @@ final class JobLaunch {
         .whenComplete(
             (started, failure) -> {
               if (failure != null) {
-                onFailure(failure, retries);
+                onFailure(name, failure, retries);
               }
             });
   }
 
-  private void onFailure(Throwable failure, int retries) {
-    if (retries > 0 && failure.getCause() instanceof MeshException) {
-      LATER.execute(() -> spawnWhenRunning(retries - 1));
+  private void onFailure(String name, Throwable failure, int retries) {
+  if (!recovers || !(failure.getCause() instanceof MeshException)) {
+    results.completeExceptionally(failure);
+    return;
+  }
+  isAnyStoppedOnRequest(name).thenAccept(isPlanned -> {
+    if (isPlanned || retries > 0) {
+      LATER.execute(() -> spawnWhenRunning(isPlanned ? retries : retries - 1));
     } else {
       results.completeExceptionally(failure);
     }
-  }
+  });
+}
+
+/** A request to the missing members shows why they are missing. */
+private CompletableFuture<Boolean> isAnyStoppedOnRequest(String name) {
+  Fault none = Fault.of(ranks.id().proc(0), "has not started");
+  return ranks.actors(name, JobMember.Command.class)
+     .ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(0, none, replyTo))
+     .gather()
+     .handle((gathered, unsent) -> unsent == null && gathered.replies().values().stream().anyMatch(JobLaunch::isStoppedOnRequest));
+}
+
+private static boolean isStoppedOnRequest(Reply<?> reply) {
+  return reply instanceof Reply.Failure<?> failure && failure.kind() == FailureKind.STOPPED_ON_REQUEST;
+}
 
   private void spawnWhenRunning(int retries) {
     CompletableFuture<Done> running = ranks.whenRunning();

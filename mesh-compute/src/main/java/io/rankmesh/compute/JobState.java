@@ -38,9 +38,10 @@ final class JobState {
   private int attempt = 1;
   private Optional<Fault> fault = Optional.empty();
   private boolean hasLostMember; // in this attempt
-  private boolean isGraceOver;
+  private boolean hasStoppedMember; // on request, in this attempt
+private boolean isGraceOver;
   private boolean canResume;
-  private int attemptsWithoutCheckpoint = 1; // in a row, including this one
+  private int attemptsWithoutCheckpoint = 1; // in a row, including this one even if planned
 
   /**
    * Creates the state of a job whose first attempt is running.
@@ -76,10 +77,13 @@ final class JobState {
 
   /** Returns whether the job would recover from its fault, if it had made progress. */
   boolean isStuck() {
-    return isRecoverable() && attemptsWithoutCheckpoint >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
+    return isRecoverable() && !isPlanned() && attemptsWithoutCheckpoint >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
   }
 
-  private boolean isRecoverable() {
+  /** Returns whether a planned change has ended this attempt, which then counts against no limit. */
+boolean isPlanned() { return hasStoppedMember && !hasLostMember; }
+
+private boolean isRecoverable() {
     return recovers && fault().isLoss();
   }
 
@@ -129,7 +133,16 @@ final class JobState {
     }
   }
 
-  void onCommitted() {
+  /** Records a restart, move or drain of a member's rank. It explains what its peers have seen. */
+void onStoppedOnRequest(int index, Fault stop) {
+  if (results[index] == null) {
+    ended.set(index);
+    fault = fault.filter(first -> hasLostMember || hasStoppedMember || !first.isLoss()).or(() -> Optional.of(stop));
+    hasStoppedMember = true;
+  }
+}
+
+void onCommitted() {
     attemptsWithoutCheckpoint = 0;
   }
 
@@ -157,10 +170,10 @@ final class JobState {
     }
     phase = next;
     if (next == Phase.RUNNING) {
-      attemptsWithoutCheckpoint++;
+      attemptsWithoutCheckpoint += isPlanned() && attemptsWithoutCheckpoint > 0 ? 0 : 1;
       attempt++;
       fault = Optional.empty();
-      hasLostMember = false;
+      hasLostMember = false; hasStoppedMember = false;
       isGraceOver = false;
       canResume = false;
       ended.clear();
@@ -174,7 +187,7 @@ final class JobState {
     return switch (phase) {
       case RUNNING -> fault.isPresent() ? Phase.ABORTING : haveAllEnded ? Phase.SUCCEEDED : phase;
       case ABORTING -> {
-        boolean isCauseKnown = hasLostMember || !fault().isLoss();
+        boolean isCauseKnown = hasLostMember || hasStoppedMember || !fault().isLoss();
         yield isGraceOver || haveAllEnded && isCauseKnown ? afterAbort() : phase;
       }
       case RECOVERING -> canResume ? Phase.RUNNING : phase;

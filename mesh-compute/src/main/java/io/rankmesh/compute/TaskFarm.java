@@ -205,7 +205,8 @@ final class TaskFarm<R> {
         yield Behaviors.same();
       }
       case WORLD_TERMINATED -> abort(failure.cause());
-      case INVALID_REPLY -> onInvalidReply(worker, failure.cause());
+      case STOPPED_ON_REQUEST -> onStoppedOnRequest(worker, failure.cause());
+case INVALID_REPLY -> onInvalidReply(worker, failure.cause());
       case PROC_LOST, ACTOR_TERMINATED, UNDELIVERABLE, REPLY_LOST ->
           onLost(worker, failure.kind() == FailureKind.PROC_LOST, failure.cause());
     };
@@ -226,7 +227,17 @@ final class TaskFarm<R> {
     scheduler.onLost(worker, cause);
     Duration backoff =
         isProcLost ? outages.onProcLost(worker, cause) : outages.onWorkerLost(worker, cause);
-    timers.startSingleTimer(new BackoffElapsed(worker, !isProcLost), backoff);
+    return tryAgain(new BackoffElapsed(worker, !isProcLost), backoff);
+}
+
+private Behavior<Command> onStoppedOnRequest(int worker, String cause) {
+scheduler.onStoppedOnRequest(worker);
+return tryAgain(new BackoffElapsed(worker, false), outages.onStoppedOnRequest(worker, cause));
+}
+
+private Behavior<Command> tryAgain(BackoffElapsed elapsed, Duration backoff) {
+int worker = elapsed.worker();
+timers.startSingleTimer(elapsed, backoff);
     return outages.isNoRankLeft() ? abort("no rank is left: " + outages.cause(worker)) : advance();
   }
 

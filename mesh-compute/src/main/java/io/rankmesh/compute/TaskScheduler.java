@@ -213,7 +213,15 @@ final class TaskScheduler<R> {
     }
   }
 
-  boolean hasItems(int index) {
+  /** Queues the items of a worker again. None of them is the cause, so none spends an attempt. */
+void onStoppedOnRequest(int index) {
+Worker worker = workers.get(index);
+worker.state = State.DOWN;
+worker.items.forEach(queue::set);
+worker.items.clear();
+}
+
+boolean hasItems(int index) {
     return !workers.get(index).items.isEmpty();
   }
 

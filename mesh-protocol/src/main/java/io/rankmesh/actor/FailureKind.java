@@ -10,6 +10,8 @@ public enum FailureKind {
   ACTOR_TERMINATED,
   /** The proc of the member was lost. */
   PROC_LOST,
+  /** The proc of the member was stopped for a restart, move, drain or resize. */
+  STOPPED_ON_REQUEST,
   /** The world was stopped or evicted. */
   WORLD_TERMINATED,
   /** The reply cannot be serialized or deserialized, is too large, or has the wrong type. */

@@ -117,7 +117,8 @@ final class GatherState<R> {
     int position = recipients.positions().applyAsInt(proc.rank().value());
     if (isNew(position)) {
       String cause = TerminationCause.ofProc(proc, health, recipients.member(position));
-      settle(position, new Reply.Failure<>(FailureKind.PROC_LOST, cause));
+      FailureKind kind = health.isStoppedOnRequest() ? FailureKind.STOPPED_ON_REQUEST : FailureKind.PROC_LOST;
+settle(position, new Reply.Failure<>(kind, cause));
     }
   }
 

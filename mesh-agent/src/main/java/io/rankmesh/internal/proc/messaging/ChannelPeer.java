@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc.messaging;
 
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import akka.Done;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
@@ -93,7 +94,7 @@ final class ChannelPeer {
     @Override
     public void onReturned(Outgoing outgoing, UndeliverableReason why) {
       channels.router().onReturned(returned(why));
-      if (why instanceof ChannelClosed || why instanceof ProcLost) {
+      if (why instanceof ChannelClosed || why instanceof ProcLost || why instanceof Restarting) {
         setGone(why);
       } else if (why instanceof NoSuchName) { // a proc has a port for every channel
         setGone(new ProcLost(proc(), "has exited"));
