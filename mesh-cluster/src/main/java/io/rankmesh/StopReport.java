@@ -68,7 +68,8 @@ public record StopReport(ValueMesh<Outcome> ranks, List<String> causes) {
             rank -> {
               if (replies.get(rank) instanceof Reply.Failure<Outcome> failure) {
                 causes.add(failure.cause());
-                return failure.kind() == FailureKind.PROC_LOST || failure.kind() == FailureKind.STOPPED_ON_REQUEST
+                return failure.kind() == FailureKind.PROC_LOST
+                        || failure.kind() == FailureKind.STOPPED_ON_REQUEST
                         || failure.kind() == FailureKind.WORLD_TERMINATED
                     ? Outcome.KILLED
                     : Outcome.NO_REPLY;

@@ -13,18 +13,22 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -113,6 +117,65 @@ class RequestedRestartsTest {
         .hasSizeLessThanOrEqualTo(missed)
         .allMatch(back -> back.destination().owner().toString().equals("moving[3].echo[0]"));
     get(world.stop());
+  }
+
+  @Test
+  @DisplayName("RT-14: messages by name follow a rank to each host, in order with casts")
+  void messagesByNameFollowALocalRank() {
+    assertMessagesFollow(WorldSpec.named("followed").shape("slot=1").local());
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("RT-14: messages by name follow a rank with its own JVM")
+  void messagesByNameFollowAProcess() {
+    assertMessagesFollow(WorldSpec.named("pursued").shape("slot=1").jvm());
+  }
+
+  /** Each host has a sender. The one on the owner's node also casts. */
+  private static void assertMessagesFollow(WorldSpec spec) {
+    World senders =
+        get(
+            local
+                .mesh()
+                .createWorld(WorldSpec.named("senders").shape("host=3").procsPerHost(1).local()));
+    get(senders.spawn("source", NumberStream.SOURCE, ""));
+    World world = get(local.mesh().createWorld(spec));
+    var sink = get(world.spawn("sink", NumberStream.SINK, "", Ownership.restartOnFailure()));
+    ActorId name = world.id().proc(0).actor("sink", 0);
+    String self = local.system().address().toString();
+
+    List<String> hosts = senders.procs().stream().map(ProcInfo::node).toList();
+    int first = hosts.indexOf(world.procs().get(0).node());
+
+    for (int step = 0; step < 4; step++) {
+      CompletableFuture<List<ProcInfo>> change =
+          step == 0 ? world.restart() : world.moveTo(hosts.get((first + step) % 3));
+      Waiting.until(
+          "the successor",
+          () -> {
+            senders
+                .procs()
+                .forEach(
+                    proc ->
+                        NumberStream.ALL
+                            .get(proc.proc())
+                            .sendTo(
+                                name, Optional.of(sink).filter(any -> proc.node().equals(self))));
+            return change.isDone()
+                && streams(senders)
+                    .allMatch(
+                        stream -> stream.hasReached(get(change).get(0).incarnation().start()));
+          });
+    }
+
+    streams(senders).forEach(NumberStream::assertComplete);
+    get(world.stop());
+    get(senders.stop());
+  }
+
+  private static Stream<NumberStream> streams(World senders) {
+    return senders.procs().stream().map(proc -> NumberStream.ALL.get(proc.proc()));
   }
 
   @Test

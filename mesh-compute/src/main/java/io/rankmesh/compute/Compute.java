@@ -46,7 +46,8 @@ public final class Compute {
 
   /**
    * Returns a copy whose jobs keep {@linkplain RankContext#checkpoint checkpoints} in a directory.
-   * If such a job loses a rank and the world {@linkplain WorldSpec#respawn() restarts it}, or a rank is restarted or moved on request, the function is called again on all ranks.
+   * If such a job loses a rank and the world {@linkplain WorldSpec#respawn() restarts it}, or a
+   * rank is restarted or moved on request, the function is called again on all ranks.
    *
    * @param directory is created if necessary. All ranks must see it under the same absolute path. A
    *     job takes it over from any earlier one, and leaves its last two checkpoints in it.

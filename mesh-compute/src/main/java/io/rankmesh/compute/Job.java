@@ -1,7 +1,5 @@
 package io.rankmesh.compute;
 
-import org.slf4j.event.Level;
-import io.rankmesh.actor.FailureKind;
 import static io.rankmesh.admin.ProcHealth.ConnectionFailure.SUPERSEDED;
 
 import akka.Done;
@@ -18,6 +16,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
+import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.JobMember.Outcome;
 import io.rankmesh.protocol.time.Timers;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import org.slf4j.event.Level;
 
 /**
  * Drives a job on its caller's node: starts attempts on the {@link JobMember}s, collects their
@@ -87,7 +87,7 @@ final class Job {
   private final JobState state;
   private final CompletableFuture<List<byte[]>> result;
   private CompletableFuture<?> aborted = CompletableFuture.completedFuture(null);
-private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // while it is awaited
+  private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // while it is awaited
 
   private Job(
       ActorContext<Command> context,
@@ -180,8 +180,10 @@ private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // wh
       state.onOutcome(replied.attempt(), index, value.value());
     } else if (replied.reply() instanceof Reply.Failure<Outcome> failure
         && state.awaits(replied.attempt(), index)) {
-if (failure.kind() == FailureKind.STOPPED_ON_REQUEST) { onStoppedOnRequest(index); }
-faultOf(index, failure)
+      if (failure.kind() == FailureKind.STOPPED_ON_REQUEST) {
+        onStoppedOnRequest(index);
+      }
+      faultOf(index, failure)
           .ifPresentOrElse(
               fault -> state.onOutcome(replied.attempt(), index, new JobMember.Failed(fault)),
               () -> ask(index));
@@ -218,14 +220,16 @@ faultOf(index, failure)
   }
 
   private void onStoppedOnRequest(int index) {
-ProcId proc = ranks.id().proc(members.slice().baseRank(index));
-state.onStoppedOnRequest(index, Fault.lost(proc, "proc " + proc + " was stopped on request"));
-}
+    ProcId proc = ranks.id().proc(members.slice().baseRank(index));
+    state.onStoppedOnRequest(index, Fault.lost(proc, "proc " + proc + " was stopped on request"));
+  }
 
-/** A member that was stopped on request has not been reported as lost, but its function is. */
+  /** A member that was stopped on request has not been reported as lost, but its function is. */
   private Behavior<Command> onMemberRestarted(MemberReplacement replacement) {
     int index = members.slice().rankOf(replacement.rank());
-    if (replacement.failure().isEmpty()) { onStoppedOnRequest(index); }
+    if (replacement.failure().isEmpty()) {
+      onStoppedOnRequest(index);
+    }
     state.onMemberRestarted(index);
     if (state.hasAllMembers()) {
       checkProcs();
@@ -235,13 +239,18 @@ state.onStoppedOnRequest(index, Fault.lost(proc, "proc " + proc + " was stopped 
 
   /**
    * A proc may have been replaced although the loss of its member is not reported yet. Asking for
-   * the failures puts each such {@link MemberLost} ahead of {@link ProcsRunning}. A proc that is stopping on request still counts as running, but the abort of its member waits for the successor.
-*/
+   * the failures puts each such {@link MemberLost} ahead of {@link ProcsRunning}. A proc that is
+   * stopping on request still counts as running, but the abort of its member waits for the
+   * successor.
+   */
   private Behavior<Command> checkProcs() {
     if (state.phase() == JobState.Phase.RECOVERING && procsRunning.isEmpty()) {
       procsRunning = Optional.of(ranks.whenRunning());
-context.pipeToSelf(
-procsRunning.get().thenCombine(aborted, (running, replies) -> running).thenCompose(running -> members.failures()),
+      context.pipeToSelf(
+          procsRunning
+              .get()
+              .thenCombine(aborted, (running, replies) -> running)
+              .thenCompose(running -> members.failures()),
           (reported, failure) -> failure == null ? new ProcsRunning() : cannotContinue(failure));
     }
     return Behaviors.same();
@@ -273,7 +282,10 @@ procsRunning.get().thenCombine(aborted, (running, replies) -> running).thenCompo
           timers.startSingleTimer(new GraceExpired(state.attempt()), GRACE);
         }
         case RECOVERING -> {
-          context.getLog().atLevel(state.isPlanned() ? Level.INFO : Level.WARN).log("{}\n  so the job will resume from its last checkpoint", state.fault().text());
+          context
+              .getLog()
+              .atLevel(state.isPlanned() ? Level.INFO : Level.WARN)
+              .log("{}\n  so the job will resume from its last checkpoint", state.fault().text());
           timers.startTimerWithFixedDelay(
               CheckProcs.class, new CheckProcs(), Duration.ZERO, CHECK_PROCS);
         }
@@ -290,7 +302,13 @@ procsRunning.get().thenCombine(aborted, (running, replies) -> running).thenCompo
 
   /** Ignores failed replies. A cast would be returned for a lost member, and logged. */
   private void abort(int attempt, Fault fault) {
-    aborted = members.ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(attempt, fault, replyTo)).within(POLL).gather();
+    aborted =
+        members
+            .ask(
+                JobMember.Acknowledged.class,
+                replyTo -> new JobMember.Abort(attempt, fault, replyTo))
+            .within(POLL)
+            .gather();
   }
 
   /** The world has terminated, or no member is left, or one has failed too often. */

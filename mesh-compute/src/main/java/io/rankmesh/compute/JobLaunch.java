@@ -1,12 +1,12 @@
 package io.rankmesh.compute;
 
-import io.rankmesh.Reply;
-import io.rankmesh.actor.FailureKind;
 import akka.Done;
 import akka.actor.typed.Props;
 import io.rankmesh.MeshException;
 import io.rankmesh.Ownership;
+import io.rankmesh.Reply;
 import io.rankmesh.WorldSlice;
+import io.rankmesh.actor.FailureKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -67,31 +67,39 @@ final class JobLaunch {
   }
 
   private void onFailure(String name, Throwable failure, int retries) {
-  if (!recovers || !(failure.getCause() instanceof MeshException)) {
-    results.completeExceptionally(failure);
-    return;
-  }
-  isAnyStoppedOnRequest(name).thenAccept(isPlanned -> {
-    if (isPlanned || retries > 0) {
-      LATER.execute(() -> spawnWhenRunning(isPlanned ? retries : retries - 1));
-    } else {
+    if (!recovers || !(failure.getCause() instanceof MeshException)) {
       results.completeExceptionally(failure);
+      return;
     }
-  });
-}
+    isAnyStoppedOnRequest(name)
+        .thenAccept(
+            isPlanned -> {
+              if (isPlanned || retries > 0) {
+                LATER.execute(() -> spawnWhenRunning(isPlanned ? retries : retries - 1));
+              } else {
+                results.completeExceptionally(failure);
+              }
+            });
+  }
 
-/** A request to the missing members shows why they are missing. */
-private CompletableFuture<Boolean> isAnyStoppedOnRequest(String name) {
-  Fault none = Fault.of(ranks.id().proc(0), "has not started");
-  return ranks.actors(name, JobMember.Command.class)
-     .ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(0, none, replyTo))
-     .gather()
-     .handle((gathered, unsent) -> unsent == null && gathered.replies().values().stream().anyMatch(JobLaunch::isStoppedOnRequest));
-}
+  /** A request to the missing members shows why they are missing. */
+  private CompletableFuture<Boolean> isAnyStoppedOnRequest(String name) {
+    Fault none = Fault.of(ranks.id().proc(0), "has not started");
+    return ranks
+        .actors(name, JobMember.Command.class)
+        .ask(JobMember.Acknowledged.class, replyTo -> new JobMember.Abort(0, none, replyTo))
+        .gather()
+        .handle(
+            (gathered, unsent) ->
+                unsent == null
+                    && gathered.replies().values().stream()
+                        .anyMatch(JobLaunch::isStoppedOnRequest));
+  }
 
-private static boolean isStoppedOnRequest(Reply<?> reply) {
-  return reply instanceof Reply.Failure<?> failure && failure.kind() == FailureKind.STOPPED_ON_REQUEST;
-}
+  private static boolean isStoppedOnRequest(Reply<?> reply) {
+    return reply instanceof Reply.Failure<?> failure
+        && failure.kind() == FailureKind.STOPPED_ON_REQUEST;
+  }
 
   private void spawnWhenRunning(int retries) {
     CompletableFuture<Done> running = ranks.whenRunning();

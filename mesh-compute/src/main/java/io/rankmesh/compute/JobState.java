@@ -39,7 +39,7 @@ final class JobState {
   private Optional<Fault> fault = Optional.empty();
   private boolean hasLostMember; // in this attempt
   private boolean hasStoppedMember; // on request, in this attempt
-private boolean isGraceOver;
+  private boolean isGraceOver;
   private boolean canResume;
   private int attemptsWithoutCheckpoint = 1; // in a row, including this one even if planned
 
@@ -77,13 +77,19 @@ private boolean isGraceOver;
 
   /** Returns whether the job would recover from its fault, if it had made progress. */
   boolean isStuck() {
-    return isRecoverable() && !isPlanned() && attemptsWithoutCheckpoint >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
+    return isRecoverable()
+        && !isPlanned()
+        && attemptsWithoutCheckpoint >= MAX_ATTEMPTS_WITHOUT_CHECKPOINT;
   }
 
-  /** Returns whether a planned change has ended this attempt, which then counts against no limit. */
-boolean isPlanned() { return hasStoppedMember && !hasLostMember; }
+  /**
+   * Returns whether a planned change has ended this attempt, which then counts against no limit.
+   */
+  boolean isPlanned() {
+    return hasStoppedMember && !hasLostMember;
+  }
 
-private boolean isRecoverable() {
+  private boolean isRecoverable() {
     return recovers && fault().isLoss();
   }
 
@@ -134,15 +140,18 @@ private boolean isRecoverable() {
   }
 
   /** Records a restart, move or drain of a member's rank. It explains what its peers have seen. */
-void onStoppedOnRequest(int index, Fault stop) {
-  if (results[index] == null) {
-    ended.set(index);
-    fault = fault.filter(first -> hasLostMember || hasStoppedMember || !first.isLoss()).or(() -> Optional.of(stop));
-    hasStoppedMember = true;
+  void onStoppedOnRequest(int index, Fault stop) {
+    if (results[index] == null) {
+      ended.set(index);
+      fault =
+          fault
+              .filter(first -> hasLostMember || hasStoppedMember || !first.isLoss())
+              .or(() -> Optional.of(stop));
+      hasStoppedMember = true;
+    }
   }
-}
 
-void onCommitted() {
+  void onCommitted() {
     attemptsWithoutCheckpoint = 0;
   }
 
@@ -173,7 +182,8 @@ void onCommitted() {
       attemptsWithoutCheckpoint += isPlanned() && attemptsWithoutCheckpoint > 0 ? 0 : 1;
       attempt++;
       fault = Optional.empty();
-      hasLostMember = false; hasStoppedMember = false;
+      hasLostMember = false;
+      hasStoppedMember = false;
       isGraceOver = false;
       canResume = false;
       ended.clear();

@@ -73,15 +73,15 @@ final class Outages {
   /** Returns the time until the worker is asked again. */
   Duration onProcLost(int worker, String cause) {
     return awaitProc(worker, cause, areRanksRestarted);
-}
+  }
 
-/** Like {@link #onProcLost}, but the rank returns even in a world that restarts no lost ranks. */
-Duration onStoppedOnRequest(int worker, String cause) {
-return awaitProc(worker, cause, true);
-}
+  /** Like {@link #onProcLost}, but the rank returns even in a world that restarts no lost ranks. */
+  Duration onStoppedOnRequest(int worker, String cause) {
+    return awaitProc(worker, cause, true);
+  }
 
-private Duration awaitProc(int worker, String cause, boolean isRestarted) {
-boolean isHopeless = !isRestarted || abandoned.containsKey(worker);
+  private Duration awaitProc(int worker, String cause, boolean isRestarted) {
+    boolean isHopeless = !isRestarted || abandoned.containsKey(worker);
     outages.put(worker, new Outage(abandoned.getOrDefault(worker, cause), 0, isHopeless));
     return PROBE_INTERVAL;
   }

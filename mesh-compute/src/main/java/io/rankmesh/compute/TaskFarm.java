@@ -206,7 +206,7 @@ final class TaskFarm<R> {
       }
       case WORLD_TERMINATED -> abort(failure.cause());
       case STOPPED_ON_REQUEST -> onStoppedOnRequest(worker, failure.cause());
-case INVALID_REPLY -> onInvalidReply(worker, failure.cause());
+      case INVALID_REPLY -> onInvalidReply(worker, failure.cause());
       case PROC_LOST, ACTOR_TERMINATED, UNDELIVERABLE, REPLY_LOST ->
           onLost(worker, failure.kind() == FailureKind.PROC_LOST, failure.cause());
     };
@@ -228,16 +228,16 @@ case INVALID_REPLY -> onInvalidReply(worker, failure.cause());
     Duration backoff =
         isProcLost ? outages.onProcLost(worker, cause) : outages.onWorkerLost(worker, cause);
     return tryAgain(new BackoffElapsed(worker, !isProcLost), backoff);
-}
+  }
 
-private Behavior<Command> onStoppedOnRequest(int worker, String cause) {
-scheduler.onStoppedOnRequest(worker);
-return tryAgain(new BackoffElapsed(worker, false), outages.onStoppedOnRequest(worker, cause));
-}
+  private Behavior<Command> onStoppedOnRequest(int worker, String cause) {
+    scheduler.onStoppedOnRequest(worker);
+    return tryAgain(new BackoffElapsed(worker, false), outages.onStoppedOnRequest(worker, cause));
+  }
 
-private Behavior<Command> tryAgain(BackoffElapsed elapsed, Duration backoff) {
-int worker = elapsed.worker();
-timers.startSingleTimer(elapsed, backoff);
+  private Behavior<Command> tryAgain(BackoffElapsed elapsed, Duration backoff) {
+    int worker = elapsed.worker();
+    timers.startSingleTimer(elapsed, backoff);
     return outages.isNoRankLeft() ? abort("no rank is left: " + outages.cause(worker)) : advance();
   }
 

@@ -214,14 +214,14 @@ final class TaskScheduler<R> {
   }
 
   /** Queues the items of a worker again. None of them is the cause, so none spends an attempt. */
-void onStoppedOnRequest(int index) {
-Worker worker = workers.get(index);
-worker.state = State.DOWN;
-worker.items.forEach(queue::set);
-worker.items.clear();
-}
+  void onStoppedOnRequest(int index) {
+    Worker worker = workers.get(index);
+    worker.state = State.DOWN;
+    worker.items.forEach(queue::set);
+    worker.items.clear();
+  }
 
-boolean hasItems(int index) {
+  boolean hasItems(int index) {
     return !workers.get(index).items.isEmpty();
   }
 

@@ -150,26 +150,26 @@ class JobStateTest {
   }
 
   @Test
-@DisplayName("CO-15: an attempt that a planned change ends is not counted, even as the tenth")
-void countsNoPlannedStop() {
-  Fault stopped = Fault.lost(ProcId.parse("w[1]"), "stopped on request");
-  for (int i = 0; i < 9; i++) {
-    failByALink();
-    resume();
-    fails(0, LINK_FAILED);
-    job.onStoppedOnRequest(1, stopped);
-    assertThat(phase()).isEqualTo(RECOVERING);
-    assertThat(job.fault()).isEqualTo(stopped);
-    resume();
+  @DisplayName("CO-15: an attempt that a planned change ends is not counted, even as the tenth")
+  void countsNoPlannedStop() {
+    Fault stopped = Fault.lost(ProcId.parse("w[1]"), "stopped on request");
+    for (int i = 0; i < 9; i++) {
+      failByALink();
+      resume();
+      fails(0, LINK_FAILED);
+      job.onStoppedOnRequest(1, stopped);
+      assertThat(phase()).isEqualTo(RECOVERING);
+      assertThat(job.fault()).isEqualTo(stopped);
+      resume();
+    }
+
+    loseAMember();
+
+    assertThat(phase()).isEqualTo(FAILED);
   }
 
-  loseAMember();
-
-  assertThat(phase()).isEqualTo(FAILED);
-}
-
-@Test
-@DisplayName("CO-12: a job fails after ten attempts in a row without a new checkpoint")
+  @Test
+  @DisplayName("CO-12: a job fails after ten attempts in a row without a new checkpoint")
   void givesUpWithoutProgress() {
     for (int i = 0; i < 9; i++) {
       failByALink();

@@ -228,24 +228,26 @@ class MapTest {
   }
 
   @Test
-@DisplayName("CO-24: requested restarts cost an item no attempt, and do not wait for its task")
-void countsNoRequestedRestart() {
-  World world = mesh.world(WorldSpec.named("moved").shape("slot=1").gracePeriod(Duration.ofHours(1)));
-  CompletableFuture<List<TaskResult<Integer>>> results = Compute.on(world).map(items(1), MapTest::block);
+  @DisplayName("CO-24: requested restarts cost an item no attempt, and do not wait for its task")
+  void countsNoRequestedRestart() {
+    World world =
+        mesh.world(WorldSpec.named("moved").shape("slot=1").gracePeriod(Duration.ofHours(1)));
+    CompletableFuture<List<TaskResult<Integer>>> results =
+        Compute.on(world).map(items(1), MapTest::block);
 
-  for (int i = 1; i <= TaskScheduler.MAX_ATTEMPTS; i++) {
-    int call = i;
-    Waiting.until("call " + call, () -> calls.get() == call || results.isDone());
-    get(world.restart());
+    for (int i = 1; i <= TaskScheduler.MAX_ATTEMPTS; i++) {
+      int call = i;
+      Waiting.until("call " + call, () -> calls.get() == call || results.isDone());
+      get(world.restart());
+    }
+    gate.countDown();
+
+    assertThat(values(results)).containsExactly(0);
+    get(world.stop());
   }
-  gate.countDown();
 
-  assertThat(values(results)).containsExactly(0);
-  get(world.stop());
-}
-
-@Test
-@DisplayName("CO-25: finished results are kept if no rank is left")
+  @Test
+  @DisplayName("CO-25: finished results are kept if no rank is left")
   void keepsResultsIfNoRankIsLeft() {
     World world = mesh.world("slot=2");
     CompletableFuture<List<TaskResult<Integer>>> results = finishAllButItemTwo(world);

@@ -292,32 +292,34 @@ class RecoveryTest {
   }
 
   @Test
-@DisplayName("CO-15: requested restarts use up no attempts, and do not wait for the function")
-void countsNoRequestedRestart() {
-  world = mesh.world(WorldSpec.named("w").shape("slot=2").gracePeriod(HOUR));
-  int restarts = JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT + 1;
-  CompletableFuture<ValueMesh<Integer>> job =
-      compute().run(rank -> {
-            rank.barrier();
-            if (rank.index() == 1 && rank.attempt() <= restarts) {
-              BLOCKED.add(rank.attempt());
-              Relaxation.block();
-            }
-            rank.barrier();
-            return rank.attempt();
-          });
+  @DisplayName("CO-15: requested restarts use up no attempts, and do not wait for the function")
+  void countsNoRequestedRestart() {
+    world = mesh.world(WorldSpec.named("w").shape("slot=2").gracePeriod(HOUR));
+    int restarts = JobState.MAX_ATTEMPTS_WITHOUT_CHECKPOINT + 1;
+    CompletableFuture<ValueMesh<Integer>> job =
+        compute()
+            .run(
+                rank -> {
+                  rank.barrier();
+                  if (rank.index() == 1 && rank.attempt() <= restarts) {
+                    BLOCKED.add(rank.attempt());
+                    Relaxation.block();
+                  }
+                  rank.barrier();
+                  return rank.attempt();
+                });
 
-  for (int i = 1; i <= restarts; i++) {
-    int attempt = i;
-    Waiting.until("attempt " + attempt, () -> BLOCKED.contains(attempt) || job.isDone());
-    get(world.at(1).restart());
+    for (int i = 1; i <= restarts; i++) {
+      int attempt = i;
+      Waiting.until("attempt " + attempt, () -> BLOCKED.contains(attempt) || job.isDone());
+      get(world.at(1).restart());
+    }
+
+    assertThat(get(job).values()).containsOnly(restarts + 1);
   }
 
-  assertThat(get(job).values()).containsOnly(restarts + 1);
-}
-
-@Test
-@DisplayName("CO-13: a job takes the directory over from one that is still running")
+  @Test
+  @DisplayName("CO-13: a job takes the directory over from one that is still running")
   void takesOverFromARunningJob() {
     world = mesh.world(WORLD.respawn());
     CompletableFuture<?> earlier =

@@ -81,17 +81,18 @@ public sealed interface UndeliverableReason {
    * The proc of the destination has terminated, or was lost with its host.
    *
    * @param cause one line that continues a sentence about the proc: {@code was killed by signal 9}
-   * @param restarting names of the actors that have successors, if the proc was stopped on request
+   * @param isPlanned whether the proc was stopped for a restart, move, drain or resize
+   * @param restarting names of the actors that have successors after a planned stop
    */
-  record ProcLost(ProcId proc, String cause, Set<String> restarting)
+  record ProcLost(ProcId proc, String cause, boolean isPlanned, Set<String> restarting)
       implements UndeliverableReason {
     public ProcLost {
       restarting = Set.copyOf(restarting);
     }
 
-    /** Creates the reason for a proc whose actors have no successors. */
+    /** Creates the reason for a proc that was not stopped as planned. */
     public ProcLost(ProcId proc, String cause) {
-      this(proc, cause, Set.of());
+      this(proc, cause, false, Set.of());
     }
 
     @Override

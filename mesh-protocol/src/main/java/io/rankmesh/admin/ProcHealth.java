@@ -18,7 +18,10 @@ public sealed interface ProcHealth {
   /** Returns why messages to a proc that has terminated with this health are undeliverable. */
   default ProcLost loss(ProcId proc) {
     return new ProcLost(
-        proc, summary(), this instanceof Restarting restarting ? restarting.actors() : Set.of());
+        proc,
+        summary(),
+        isStoppedOnRequest(),
+        this instanceof Restarting restarting ? restarting.actors() : Set.of());
   }
 
   /** Returns the text form without the standard error of an exited process. */

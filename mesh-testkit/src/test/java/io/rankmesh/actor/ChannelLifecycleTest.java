@@ -12,6 +12,7 @@ import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.testkit.TestMesh;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +74,27 @@ class ChannelLifecycleTest {
       assertThat(get(waiting)).contains("proc w[1] was killed by signal 9");
       get(replaced);
       assertThat(get(send(members, 0, "initial", 1))).endsWith("proc w[1] was killed by signal 9");
+      CompletableFuture<String> later = send(members, 0, "later", 1);
+      assertThat(get(send(members, 1, "later", 0))).isEqualTo("delivered");
+      assertThat(get(later)).isEqualTo("delivered");
+    }
+  }
+
+  @Test
+  @DisplayName("RT-12: a planned stop holds no message of a channel, and is named as the cause")
+  void aPlannedStopReturnsMessages() {
+    try (TestMesh mesh = TestMesh.start()) {
+      World world = mesh.world(twoSlots("slot=2").jvm().gracePeriod(Duration.ofHours(1)));
+      ActorMesh<Command> members =
+          get(world.spawn("m", TYPE, new Params(), Ownership.restartOnFailure()));
+      CompletableFuture<String> waiting = send(members, 0, "unopened", 1);
+      assertThat(get(send(members, 0, "initial", 1))).isEqualTo("delivered");
+
+      get(world.at(1).restart());
+
+      assertThat(get(waiting)).contains("w[1]", "restart");
+      assertThat(get(send(members, 0, "initial", 1)))
+          .endsWith("proc w[1] was stopped on request and is restarting");
       CompletableFuture<String> later = send(members, 0, "later", 1);
       assertThat(get(send(members, 1, "later", 0))).isEqualTo("delivered");
       assertThat(get(later)).isEqualTo("delivered");

@@ -13,6 +13,7 @@ import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.link.core.Holds;
+import io.rankmesh.internal.link.core.Holds.Location;
 import io.rankmesh.internal.link.core.Holds.Probe;
 import io.rankmesh.internal.link.core.Holds.Resend;
 import io.rankmesh.internal.link.core.Holds.Return;
@@ -43,18 +44,23 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
- * The {@link Holds} of a node's casts and asks. Each envelope is admitted here before it is sent,
- * so that it is either in flight or held. Thread-safe. Nothing is sent or returned under the lock.
+ * The {@link Holds} of a node's casts, asks and messages by name. Each envelope is admitted here
+ * before it is sent, so that it is either in flight or held. Thread-safe. Nothing is sent or
+ * returned under the lock.
  */
 public final class CastHolds {
   private final Casts casts;
   private final AtomicInteger dueRuns = new AtomicInteger();
+  private final NamedFlights flights = new NamedFlights();
+  private volatile boolean hasHolds; // saves messages by name the lock
 
   // Guarded by this.
-  private final Holds<Member, SentCast> holds;
-  private final Map<Member, Locator> locators = new HashMap<>(); // of each hold
+  private final Holds<Member, Held> holds;
+  private final Map<Member, IntFunction<Location>> locators = new HashMap<>(); // of each hold
   private final Set<Member> planned = new HashSet<>(); // the holds that expect a successor
   private final Map<WorldId, Long> versions = new HashMap<>(); // of the last cast's placement
   private CompletableFuture<Done> released = new CompletableFuture<>();
@@ -67,6 +73,10 @@ public final class CastHolds {
 
     static Member of(ActorId id) {
       return new Member(id.world(), id.name(), id.owner().rank().value());
+    }
+
+    ActorId id() {
+      return world.proc(rank).actor(actor, 0);
     }
   }
 
@@ -146,7 +156,8 @@ public final class CastHolds {
   private void begin(Member member, Locator locator) {
     if (!isTerminated) {
       holds.begin(member, AwakeClock.nanos());
-      locators.put(member, locator);
+      hasHolds = true;
+      locators.put(member, locator::locate);
       casts.wake();
     }
   }
@@ -182,10 +193,7 @@ public final class CastHolds {
   private boolean holdAgain(Flight flight, int rank, UndeliverableReason why) {
     SentCast cast = flight.cast;
     Member member = Member.of(cast.group, rank);
-    boolean awaitsSuccessor =
-        why instanceof Restarting || planned.contains(member) && mayBeHeld(why);
-    if (!awaitsSuccessor
-        || isTerminated
+    if (!awaitsSuccessor(member, why)
         || cast.group.tracking().isEmpty()
         || flight.initialization.isPresent()) {
       return false;
@@ -195,6 +203,80 @@ public final class CastHolds {
     holds.addRejected(member, cast.number, cast, cast.sizeBytes(rank), AwakeClock.nanos());
     cast.onHeld(rank);
     return true;
+  }
+
+  private boolean awaitsSuccessor(Member member, UndeliverableReason why) {
+    return !isTerminated
+        && (why instanceof Restarting || planned.contains(member) && mayBeHeld(why));
+  }
+
+  /** Returns the messages by name that a hold must wait for. */
+  public NamedFlights flights() {
+    return flights;
+  }
+
+  /** Returns whether an actor is on hold. */
+  public boolean contains(ActorId actor) {
+    if (!hasHolds) {
+      return false;
+    }
+    synchronized (this) {
+      return holds.contains(Member.of(actor));
+    }
+  }
+
+  /**
+   * Puts an actor on hold for a message by name. Returns false if the ActorSystem has terminated.
+   *
+   * @param locator used unless the hold already has one
+   */
+  public synchronized boolean begin(ActorId actor, Supplier<IntFunction<Location>> locator) {
+    if (!isTerminated) {
+      holds.begin(Member.of(actor), AwakeClock.nanos());
+      hasHolds = true;
+      locators.computeIfAbsent(Member.of(actor), first -> locator.get());
+      casts.wake();
+    }
+    return !isTerminated;
+  }
+
+  /**
+   * Holds a message by name, or abandons it if there is no room. Returns false if its actor is not
+   * on hold.
+   */
+  public boolean add(ActorId actor, long number, Held message, long sizeBytes) {
+    Member member = Member.of(actor);
+    Optional<UndeliverableReason> overflow;
+    synchronized (this) {
+      if (!holds.contains(member)) {
+        return false;
+      }
+      overflow = holds.add(member, number, message, sizeBytes);
+    }
+    overflow.ifPresent(why -> message.abandon(member.rank(), why));
+    return true;
+  }
+
+  /** Returns whether a message by name that has come back for this reason is held. */
+  public synchronized boolean awaitsSuccessor(ActorId actor, UndeliverableReason why) {
+    return awaitsSuccessor(Member.of(actor), why);
+  }
+
+  /**
+   * Holds a message by name that has come back. Returns false if the ActorSystem has terminated.
+   */
+  public synchronized boolean addRejected(
+      ActorId actor,
+      long number,
+      Held message,
+      long sizeBytes,
+      Supplier<IntFunction<Location>> locator) {
+    boolean isHeld = begin(actor, locator);
+    if (isHeld) {
+      planned.add(Member.of(actor));
+      holds.addRejected(Member.of(actor), number, message, sizeBytes, AwakeClock.nanos());
+    }
+    return isHeld;
   }
 
   /** Returns whether a planned stop can be what has kept a message from being delivered. */
@@ -217,7 +299,7 @@ public final class CastHolds {
 
   private void runWhileDue() {
     for (int due = dueRuns.get(); due > 0; due = dueRuns.addAndGet(-due)) {
-      Map<Member, Step<SentCast>> steps;
+      Map<Member, Step<Held>> steps;
       do {
         steps = nextSteps();
         steps.forEach(this::take);
@@ -226,14 +308,15 @@ public final class CastHolds {
     notifyIfReleased();
   }
 
-  private synchronized Map<Member, Step<SentCast>> nextSteps() {
+  private synchronized Map<Member, Step<Held>> nextSteps() {
     Set<Member> inFlight = new HashSet<>();
     forEachInFlight((member, incarnation) -> inFlight.add(member));
-    Map<Member, Step<SentCast>> steps = new HashMap<>();
+    Map<Member, Step<Held>> steps = new HashMap<>();
     long now = AwakeClock.nanos();
     for (Member member : holds.actors()) {
-      Holds.Location location = locators.get(member).locate(member.rank());
-      steps.put(member, holds.next(member, location, inFlight.contains(member), now));
+      Holds.Location location = locators.get(member).apply(member.rank());
+      boolean hasInFlight = inFlight.contains(member) || flights.contains(member.id());
+      steps.put(member, holds.next(member, location, hasInFlight, now));
       forgetIfEnded(member);
     }
     return steps;
@@ -243,15 +326,16 @@ public final class CastHolds {
     if (!holds.contains(member)) {
       locators.remove(member);
       planned.remove(member);
+      hasHolds = !holds.isEmpty();
     }
   }
 
-  private void take(Member member, Step<SentCast> step) {
-    if (step instanceof Probe<SentCast> probe) {
+  private void take(Member member, Step<Held> step) {
+    if (step instanceof Probe<Held> probe) {
       new ProbeFlight(member, probe).send();
-    } else if (step instanceof Resend<SentCast> resend) {
+    } else if (step instanceof Resend<Held> resend) {
       resend.messages().forEach(cast -> cast.resend(member.rank(), resend.to()));
-    } else if (step instanceof Return<SentCast> back) {
+    } else if (step instanceof Return<Held> back) {
       back.messages().forEach(cast -> cast.abandon(member.rank(), back.why()));
     }
   }
@@ -262,7 +346,7 @@ public final class CastHolds {
   }
 
   private void abandon(Member member, UndeliverableReason why) {
-    List<SentCast> held;
+    List<Held> held;
     synchronized (this) {
       held = holds.end(member);
       forgetIfEnded(member);
@@ -310,11 +394,11 @@ public final class CastHolds {
   /** A probe, which is a cast that no actor receives. */
   private final class ProbeFlight implements CastHop.Source {
     private final Member member;
-    private final Probe<SentCast> probe;
+    private final Probe<Held> probe;
     private final CastId id = casts.nextId();
     private volatile Optional<UndeliverableReason> rejection = Optional.empty();
 
-    ProbeFlight(Member member, Probe<SentCast> probe) {
+    ProbeFlight(Member member, Probe<Held> probe) {
       this.member = member;
       this.probe = probe;
     }

@@ -81,7 +81,8 @@ public final class Casts implements Extension, LinkedProc {
     this.codec = new PayloadCodec(system);
     this.asks = new OpenAsks(system, this::wake);
     this.holds = new CastHolds(this);
-    this.open = new OpenCasts(asks, holds, 2 * links.settings().delivery() + LATE);
+    this.open =
+        new OpenCasts(asks, holds, links.rejected(), 2 * links.settings().delivery() + LATE);
     this.members = new Members.Cache(links);
     this.actor =
         system.systemActorOf(
@@ -175,8 +176,13 @@ public final class Casts implements Extension, LinkedProc {
     return new Target(CASTS.port(number), Target.OF_NODE, lane);
   }
 
+  /** Returns a number that increases in the order in which this node sends casts and messages. */
+  public long nextNumber() {
+    return castsMade.incrementAndGet();
+  }
+
   CastId nextId() {
-    return new CastId(links.uid(), castsMade.incrementAndGet());
+    return new CastId(links.uid(), nextNumber());
   }
 
   /** Returns the address of this node. */

@@ -9,6 +9,7 @@ import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
+import io.rankmesh.internal.link.RejectedSenders;
 import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
@@ -127,7 +128,6 @@ final class LocalFanout implements CastHop.Source {
 
   private Optional<UndeliverableReason> offer(int index, DeliveryRoute from) {
     LocalReceiver receiver = members.receivers()[index];
-    int rank = members.ranks()[index];
     if (receiver == null) {
       return Optional.of(members.missing(index));
     }
@@ -140,14 +140,20 @@ final class LocalFanout implements CastHop.Source {
       return Optional.of(new NoSuchName(members.id(index))); // its successor has been replaced
     }
     if (envelope.purpose() == Purpose.PROBE) {
-      casts.open.rejected.remove(envelope, rank);
+      casts.links.rejected().remove(sender(index));
       settled(settle(index) ? 1 : 0);
       return Optional.empty();
     }
-    if (envelope.purpose() == Purpose.DELIVER && casts.open.rejected.contains(envelope, rank)) {
+    if (envelope.purpose() == Purpose.DELIVER
+        && casts.links.rejected().contains(() -> sender(index))) {
       return Optional.of(new Restarting(members.id(index)));
     }
     return hand(receiver, index, from);
+  }
+
+  private RejectedSenders.Key sender(int index) {
+    long incarnation = envelope.members().get(members.ranks()[index]).orElseThrow();
+    return new RejectedSenders.Key(envelope.id().origin(), members.id(index), incarnation);
   }
 
   private void relay(Branch branch) {
@@ -270,7 +276,7 @@ final class LocalFanout implements CastHop.Source {
    */
   private boolean isReportedWithReplies(int index, UndeliverableReason why) {
     if (why instanceof Restarting && envelope.purpose() == Purpose.DELIVER) {
-      casts.open.rejected.add(envelope, members.ranks()[index], AwakeClock.nanos());
+      casts.links.rejected().add(sender(index), AwakeClock.nanos());
     }
     if (CastHolds.mayBeHeld(why)) {
       replies.ifPresent(collector -> collector.leave(index));

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.cast;
 
+import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
@@ -8,6 +9,7 @@ import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.proc.Owner;
+import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
@@ -57,11 +59,14 @@ record Members(
     return receivers[index] == null || receivers[index].isClosed();
   }
 
-  /** Describes why a member is gone. */
-  String causeOfLoss(int index) {
-    return Optional.ofNullable(receivers[index])
-        .flatMap(LocalReceiver::failure)
-        .orElse("has terminated");
+  /** Returns why a member that is gone does not reply. */
+  Failure failure(int index) {
+    Optional<LocalReceiver> receiver = Optional.ofNullable(receivers[index]);
+    Optional<String> error = receiver.flatMap(LocalReceiver::failure);
+    return error.isEmpty()
+            && receiver.flatMap(LocalReceiver::whyClosed).filter(OpenAsks::isPlanned).isPresent()
+        ? new Failure(FailureKind.STOPPED_ON_REQUEST, "its proc was stopped on request")
+        : new Failure(FailureKind.ACTOR_TERMINATED, error.orElse("has terminated"));
   }
 
   /**

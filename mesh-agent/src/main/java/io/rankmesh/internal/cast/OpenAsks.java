@@ -5,6 +5,8 @@ import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.admin.AskProgress;
 import io.rankmesh.internal.cast.Transfers.Transfer;
 import io.rankmesh.internal.link.Links;
@@ -117,7 +119,14 @@ final class OpenAsks {
 
   /** Returns the failure of a member that cannot receive the request. */
   static Failure undeliverable(UndeliverableReason why) {
-    return new Failure(FailureKind.UNDELIVERABLE, "the request could not be delivered: " + why);
+    return new Failure(
+        isPlanned(why) ? FailureKind.STOPPED_ON_REQUEST : FailureKind.UNDELIVERABLE,
+        "the request could not be delivered: " + why);
+  }
+
+  /** Returns whether a member is missing because its proc was stopped on request. */
+  static boolean isPlanned(UndeliverableReason why) {
+    return why instanceof Restarting || why instanceof ProcLost lost && lost.isPlanned();
   }
 
   private Optional<ReplyCollector> collector(CastId id) {

@@ -5,6 +5,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.rankmesh.internal.link.RejectedSenders;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class OpenCasts {
    */
   private static final int DONE_KEPT = 131_072;
 
-  final RejectedSenders rejected;
+  private final RejectedSenders rejected;
   private final OpenAsks asks;
   private final CastHolds holds;
   private final long forgetAfter;
@@ -43,8 +44,8 @@ final class OpenCasts {
 
   private record Tick() {}
 
-  OpenCasts(OpenAsks asks, CastHolds holds, long forgetAfter) {
-    this.rejected = new RejectedSenders(forgetAfter);
+  OpenCasts(OpenAsks asks, CastHolds holds, RejectedSenders rejected, long forgetAfter) {
+    this.rejected = rejected;
     this.holds = holds;
     this.asks = asks;
     this.forgetAfter = forgetAfter;
@@ -171,7 +172,7 @@ final class OpenCasts {
       }
     }
     asks.tick(now);
-    rejected.tick(now);
+    rejected.forgetBefore(now - forgetAfter);
     holds.tick();
   }
 }

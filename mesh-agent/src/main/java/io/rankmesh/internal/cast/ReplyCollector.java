@@ -1,7 +1,6 @@
 package io.rankmesh.internal.cast;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.cast.Transfers.Transfer;
@@ -287,7 +286,7 @@ final class ReplyCollector {
           && members.isGone(i)
           && (hasBegun[i] || !CastHolds.mayBeHeld(members.missing(i)))) {
         if (gone.get(i)) {
-          fail(i, new Failure(FailureKind.ACTOR_TERMINATED, members.causeOfLoss(i)));
+          fail(i, members.failure(i));
         }
         gone.set(i);
       }

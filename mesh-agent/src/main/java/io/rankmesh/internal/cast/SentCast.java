@@ -38,7 +38,7 @@ import java.util.function.IntFunction;
  * to handle its message, or the message was returned for it. Until then, the message of a member is
  * in a {@link Flight} or in the {@link CastHolds}. Thread-safe.
  */
-public final class SentCast {
+public final class SentCast implements Held {
   final Group group;
 
   /** Increases in the order of sending. */
@@ -71,7 +71,7 @@ public final class SentCast {
     this.casts = caster.casts();
     this.caster = caster;
     this.group = group;
-    this.number = casts.nextId().number();
+    this.number = casts.nextNumber();
     this.content = content;
     this.asked = ask.map(its -> new Asked(its, new AskStatus(group)));
     this.outcome = isAwaited ? Optional.of(casts.links.outcomes().add()) : Optional.empty();
@@ -136,7 +136,8 @@ public final class SentCast {
   }
 
   /** Sends a held message by the route that later ones will take, so that they can't overtake. */
-  void resend(int rank, Running proc) {
+  @Override
+  public void resend(int rank, Running proc) {
     Branch direct = Part.branchTo(proc, rank);
     Branch route =
         group
@@ -152,8 +153,8 @@ public final class SentCast {
     release();
   }
 
-  /** Returns a held message. */
-  void abandon(int rank, UndeliverableReason why) {
+  @Override
+  public void abandon(int rank, UndeliverableReason why) {
     giveBack(new TreeMap<>(Map.of(rank, why)));
     release();
   }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +46,7 @@ final class LinkEndpoint {
   private final TimerScheduler<Command> timers;
   private final ActorRefResolver resolver;
   private final Links links;
-  private final Receiver.Node node;
+  private final LongFunction<Receiver.Node> nodeFor; // this node, as another one sees it
   private final Map<Long, Peer> peers = new HashMap<>(); // by the unique id of their node
   private final Set<Peer> busy = new HashSet<>();
 
@@ -79,7 +80,7 @@ final class LinkEndpoint {
   private final class Peer {
     private final long uid;
     private final AtomicBoolean isWoken = new AtomicBoolean();
-    private final Receiver receiver = new Receiver(node, this::wake, System.nanoTime());
+    private final Receiver receiver;
     private String ackTo = "";
     private ActorRef<AckMessage> sender;
     private String address;
@@ -90,6 +91,7 @@ final class LinkEndpoint {
 
     Peer(long uid) {
       this.uid = uid;
+      this.receiver = new Receiver(nodeFor.apply(uid), this::wake, System.nanoTime());
       exit.ifPresent(request -> receiver.exit(request.why(), System.nanoTime()));
     }
 
@@ -128,7 +130,10 @@ final class LinkEndpoint {
     LinkSettings limits = links.settings();
     Executor readers = context.getSystem().dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
     ReassemblyMemory memory = new ReassemblyMemory(limits.queueBytes());
-    this.node = new Receiver.Node(links.uid(), limits, links::port, memory, readers);
+    this.nodeFor =
+        peer ->
+            new Receiver.Node(
+                links.uid(), limits, target -> links.port(target, peer), memory, readers);
   }
 
   static Behavior<Command> create(Links links) {
@@ -259,13 +264,14 @@ final class LinkEndpoint {
 
   private void tickLater() {
     if (!timers.isTimerActive(Tick.class)) {
-      timers.startSingleTimer(Tick.class, new Tick(), Duration.ofNanos(node.limits().ackDelay()));
+      timers.startSingleTimer(
+          Tick.class, new Tick(), Duration.ofNanos(links.settings().ackDelay()));
     }
   }
 
   /** A node that has been silent for long is gone, or will start a new epoch. */
   private Behavior<Command> onForget() {
-    long limit = Math.max(Links.FORGET_AFTER.toNanos(), 2 * node.limits().delivery());
+    long limit = Math.max(Links.FORGET_AFTER.toNanos(), 2 * links.settings().delivery());
     for (Peer peer : List.copyOf(peers.values())) {
       if (AwakeClock.nanos() - peer.heardAt >= limit) {
         if (peer.receiver.isBusy()) {

@@ -393,6 +393,7 @@ public final class LinkSerializer extends SerializerWithStringManifest
       out.octet(PROC_LOST);
       out.text(lost.proc().toString());
       out.text(cut(lost.cause(), errorMax));
+      out.octet(lost.isPlanned() ? 1 : 0);
       out.list(lost.restarting(), out::text);
     } else if (reason instanceof Restarting restarting) {
       out.octet(RESTARTING);
@@ -428,7 +429,8 @@ public final class LinkSerializer extends SerializerWithStringManifest
       return new ChannelClosed(ActorId.parse(in.text()), in.text(), in.octet() != 0);
     }
     if (kind == PROC_LOST) {
-      return new ProcLost(ProcId.parse(in.text()), in.text(), Set.copyOf(in.list(in::text)));
+      return new ProcLost(
+          ProcId.parse(in.text()), in.text(), in.octet() != 0, Set.copyOf(in.list(in::text)));
     }
     if (kind == RESTARTING) {
       return new Restarting(ActorId.parse(in.text()));

@@ -85,6 +85,7 @@ public final class Links implements Extension {
   private final AtomicLong made = new AtomicLong();
   private final AtomicLong lastForgottenEpoch = new AtomicLong();
   private final UndeliveredLog undelivered = new UndeliveredLog();
+  private final RejectedSenders rejected = new RejectedSenders();
   private final PendingOutcomes outcomes;
   private final ReplyPort replies;
   private final ActorRef<LinkEndpoint.Command> endpoint;
@@ -446,6 +447,10 @@ public final class Links implements Extension {
     return undelivered;
   }
 
+  public RejectedSenders rejected() {
+    return rejected;
+  }
+
   public PendingOutcomes outcomes() {
     return outcomes;
   }
@@ -459,8 +464,16 @@ public final class Links implements Extension {
     return uid;
   }
 
-  /** Returns the port of a message from another node. */
-  InboundPort port(Target target) {
+  /** Returns the port of a message from the node with this unique id. */
+  InboundPort port(Target target, long origin) {
+    InboundPort port = port(target);
+    return target.isInbox()
+        ? rejected.guard(
+            port, new RejectedSenders.Key(origin, target.port().owner(), target.incarnation()))
+        : port;
+  }
+
+  private InboundPort port(Target target) {
     if (target.incarnation() == Target.FOR_REPLIES) {
       return replies;
     }

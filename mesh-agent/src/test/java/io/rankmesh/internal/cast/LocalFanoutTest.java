@@ -9,6 +9,7 @@ import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.link.Links;
+import io.rankmesh.internal.link.RejectedSenders;
 import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
@@ -173,7 +174,7 @@ class LocalFanoutTest {
   @DisplayName(
       "RT-5: a node remembers who has begun a cast for as long as the cast can be repeated")
   void remembersACastWhileItCanBeRepeated() {
-    OpenCasts open = new OpenCasts(casts.asks, casts.holds, 0);
+    OpenCasts open = new OpenCasts(casts.asks, casts.holds, new RejectedSenders(), 0);
     arrivals.take(cast("waits", Optional.empty(), 0, 1));
     CastId id = new CastId(77, made);
     LocalFanout waits = casts.open.find(id);

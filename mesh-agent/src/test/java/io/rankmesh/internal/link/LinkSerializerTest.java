@@ -198,7 +198,8 @@ class LinkSerializerTest {
                 List.of(),
                 List.of(),
                 Optional.of(
-                    new ProcLost(TARGET.port().owner().owner(), "was stopped", Set.of("a", "b"))))),
+                    new ProcLost(
+                        TARGET.port().owner().owner(), "was stopped", true, Set.of("a", "b"))))),
         new AckMessage(
             new LinkAck(
                 max,

@@ -50,7 +50,8 @@ final class NodeProc {
   }
 
   /** Creates a proc that has the node to itself if {@code isSole}. */
-  NodeProc(TestNode node, String id, ProcMode mode, long start, boolean isSole) {
+  NodeProc(
+      TestNode node, String id, ProcMode mode, long start, boolean isSole, String... expected) {
     this.node = node;
     this.id = ProcId.parse(id);
     this.incarnation = new Incarnation(start, node.uid());
@@ -66,7 +67,7 @@ final class NodeProc {
             ProcessHandle.current().pid(),
             Labels.none(),
             ActorTypes.of(List.of()),
-            Set.of(),
+            Set.of(expected),
             Optional.empty(),
             system.getRef(),
             ProcSettings.from(node.kit.system().settings().config()),

@@ -82,8 +82,10 @@ record FailureDiagnosis(WorldClient world, Recipients recipients) {
     for (int position : failed) {
       ActorId member = recipients.group().member(recipients.ranks()[position]);
       ProcHealth health = dead.get(member.owner());
-      if (unexplained.get(position).kind() == FailureKind.STOPPED_ON_REQUEST) { continue; }
-if (health != null) {
+      if (unexplained.get(position).kind() == FailureKind.STOPPED_ON_REQUEST) {
+        continue;
+      }
+      if (health != null) {
         String effect = "\n  so " + unexplained.get(position).cause();
         String cause = "proc " + member.owner() + " " + health + effect;
         explained.put(position, new Reply.Failure<>(FailureKind.PROC_LOST, cause));

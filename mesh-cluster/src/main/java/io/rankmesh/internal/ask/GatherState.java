@@ -117,8 +117,9 @@ final class GatherState<R> {
     int position = recipients.positions().applyAsInt(proc.rank().value());
     if (isNew(position)) {
       String cause = TerminationCause.ofProc(proc, health, recipients.member(position));
-      FailureKind kind = health.isStoppedOnRequest() ? FailureKind.STOPPED_ON_REQUEST : FailureKind.PROC_LOST;
-settle(position, new Reply.Failure<>(kind, cause));
+      FailureKind kind =
+          health.isStoppedOnRequest() ? FailureKind.STOPPED_ON_REQUEST : FailureKind.PROC_LOST;
+      settle(position, new Reply.Failure<>(kind, cause));
     }
   }
 

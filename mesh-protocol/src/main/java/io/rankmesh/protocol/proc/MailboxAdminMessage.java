@@ -1,5 +1,6 @@
 package io.rankmesh.protocol.proc;
 
+import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.OfEpoch;
@@ -35,6 +36,11 @@ public sealed interface MailboxAdminMessage extends ProcMessage, OfEpoch {
     /** Creates the reply for a proc that is unknown. */
     public NoSuchProc(Epoch epoch, ProcId proc, MeshName missing) {
       this(epoch, proc, missing, Optional.empty());
+    }
+
+    /** Returns why messages to the proc are undeliverable. */
+    public UndeliverableReason reason() {
+      return loss.isPresent() ? loss.get() : new UndeliverableReason.NoSuchName(missing);
     }
   }
 

@@ -291,6 +291,8 @@ public final class ProcAgent {
     if (!supervisor.hasJoined()) {
       messaging.router().configure(setup.controlPlane(), Map.of());
       restartable.onJoined();
+    } else {
+      messaging.router().resolveAgain();
     }
     messaging.channels().resolveAgain();
     supervisor.joined();

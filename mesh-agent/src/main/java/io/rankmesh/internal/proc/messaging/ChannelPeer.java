@@ -1,12 +1,12 @@
 package io.rankmesh.internal.proc.messaging;
 
-import io.rankmesh.actor.UndeliverableReason.Restarting;
 import akka.Done;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.ChannelClosed;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
 import io.rankmesh.actor.UndeliverableReason.Unknown;
 import io.rankmesh.internal.link.Link;

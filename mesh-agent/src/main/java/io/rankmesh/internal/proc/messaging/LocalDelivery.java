@@ -68,7 +68,7 @@ public final class LocalDelivery extends Delivery implements DeadLetterSuppressi
 
   private void returnToSender(UndeliverableReason why) {
     if (settle()) {
-      sent.returnToSender(why);
+      sent.onRejected(why);
     }
   }
 

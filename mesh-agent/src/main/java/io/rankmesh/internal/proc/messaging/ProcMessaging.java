@@ -8,7 +8,6 @@ import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.ChannelId;
@@ -78,7 +77,7 @@ public final class ProcMessaging implements LinkedProc {
     this.commands = commands;
     this.router = new Router(system, setup, agent, this);
     this.channels = new Channels(system, setup, router);
-    Casts.get(system);
+
     ActorId name = setup.proc().actor(ActorLedger.AGENT, 0);
     owners.add(name);
     // The agent also receives casts, which start an actor on all ranks of a world.

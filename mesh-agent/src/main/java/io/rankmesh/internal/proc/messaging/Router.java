@@ -10,10 +10,11 @@ import io.rankmesh.actor.UndeliverableReason.HopsExhausted;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
+import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.Link;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.internal.link.core.Outgoing;
+import io.rankmesh.internal.link.core.Holds.Location;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
@@ -46,6 +47,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import scala.concurrent.ExecutionContext;
 
 /**
@@ -60,17 +62,20 @@ import scala.concurrent.ExecutionContext;
 public final class Router {
   private static final PortId CONTROL_PLANE = WorldId.SYSTEM.proc(0).actor("root", 0).inbox();
 
+  final Links links;
+  final Casts casts;
   private final ProcId proc;
   private final ProcMessaging ports;
-  private final Links links;
+  private final Function<ActorId, IntFunction<Location>> polls;
   private final PayloadCodec codec;
   private final Function<Payload, Object> reader;
   private final ActorRef<ProcMessage> agent;
   private final Runnable scheduleTick;
   private final Map<ProcId, Route> routes = new ConcurrentHashMap<>();
+  private volatile ActorRef<SystemMessage> system;
   private volatile LocalPort<?> controlPlane;
+  private volatile boolean mayBeBuffering;
   private final Outbox<SentMessage> outbox; // this and the following fields are guarded by "this"
-  private ActorRef<SystemMessage> system;
   private boolean isTickScheduled;
   private boolean closed;
 
@@ -88,7 +93,7 @@ public final class Router {
 
     /** Posts a serialized message with the current headers. */
     void post(SentMessage message) {
-      link.post(new Outgoing(target(message.envelope().destination()), message.payload(), message));
+      message.post(link, target(message.envelope().destination()));
     }
 
     /** Reuses the last target if the destination is the same. */
@@ -106,10 +111,12 @@ public final class Router {
     this.proc = setup.proc();
     this.ports = ports;
     this.links = Links.get(akka);
+    this.casts = Casts.get(akka);
     this.codec = new PayloadCodec(akka);
     this.reader = payload -> codec.decode(payload, Object.class);
     this.agent = agent;
     Duration interval = setup.settings().retryInterval();
+    this.polls = actor -> new AddressPoll(akka, system, interval, actor);
     Executor executor = akka.dispatchers().lookup(ProcSettings.AGENT_DISPATCHER);
     this.scheduleTick =
         () ->
@@ -128,7 +135,7 @@ public final class Router {
   void send(ActorId sender, PortId destination, Object message) {
     LinkedProc here = links.local(destination.owner().owner());
     MessageEnvelope envelope = MessageEnvelope.of(sender, destination, body(message, here));
-    route(new SentMessage(links, envelope, Optional.empty()), here);
+    route(new SentMessage(this, envelope, Optional.empty()), here);
   }
 
   /** Sends a message like {@link #send}, and returns its outcome. */
@@ -136,7 +143,7 @@ public final class Router {
     LinkedProc here = links.local(destination.owner().owner());
     MessageEnvelope envelope = MessageEnvelope.of(sender, destination, body(message, here));
     CompletableFuture<Done> outcome = links.outcomes().add();
-    route(new SentMessage(links, envelope, Optional.of(outcome)), here);
+    route(new SentMessage(this, envelope, Optional.of(outcome)), here);
     return outcome;
   }
 
@@ -164,7 +171,7 @@ public final class Router {
       links.returnToSender(new ReturnedMessage(envelope, new CannotDeserialize(e.getMessage())));
       return;
     }
-    SentMessage next = new SentMessage(links, envelope.nextHop(body), Optional.empty());
+    SentMessage next = new SentMessage(this, envelope.nextHop(body), Optional.empty());
     CurrentHeaders.run(envelope.headers(), () -> route(next, here));
   }
 
@@ -188,7 +195,10 @@ public final class Router {
 
   private void route(SentMessage message, LinkedProc here) {
     if (here != null) {
-      enqueue(message, here);
+      if (mayBeBuffering) {
+        flushHere(message.proc());
+      }
+      sendHere(message, Target.ANY_INCARNATION);
       return;
     }
     Route route = routes.get(message.proc());
@@ -199,11 +209,36 @@ public final class Router {
     }
   }
 
-  private void enqueue(SentMessage message, LinkedProc here) {
+  /** Sends the messages that wait for the address of a proc that has since started on this node. */
+  private synchronized void flushHere(ProcId to) {
+    flushHere(to, Target.ANY_INCARNATION);
+  }
+
+  private void flushHere(ProcId to, long incarnation) {
+    for (SentMessage waiting : outbox.take(to)) {
+      CurrentHeaders.run(waiting.envelope().headers(), () -> sendHere(waiting, incarnation));
+    }
+    mayBeBuffering = !outbox.isEmpty();
+  }
+
+  private void sendHere(SentMessage message, long incarnation) {
+    if (!message.joinHold()) {
+      enqueue(message, incarnation);
+    }
+  }
+
+  /**
+   * Delivers a message to a proc on this node, or rejects it.
+   *
+   * @param incarnation the one that explains the rejection if the proc is not here
+   */
+  void enqueue(SentMessage message, long incarnation) {
     PortId destination = message.envelope().destination();
-    LocalPort<?> port = local(here, destination);
+    LinkedProc here = links.local(message.proc());
+    LocalPort<?> port = here == null ? null : local(here, destination);
     if (port == null) {
-      message.returnToSender(here.missing(destination));
+      message.onRejected(
+          here == null ? links.missing(destination, incarnation) : here.missing(destination));
     } else {
       new LocalDelivery(message, message.envelope().body().message(), port).enqueue();
     }
@@ -230,7 +265,8 @@ public final class Router {
       route.post(message);
     } else if (closed) {
       message.returnToSender(new NoSuchName(proc));
-    } else {
+    } else if (outbox.isWaitingFor(message.proc()) || !message.joinHold()) {
+      mayBeBuffering = true;
       tickLater();
       outbox
           .hold(message.proc(), message, message.payload().size(), AwakeClock.nanos())
@@ -269,13 +305,13 @@ public final class Router {
       return;
     }
     String node = address.get().reference().node();
-    if (node.equals(links.self())) { // a running proc on this node would be local
-      outbox.forget(to);
-      outbox.take(to).forEach(waiting -> waiting.returnToSender(new NoSuchName(to)));
-      return;
-    }
     long incarnation =
         address.get().incarnation().map(Incarnation::start).orElse(Target.ANY_INCARNATION);
+    if (node.equals(links.self())) { // a proc on this node needs no route
+      forget(to);
+      flushHere(to, incarnation);
+      return;
+    }
     Route route = new Route(links.to(node), incarnation);
     for (SentMessage waiting : outbox.take(to)) {
       CurrentHeaders.run(waiting.envelope().headers(), () -> route.post(waiting));
@@ -285,10 +321,9 @@ public final class Router {
 
   /** Returns the messages that are buffered for a proc that does not exist. */
   synchronized void noSuchProc(NoSuchProc reply) {
-    UndeliverableReason why =
-        reply.loss().isPresent() ? reply.loss().get() : new NoSuchName(reply.missing());
+
     forget(reply.proc());
-    outbox.take(reply.proc()).forEach(waiting -> waiting.returnToSender(why));
+    outbox.take(reply.proc()).forEach(waiting -> waiting.onRejected(reply.reason()));
   }
 
   /** Removes the routes to procs that are gone, and closes the links to nodes that are gone. */
@@ -327,7 +362,8 @@ public final class Router {
         .forEach(waiting -> waiting.returnToSender(new TimedOut(timeout)));
     outbox.askAgain();
     ask();
-    if (!outbox.isEmpty()) {
+    mayBeBuffering = !outbox.isEmpty();
+    if (mayBeBuffering) {
       tickLater();
     }
   }
@@ -358,8 +394,11 @@ public final class Router {
    * notified once per route.
    */
   void onReturned(ReturnedMessage message) {
-    ProcId to = message.destination().owner().owner();
-    UndeliverableReason why = message.reason();
+    onRejected(message.destination().owner().owner(), message.reason());
+  }
+
+  /** Like {@link #onReturned}, also for a message that is held. */
+  void onRejected(ProcId to, UndeliverableReason why) {
     Route route = routes.get(to);
     if (route == null) {
       return;
@@ -368,6 +407,7 @@ public final class Router {
         why instanceof NoSuchName missing && missing.name().contains(to)
             || why instanceof UndeliverableReason.StaleIncarnation
             || why instanceof UndeliverableReason.NodeRemoved
+            || why instanceof UndeliverableReason.Restarting
             || why instanceof ProcLost;
     if (isElsewhere
         && route.incarnation != Target.ANY_INCARNATION) { // routes from Configure are kept
@@ -376,20 +416,26 @@ public final class Router {
     boolean isOutOfReach =
         why instanceof UndeliverableReason.NodeUnreachable || why instanceof TimedOut;
     if (isOutOfReach && route.isReported.compareAndSet(false, true)) {
-      system().tell(new SystemMessage.ReportUnreachable(to));
+      system.tell(new SystemMessage.ReportUnreachable(to));
     }
   }
 
-  private synchronized ActorRef<SystemMessage> system() {
-    return system;
+  /** Returns a locator for the successor of an actor. */
+  IntFunction<Location> poll(ActorId actor) {
+    return polls.apply(actor);
   }
 
   private void ask() {
     outbox.toAsk().forEach(this::resolve);
   }
 
+  /** Asks a new control plane about all routes, because it notifies only the procs that have. */
+  public void resolveAgain() {
+    routes.keySet().forEach(this::resolve);
+  }
+
   /** Requests the address of a proc, and notifications of its changes. The agent receives both. */
   void resolve(ProcId to) {
-    system().tell(new Resolve(proc, to, agent));
+    system.tell(new Resolve(proc, to, agent));
   }
 }

@@ -8,6 +8,8 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +35,16 @@ class ProcEnvironmentTest {
             Map.entry("MESH_RANK", "5"),
             Map.entry("MESH_LOCAL_RANK", "1"),
             Map.entry("MESH_START", "1234567890123"));
+  }
+
+  @Test
+  @DisplayName("PA-28: a JVM proc learns which actors it expects")
+  void passesTheExpectedActors() {
+    ProcEnvironment successor =
+        new ProcEnvironment(
+            ENVIRONMENT.proc(), 2, ENVIRONMENT.host(), SHAPE, 1, Set.of("a", "b-1"));
+
+    assertThat(ProcEnvironment.from(successor.variables())).isEqualTo(successor);
   }
 
   @Test
