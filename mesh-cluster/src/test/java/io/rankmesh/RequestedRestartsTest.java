@@ -146,7 +146,8 @@ class RequestedRestartsTest {
     String self = local.system().address().toString();
 
     List<String> hosts = senders.procs().stream().map(ProcInfo::node).toList();
-    int first = hosts.indexOf(world.procs().get(0).node());
+    var state = get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
+    int first = hosts.indexOf(state.hosts().get(0).node());
 
     for (int step = 0; step < 4; step++) {
       CompletableFuture<List<ProcInfo>> change =

@@ -29,8 +29,8 @@ public interface Channel<M> extends AutoCloseable {
    * @param rank the member's rank in the world
    * @return completes when the member's receiver is called. Fails with {@link
    *     UndeliverableException} if the member has failed, stopped or closed the channel, its proc
-   *     is lost, the link has failed or is full, or this channel is closed. Fails with
-   *     IllegalStateException if the ActorSystem terminates first.
+   *     is lost or was stopped on request, the link has failed or is full, or this channel is
+   *     closed. Fails with IllegalStateException if the ActorSystem terminates first.
    * @throws IllegalArgumentException if the rank is negative, or the message cannot be serialized
    */
   CompletableFuture<Done> deliver(int rank, M message);

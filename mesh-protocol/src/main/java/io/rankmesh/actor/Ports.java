@@ -20,6 +20,9 @@ import java.util.function.Consumer;
  *   <li>It is returned as {@code Unknown} because the link failed while it was in flight. It may
  *       have been delivered before that, but is never delivered afterwards.
  * </ul>
+ *
+ * <p>During a planned restart, move or drain, messages to the inbox of an actor that its owner
+ * restarts are held for the successor. A held message is serialized, even on the same node.
  */
 public interface Ports {
   /** Returns the actor that owns these ports: the sender of every message sent with them. */

@@ -132,7 +132,8 @@ public final class MeshAdoption {
       if (reply instanceof Reply.Value<MemberState> state) {
         states.put(agents.proc(i).actor(wanted.name(), 0), state.value());
       } else if (reply instanceof Reply.Failure<MemberState> failure
-          && failure.kind() != FailureKind.PROC_LOST) {
+          && failure.kind() != FailureKind.PROC_LOST
+          && failure.kind() != FailureKind.STOPPED_ON_REQUEST) {
         silent.add(failure.cause());
       }
     }

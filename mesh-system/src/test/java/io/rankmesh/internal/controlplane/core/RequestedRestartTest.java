@@ -6,17 +6,24 @@ import static io.rankmesh.internal.controlplane.core.Given.with;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
+import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -80,6 +87,31 @@ class RequestedRestartTest {
         .contains(new WorldEvent.ProcLost(LAST, new ProcHealth.Restarting()))
         .extracting(event -> event.getClass().getSimpleName())
         .containsExactly("ProcLost", "Updating", "ProcJoined", "Live");
+  }
+
+  @Test
+  @DisplayName("PA-28: the restartable actors of a planned stop reach senders and the next start")
+  void passesOnRestartableActors() {
+    ProcHealth restarting = new ProcHealth.Restarting(Set.of("echo"));
+    scene.asks(TRAIN.proc(0), LAST);
+    scene.restart(TRAIN, 3);
+    scene.forgetEffects();
+
+    scene.exits(LAST, new ProcExit(new ProcExit.Outcome.Exited(0), List.of()).with(Set.of("echo")));
+    scene.asks(TRAIN.proc(1), LAST);
+
+    assertThat(scene.events()).contains(new WorldEvent.ProcLost(LAST, restarting));
+    assertThat(scene.snapshot(TRAIN).pending().get(0).restarting()).containsExactly("echo");
+    assertThat(scene.notifications())
+        .map(effect -> ((Effect.NotifyProcs) effect).message())
+        .map(
+            message ->
+                message instanceof Unbind unbind ? unbind.loss() : ((NoSuchProc) message).loss())
+        .containsExactly(Optional.of(restarting.loss(LAST)), Optional.of(restarting.loss(LAST)));
+    assertThat(scene.effects())
+        .filteredOn(Effect.SpawnProcs.class::isInstance)
+        .map(effect -> ((Effect.SpawnProcs) effect).expected())
+        .containsExactly(Map.of("echo", RankSet.range(3, 4)));
   }
 
   @Test
