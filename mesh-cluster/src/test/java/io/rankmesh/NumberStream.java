@@ -13,12 +13,12 @@ import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.IntStream;
 
 /** Numbers that one actor sends to a restartable one, which reports each to it. */
 final class NumberStream {
@@ -94,11 +94,13 @@ final class NumberStream {
   void assertComplete() {
     Waiting.until("all reports", () -> reports.size() >= sent || !returned.isEmpty());
     assertThat(returned).isEmpty();
-    assertThat(
-            reports.stream()
-                .sorted(Comparator.comparingLong(Report::incarnation))
-                .map(Report::number)
-                .toList())
-        .isEqualTo(IntStream.range(0, sent).boxed().toList());
+    List<Report> all =
+        reports.stream().sorted(Comparator.comparingLong(Report::incarnation)).toList();
+    for (int i = 0; i < all.size(); i++) {
+      assertThat(all.get(i).number())
+          .as("%s: %s", ports, all.subList(Math.max(0, i - 3), Math.min(all.size(), i + 8)))
+          .isEqualTo(i);
+    }
+    assertThat(all).hasSize(sent);
   }
 }

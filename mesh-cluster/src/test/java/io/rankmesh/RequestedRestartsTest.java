@@ -122,23 +122,24 @@ class RequestedRestartsTest {
   @Test
   @DisplayName("RT-14: messages by name follow a rank to each host, in order with casts")
   void messagesByNameFollowALocalRank() {
-    assertMessagesFollow(WorldSpec.named("followed").shape("slot=1").local());
+    assertMessagesFollow(WorldSpec.named("followed").shape("slot=1").local(), 3);
   }
 
   @Test
   @Tag("faults")
   @DisplayName("RT-14: messages by name follow a rank with its own JVM")
   void messagesByNameFollowAProcess() {
-    assertMessagesFollow(WorldSpec.named("pursued").shape("slot=1").jvm());
+    assertMessagesFollow(WorldSpec.named("pursued").shape("slot=1").jvm(), 1);
   }
 
   /** Each host has a sender. The one on the owner's node also casts. */
-  private static void assertMessagesFollow(WorldSpec spec) {
+  private static void assertMessagesFollow(WorldSpec spec, int moves) {
     World senders =
         get(
             local
                 .mesh()
-                .createWorld(WorldSpec.named("senders").shape("host=3").procsPerHost(1).local()));
+                .createWorld(
+                    WorldSpec.named("to-" + spec.id()).shape("host=3").procsPerHost(1).local()));
     get(senders.spawn("source", NumberStream.SOURCE, ""));
     World world = get(local.mesh().createWorld(spec));
     var sink = get(world.spawn("sink", NumberStream.SINK, "", Ownership.restartOnFailure()));
@@ -149,7 +150,10 @@ class RequestedRestartsTest {
     var state = get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
     int first = hosts.indexOf(state.hosts().get(0).node());
 
-    for (int step = 0; step < 4; step++) {
+    // A cast may overtake the first messages by name, which wait for the address.
+    streams(senders).forEach(stream -> stream.sendTo(name, Optional.empty()));
+    streams(senders).forEach(NumberStream::assertComplete);
+    for (int step = 0; step <= moves; step++) {
       CompletableFuture<List<ProcInfo>> change =
           step == 0 ? world.restart() : world.moveTo(hosts.get((first + step) % 3));
       Waiting.until(

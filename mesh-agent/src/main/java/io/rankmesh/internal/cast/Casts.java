@@ -58,6 +58,9 @@ public final class Casts implements Extension, LinkedProc {
    */
   private static final long LATE = Duration.ofSeconds(30).toNanos();
 
+  /** An ask with a longer timeout, in nanoseconds, waits for a whole job or task. */
+  private static final long LONG_RUNNING = Duration.ofMinutes(5).toNanos();
+
   private static final Id ID = new Id();
 
   final Links links;
@@ -151,10 +154,11 @@ public final class Casts implements Extension, LinkedProc {
 
   /**
    * Returns true if a member on this node has not replied to an ask. Omits long-running requests,
-   * whose timeout exceeds both the grace period and the delivery timeout.
+   * whose timeout exceeds the delivery timeout, and also the grace period or five minutes.
    */
   public boolean awaitsReply(ActorId member, Duration gracePeriod) {
-    return asks.awaits(member, Math.max(gracePeriod.toNanos(), links.settings().delivery()));
+    long longest = Math.min(gracePeriod.toNanos(), LONG_RUNNING);
+    return asks.awaits(member, Math.max(longest, links.settings().delivery()));
   }
 
   /**

@@ -3,7 +3,6 @@ package io.rankmesh.internal.host;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.admin.ProcExit;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.system.HostReport.AckRequested;
 import io.rankmesh.protocol.system.HostReport.ProcExited;
@@ -52,8 +51,7 @@ final class Listener {
 
   /** Few tests depend on whether the process has printed anything. */
   private static ProcExited withOutput(ProcExited report) {
-    ProcExit exit = new ProcExit(report.exit().outcome(), report.exit().stderrTail());
-    return new ProcExited(report.proc(), report.start(), exit);
+    return new ProcExited(report.proc(), report.start(), report.exit().untimed());
   }
 
   private static <T> Behavior<SystemMessage> passOn(T message, TestProbe<T> probe) {

@@ -224,7 +224,7 @@ class HandoverTest {
             id,
             lane,
             0,
-            LONG,
+            Duration.ofMinutes(5),
             LONG,
             Optional.empty(),
             replies.getRef(),

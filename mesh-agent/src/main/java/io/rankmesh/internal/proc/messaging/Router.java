@@ -333,6 +333,19 @@ public final class Router {
     lost.ifPresent(address -> closeLink(address, unbind));
     unbind.ended().forEach(links::ended);
     unbind.removed().forEach(links::removed);
+    // So that the route is back before the hold ends. Otherwise casts would overtake its messages.
+    unbind
+        .loss()
+        .filter(loss -> !loss.restarting().isEmpty())
+        .map(ProcLost::proc)
+        .ifPresent(this::resolve);
+  }
+
+  /** Removes the route to a proc if a hold has found a later incarnation. */
+  void forgetBefore(ProcId to, long incarnation) {
+    if (knownRoute(to).filter(route -> route.incarnation < incarnation).isPresent()) {
+      forget(to);
+    }
   }
 
   /** Closes the link to a lost proc with the cause, if the proc had the node to itself. */
@@ -394,11 +407,8 @@ public final class Router {
    * notified once per route.
    */
   void onReturned(ReturnedMessage message) {
-    onRejected(message.destination().owner().owner(), message.reason());
-  }
-
-  /** Like {@link #onReturned}, also for a message that is held. */
-  void onRejected(ProcId to, UndeliverableReason why) {
+    ProcId to = message.destination().owner().owner();
+    UndeliverableReason why = message.reason();
     Route route = routes.get(to);
     if (route == null) {
       return;
@@ -407,7 +417,6 @@ public final class Router {
         why instanceof NoSuchName missing && missing.name().contains(to)
             || why instanceof UndeliverableReason.StaleIncarnation
             || why instanceof UndeliverableReason.NodeRemoved
-            || why instanceof UndeliverableReason.Restarting
             || why instanceof ProcLost;
     if (isElsewhere
         && route.incarnation != Target.ANY_INCARNATION) { // routes from Configure are kept

@@ -122,6 +122,7 @@ final class SentMessage implements Outgoing.Listener, Held {
 
   @Override
   public void resend(int rank, Running proc) {
+    router.forgetBefore(proc(), proc.incarnation());
     CurrentHeaders.run(
         envelope.headers(),
         () -> {
@@ -178,7 +179,7 @@ final class SentMessage implements Outgoing.Listener, Held {
     if (!isForInbox() || !holds.awaitsSuccessor(actor(), why)) {
       returnToSender(why);
     } else if (serialize()) {
-      router.onRejected(proc(), why);
+
       if (!holds.addRejected(actor(), number, this, payload().size(), () -> router.poll(actor()))) {
         returnToSender(why);
       }

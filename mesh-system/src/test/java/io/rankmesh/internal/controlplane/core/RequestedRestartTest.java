@@ -102,7 +102,8 @@ class RequestedRestartTest {
 
     assertThat(scene.events()).contains(new WorldEvent.ProcLost(LAST, restarting));
     assertThat(scene.snapshot(TRAIN).pending().get(0).restarting()).containsExactly("echo");
-    assertThat(scene.notifications())
+    assertThat(scene.effects())
+        .filteredOn(Effect.NotifyProcs.class::isInstance)
         .map(effect -> ((Effect.NotifyProcs) effect).message())
         .map(
             message ->
