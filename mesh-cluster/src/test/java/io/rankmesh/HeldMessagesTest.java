@@ -267,7 +267,8 @@ class HeldMessagesTest {
 
     sent.forEach(Waiting::get);
     senders.forEach(sender -> get(sender.ask(String.class, to -> new Query("", to)).barrier()));
-    assertThat(returned).isEmpty();
+    assertThat(returned) // a successor may move again before its initialization arrives
+        .allMatch(back -> back.message().equals(new Write(INIT)));
     assertThat(failures).isEmpty();
     for (int rank = 0; rank < 4; rank++) {
       List<String> diary = diary(rank);
