@@ -47,6 +47,8 @@ class SystemMessageCoverageTest {
     return Stream.of(
         PLANE.join(PROC, "n", anyone(), anyone()),
         TestPlane.upsert(TRAIN, 1, Labels.none()).apply(anyone()),
+        new SystemMessage.CompareWorld(
+            TestPlane.upsert(TRAIN, 1, Labels.none()).apply(anyone()).request(), anyone()),
         new SystemMessage.Snapshot(SnapshotFilter.all(), anyone()),
         new SystemMessage.Stop(TestPlane.worlds(TRAIN), Optional.of(Duration.ZERO), true, anyone()),
         new SystemMessage.ApplyChange("id", new Change.Restart(TRAIN, RankSet.none()), anyone()),
