@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
-import org.slf4j.event.Level;
 
 /**
  * Drives a job on its caller's node: starts attempts on the {@link JobMember}s, collects their
@@ -282,10 +281,7 @@ final class Job {
           timers.startSingleTimer(new GraceExpired(state.attempt()), GRACE);
         }
         case RECOVERING -> {
-          context
-              .getLog()
-              .atLevel(state.isPlanned() ? Level.INFO : Level.WARN)
-              .log("{}\n  so the job will resume from its last checkpoint", state.fault().text());
+          logRecovery();
           timers.startTimerWithFixedDelay(
               CheckProcs.class, new CheckProcs(), Duration.ZERO, CHECK_PROCS);
         }
@@ -298,6 +294,15 @@ final class Job {
       }
     }
     return Behaviors.same();
+  }
+
+  private void logRecovery() {
+    String text = state.fault().text() + "\n  so the job will resume from its last checkpoint";
+    if (state.isPlanned()) {
+      context.getLog().info("{}", text);
+    } else {
+      context.getLog().warn("{}", text);
+    }
   }
 
   /** Ignores failed replies. A cast would be returned for a lost member, and logged. */
