@@ -69,7 +69,7 @@ final class LiveWorld {
         .hosts()
         .forEach(
             host -> {
-              worlds.hostArrived(host, NOW);
+              worlds.hosts().arrived(host, NOW);
               heed();
             });
   }
@@ -103,20 +103,20 @@ final class LiveWorld {
   }
 
   void loseSightOf(int rank) {
-    worlds.nodeUnreachable(fleet.members().get(rank).clusterNode(), NOW);
+    worlds.hosts().unreachable(fleet.members().get(rank).clusterNode(), NOW);
     heed();
     require(!live, "the world is LIVE with an unreachable proc");
   }
 
   void seeAgain(int rank) {
-    worlds.nodeReachable(fleet.members().get(rank).clusterNode(), NOW);
+    worlds.hosts().reachable(fleet.members().get(rank).clusterNode(), NOW);
     heed();
     require(live, "the world is not LIVE with all its procs reachable");
   }
 
   /** Removes a host from the cluster. Its JVM procs continue to run. */
   List<Effect> loseHost(int index) {
-    worlds.nodeRemoved(Fleet.clusterNode(fleet.hosts().get(index)), NOW);
+    worlds.hosts().removed(Fleet.clusterNode(fleet.hosts().get(index)), NOW);
     return worlds.takeEffects(NOW);
   }
 

@@ -55,7 +55,7 @@ final class OperatedWorld {
     this.takesRecords = takesRecords;
     this.starts = new long[fleet.size() + 1];
     this.hosts = new HostNode[fleet.size() + 1];
-    fleet.hosts().forEach(host -> worlds.hostArrived(host, now));
+    fleet.hosts().forEach(host -> worlds.hosts().arrived(host, now));
     this.nextHost = fleet.hosts().size();
     worlds.upsert(LiveWorld.request(fleet, new Recovery.Respawn(1, RESTART_WINDOW)), now);
     commit();
@@ -73,7 +73,7 @@ final class OperatedWorld {
   void crash(int rank) {
     long before = starts[rank];
     now = now.plus(RESTART_WINDOW.multipliedBy(2));
-    worlds.procExited(fleet.world().proc(rank), before, KILLED, now);
+    worlds.procs().exited(fleet.world().proc(rank), before, KILLED, now);
     commit();
     settle();
     LiveWorld.require(starts[rank] > before, "the rank was not restarted");
@@ -140,7 +140,7 @@ final class OperatedWorld {
   }
 
   private void addHost() {
-    worlds.hostArrived(fleet.host(nextHost++), now);
+    worlds.hosts().arrived(fleet.host(nextHost++), now);
     commit();
   }
 
@@ -162,11 +162,12 @@ final class OperatedWorld {
     } else if (effect instanceof Effect.TerminateProcs end) {
       end.procs().stream()
           .forEach(
-              old -> reports.add(() -> worlds.procExited(old.proc(), old.start(), STOPPED, now)));
+              old ->
+                  reports.add(() -> worlds.procs().exited(old.proc(), old.start(), STOPPED, now)));
     } else if (effect instanceof Effect.StopHost stop) {
       HostStopResult result = HostStopResult.of(stop.host().node(), List.of());
-      reports.add(() -> worlds.hostStopped(Optional.empty(), result, now));
-      reports.add(() -> worlds.nodeRemoved(stop.host().clusterNode(), now));
+      reports.add(() -> worlds.hosts().stopped(Optional.empty(), result, now));
+      reports.add(() -> worlds.hosts().removed(stop.host().clusterNode(), now));
     }
   }
 

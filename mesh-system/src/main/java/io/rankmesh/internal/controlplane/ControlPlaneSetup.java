@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane;
 
 import io.rankmesh.protocol.ControlTransport;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 
@@ -22,4 +23,8 @@ public record ControlPlaneSetup(
     ControlTransport transport,
     SystemSettings settings,
     Runnable onTerminated,
-    Consumer<Throwable> onFailure) {}
+    Consumer<Throwable> onFailure) {
+  Instant now() {
+    return clock.instant();
+  }
+}

@@ -12,19 +12,16 @@ import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostMessage;
-import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.host.SpawnProcReply;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcAddress;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import scala.reflect.ClassTag;
 
@@ -98,11 +95,20 @@ final class EffectRunner {
     if (effect instanceof Effect.SpawnProcs spawn) {
       spawn(spawn);
     } else if (effect instanceof Effect.FindPort find) {
-      findPort(find);
+      ask(
+          find,
+          FindPortReply.class,
+          reply -> new HostMessage.FindPort(epoch, find.world(), reply),
+          (worlds, reply, now) -> worlds.procs().portReplied(find, reply, now));
     } else if (effect instanceof Effect.RefuseHost refuse) {
       host(refuse.host().agent()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
     } else if (effect instanceof Effect.TerminateProcs end) {
-      terminateProcs(end);
+      // The reply says nothing: the host reports each exit.
+      ask(
+          end,
+          Ack.class,
+          reply -> new HostMessage.TerminateProcs(epoch, end.procs(), reply),
+          (worlds, ack, now) -> {});
     } else if (effect instanceof Effect.StopProc stop) {
       stopProc(stop);
     } else if (effect instanceof Effect.StopLocalProcs stop) {
@@ -112,22 +118,18 @@ final class EffectRunner {
       host(output.host().agent())
           .tell(new HostMessage.AbandonOutput(epoch, output.world(), output.reader()));
     } else if (effect instanceof Effect.StopWorldOnHost stop) {
-      stopOnHost(
+      ask(
           stop,
-          stop.host(),
-          Optional.of(stop.world()),
-          stop.gracePeriod(),
-          worlds -> worlds.stopTimedOut(stop),
+          HostStopResult.class,
           reply ->
-              new HostMessage.StopWorld(epoch, stop.world(), stop.gracePeriod(), REASON, reply));
+              new HostMessage.StopWorld(epoch, stop.world(), stop.gracePeriod(), REASON, reply),
+          (worlds, result, now) -> worlds.hosts().stopped(Optional.of(stop.world()), result, now));
     } else if (effect instanceof Effect.StopHost stop) {
-      stopOnHost(
+      ask(
           stop,
-          stop.host(),
-          Optional.empty(),
-          stop.longest(),
-          worlds -> worlds.stopTimedOut(stop),
-          reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply));
+          HostStopResult.class,
+          reply -> new HostMessage.Stop(epoch, stop.extent(), stop.gracePeriod(), REASON, reply),
+          (worlds, result, now) -> worlds.hosts().stopped(Optional.empty(), result, now));
     } else if (effect instanceof Effect.StartDeadline start) {
       timers.startSingleTimer(
           start.deadline(),
@@ -154,10 +156,9 @@ final class EffectRunner {
 
   private void spawn(Effect.SpawnProcs spawn) {
     ask(
+        spawn,
         SpawnProcReply.class,
-        host(spawn.host().agent()),
-        setup.settings().spawnReplyTimeout(),
-        (ActorRef<SpawnProcReply> reply) ->
+        reply ->
             new HostMessage.SpawnProc(
                 epoch,
                 spawn.environment(),
@@ -171,10 +172,9 @@ final class EffectRunner {
                 reply),
         (worlds, reply, now) -> {
           if (reply instanceof SpawnProcReply.Refused refused) {
-            worlds.spawnRefused(spawn, refused.refusal(), now);
+            worlds.procs().refused(spawn.procs(), refused.refusal(), now);
           }
-        },
-        worlds -> worlds.spawnTimedOut(spawn));
+        });
   }
 
   /** A proc outside the cluster is reached through its host, which has a connection to it. */
@@ -196,72 +196,40 @@ final class EffectRunner {
     }
   }
 
-  private void terminateProcs(Effect.TerminateProcs end) {
-    ask(
-        Ack.class,
-        host(end.host().agent()),
-        setup.settings().spawnReplyTimeout(),
-        (ActorRef<Ack> reply) -> new HostMessage.TerminateProcs(epoch, end.procs(), reply),
-        (worlds, ack, now) -> {}, // the host reports each exit
-        worlds -> worlds.terminateTimedOut(end));
-  }
-
-  private void findPort(Effect.FindPort find) {
-    ask(
-        FindPortReply.class,
-        host(find.host().agent()),
-        setup.settings().spawnReplyTimeout(),
-        (ActorRef<FindPortReply> reply) -> new HostMessage.FindPort(epoch, find.world(), reply),
-        (worlds, reply, now) -> worlds.portReplied(find, reply, now),
-        worlds -> worlds.portTimedOut(find));
-  }
-
-  /**
-   * Remembers the world of the request, because a host can stop several worlds at once and its
-   * reply does not name the world.
-   */
-  private void stopOnHost(
-      Effect stop,
-      HostNode host,
-      Optional<WorldId> world,
-      Duration gracePeriod,
-      Consumer<Worlds> onTimeout,
-      Function<ActorRef<HostStopResult>, HostMessage> request) {
-    ask(
-        HostStopResult.class,
-        host(host.agent()),
-        setup.settings().limits().stopTimeout(gracePeriod),
-        request,
-        (worlds, result, now) -> worlds.hostStopped(world, result, now),
-        worlds -> {
-          context.getLog().warn("system: no reply to {}", stop);
-          onTimeout.accept(worlds);
-        });
-  }
-
   /**
    * Asks a host. Akka's Java API would pass the reply through the JVM's common pool, where later
    * messages and timers can overtake it.
    */
   private <R> void ask(
+      Effect.HostRequest request,
       Class<R> type,
-      ActorRef<HostMessage> host,
-      Duration timeout,
-      Function<ActorRef<R>, HostMessage> request,
-      OnReply<R> onReply,
-      Consumer<Worlds> onTimeout) {
+      Function<ActorRef<R>, HostMessage> message,
+      OnReply<R> onReply) {
     context
         .asScala()
         .<HostMessage, R>ask(
-            host,
-            request::apply,
+            host(request.host().agent()),
+            message::apply,
             reply ->
                 new Outcome(
                     reply.isSuccess()
                         ? (worlds, now) -> onReply.accept(worlds, reply.get(), now)
-                        : (worlds, now) -> onTimeout.accept(worlds)),
-            Timeout.create(timeout),
+                        : (worlds, now) -> timedOut(worlds, request)),
+            Timeout.create(timeout(request)),
             ClassTag.apply(type));
+  }
+
+  private Duration timeout(Effect.HostRequest request) {
+    return request instanceof Effect.StopRequest stop
+        ? setup.settings().limits().stopTimeout(stop.longest())
+        : setup.settings().spawnReplyTimeout();
+  }
+
+  private void timedOut(Worlds worlds, Effect.HostRequest request) {
+    if (request instanceof Effect.StopRequest) {
+      context.getLog().warn("system: no reply to {}", request);
+    }
+    worlds.timedOut(request);
   }
 
   /** Logs an event at INFO, or at DEBUG if it concerns a high rank. */

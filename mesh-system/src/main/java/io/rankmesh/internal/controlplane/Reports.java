@@ -5,6 +5,7 @@ import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
 import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.internal.controlplane.Command.Greet;
 import io.rankmesh.internal.controlplane.Command.HostAnnounced;
+import io.rankmesh.internal.controlplane.core.Supervision;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.protocol.Ack;
@@ -23,39 +24,23 @@ import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Passes what the cluster, hosts and procs report to {@link Worlds}. Reports are handled even
  * during a takeover, because they restore the state.
  */
-final class Reports {
-  private final ActorContext<Command> context;
-  private final Timers<Command> timers;
-  private final Duration greetingInterval;
-  private final InstantSource clock;
-  private final WorldStore.StoredState term;
-  private final Worlds worlds;
-  private final EffectRunner effects;
-
-  Reports(
-      ActorContext<Command> context,
-      Timers<Command> timers,
-      ControlPlaneSetup setup,
-      WorldStore.StoredState term,
-      Worlds worlds,
-      EffectRunner effects) {
-    this.context = context;
-    this.timers = timers;
-    this.greetingInterval = setup.settings().greetingInterval();
-    this.clock = setup.clock();
-    this.term = term;
-    this.worlds = worlds;
-    this.effects = effects;
-  }
-
+record Reports(
+    ActorContext<Command> context,
+    Timers<Command> timers,
+    ControlPlaneSetup setup,
+    WorldStore.StoredState term,
+    Worlds worlds,
+    EffectRunner effects) {
   /** Handles a report. Returns the reply, which is sent once the consequences are stored. */
   Runnable handle(SystemMessage message) {
     if (message instanceof SystemMessage.Join join) {
@@ -64,33 +49,35 @@ final class Reports {
       return onJoinLocal(join);
     } else if (message instanceof SystemMessage.ReportSupervision report) {
       worlds
-          .reported(report.state(), clock.instant())
+          .procs()
+          .reported(report.state(), setup.now())
           .ifPresent(refusal -> context.getLog().warn("{}", refusal));
       return () -> report.replyTo().tell(new Ack());
     } else if (message instanceof SystemMessage.ReportUnreachable report) {
-      worlds.unreachableReported(report.proc());
+      worlds.procs().unreachableReported(report.proc());
       return NO_REPLY;
     }
     return onReport((HostReport) message);
   }
 
   private Runnable onReport(HostReport report) {
-    Instant now = clock.instant();
+    Instant now = setup.now();
+    Supervision procs = worlds.procs();
     if (report instanceof HostReport.ProcLoading one) {
-      worlds.procLoading(one.proc(), one.start(), one.hostNode(), one.progress(), now);
+      procs.loading(one.proc(), one.start(), one.progress());
     } else if (report instanceof HostReport.ProcStarted one) {
-      worlds.procStarted(one.proc(), one.start(), one.hostNode(), one.pid());
+      procs.started(one.proc(), one.start(), one.hostNode(), one.pid());
     } else if (report instanceof HostReport.ProcsStarted many) {
       many.procs().stream()
-          .forEach(p -> worlds.procStarted(p.proc(), p.start(), many.hostNode(), many.pid()));
+          .forEach(p -> procs.started(p.proc(), p.start(), many.hostNode(), many.pid()));
     } else if (report instanceof HostReport.ProcResponsiveness one) {
-      worlds.procResponsiveness(one.proc(), one.start(), one.isResponsive(), now);
+      procs.responsiveness(one.proc(), one.start(), one.isResponsive(), now);
     } else if (report instanceof HostReport.ProcWarning one) {
-      worlds.procWarning(one.proc(), one.start(), one.warning());
+      procs.warning(one.proc(), one.start(), one.warning());
     } else if (report instanceof HostReport.ProcExited one) {
-      worlds.procExited(one.proc(), one.start(), one.exit(), now);
+      procs.exited(one.proc(), one.start(), one.exit(), now);
     } else if (report instanceof HostReport.ProcsExited many) {
-      many.procs().stream().forEach(p -> worlds.procExited(p.proc(), p.start(), many.exit(), now));
+      many.procs().stream().forEach(p -> procs.exited(p.proc(), p.start(), many.exit(), now));
     } else if (report instanceof HostReport.AckRequested important) {
       onReport(important.report());
       return () -> important.replyTo().tell(new Ack());
@@ -115,58 +102,57 @@ final class Reports {
                 effects.addressOf(join.agent()),
                 join.labels(),
                 join.lifecycle()),
-            clock.instant());
+            setup.now());
     return () -> join.replyTo().tell(reply);
   }
 
   /** Joins each proc as if it had sent its own request, and replies to the host. */
   private Runnable onJoinLocal(SystemMessage.JoinLocal join) {
     List<Integer> joined = new ArrayList<>();
-    List<Integer> refused = new ArrayList<>();
-    List<Refusal> refusals = new ArrayList<>();
-    int index = 0;
+    SortedMap<Integer, Refusal> refused = new TreeMap<>();
     for (ProcStart proc : join.procs().stream().toList()) {
-      JoinReply reply =
-          worlds.join(
-              new JoinRequest(
-                  proc.proc(),
-                  new Incarnation(proc.start(), join.nodeUid()),
-                  join.node(),
-                  join.pid(),
-                  join.agent(proc, index++),
-                  join.labels(),
-                  ProcLifecycle.MANAGED_BY_SYSTEM),
-              clock.instant());
-      if (reply instanceof JoinReply.Refused no) {
-        refused.add(proc.proc().rank().value());
-        refusals.add(no.refusal());
+      JoinRequest request =
+          new JoinRequest(
+              proc.proc(),
+              new Incarnation(proc.start(), join.nodeUid()),
+              join.node(),
+              join.pid(),
+              join.agent(proc, joined.size() + refused.size()),
+              join.labels(),
+              ProcLifecycle.MANAGED_BY_SYSTEM);
+      if (worlds.join(request, setup.now()) instanceof JoinReply.Refused no) {
+        refused.put(proc.proc().rank().value(), no.refusal());
       } else {
         joined.add(proc.proc().rank().value());
       }
     }
     JoinLocalReply reply =
         new JoinLocalReply(
-            some(join, joined), term.epoch(), some(join, refused), refusals.stream().findFirst());
+            some(join, joined),
+            term.epoch(),
+            some(join, refused.keySet()),
+            refused.values().stream().findFirst());
     return () -> join.replyTo().tell(reply);
   }
 
-  private static ProcStarts some(SystemMessage.JoinLocal join, List<Integer> ranks) {
+  private static ProcStarts some(SystemMessage.JoinLocal join, Collection<Integer> ranks) {
     return new ProcStarts(join.procs().world(), RankSet.of(ranks), join.procs().start());
   }
 
   void onMember(MembershipEvent event) {
     if (event instanceof MembershipEvent.HostUp up) {
-      worlds.hostHasVersion(up.node(), up.version());
-      timers.startTimerWithFixedDelay(up.node(), new Greet(up), Duration.ZERO, greetingInterval);
+      worlds.hosts().hasVersion(up.node(), up.version());
+      Duration interval = setup.settings().greetingInterval();
+      timers.startTimerWithFixedDelay(up.node(), new Greet(up), Duration.ZERO, interval);
     } else if (event instanceof MembershipEvent.Members members) {
-      worlds.nodesPresent(members.nodes(), clock.instant());
+      worlds.hosts().present(members.nodes(), setup.now());
     } else if (event instanceof MembershipEvent.NodeUnreachable unreachable) {
-      worlds.nodeUnreachable(unreachable.node(), clock.instant());
+      worlds.hosts().unreachable(unreachable.node(), setup.now());
     } else if (event instanceof MembershipEvent.NodeReachable reachable) {
-      worlds.nodeReachable(reachable.node(), clock.instant());
+      worlds.hosts().reachable(reachable.node(), setup.now());
     } else if (event instanceof MembershipEvent.NodeRemoved removed) {
       timers.cancel(removed.node());
-      worlds.nodeRemoved(removed.node(), clock.instant());
+      worlds.hosts().removed(removed.node(), setup.now());
     }
   }
 
@@ -191,7 +177,8 @@ final class Reports {
     }
     timers.cancel(host.clusterNode());
     worlds
-        .hostArrived(host, clock.instant())
+        .hosts()
+        .arrived(host, setup.now())
         .ifPresent(refusal -> context.getLog().error("{}", refusal));
   }
 }

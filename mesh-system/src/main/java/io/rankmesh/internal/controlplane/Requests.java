@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane;
 import static io.rankmesh.internal.controlplane.Command.NO_REPLY;
 
 import akka.actor.typed.ActorRef;
+import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -11,21 +12,26 @@ import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.Worlds;
 import io.rankmesh.protocol.system.ReplyInTransit;
 import io.rankmesh.protocol.system.ReplyReturned;
+import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcAddress;
-import java.time.InstantSource;
+import io.rankmesh.topology.WorldId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Passes the requests of clients and procs to {@link Worlds}, and builds the replies. */
 final class Requests {
   private final ControlPlaneSetup setup;
-  private final InstantSource clock;
   private final WorldStore.StoredState term;
   private final Worlds worlds;
   private final EffectRunner effects;
   private final Subscriptions subscriptions;
-  private final StopRequests stops = new StopRequests(this::reply);
+
+  /** The stops whose callers wait for the outcome, with their worlds. */
+  private final Map<SystemMessage.Stop, List<WorldId>> awaitedStops = new HashMap<>();
 
   Requests(
       ControlPlaneSetup setup,
@@ -34,7 +40,6 @@ final class Requests {
       EffectRunner effects,
       Subscriptions subscriptions) {
     this.setup = setup;
-    this.clock = setup.clock();
     this.term = term;
     this.worlds = worlds;
     this.effects = effects;
@@ -44,15 +49,15 @@ final class Requests {
   /** Handles a request. Returns the reply, which is sent once all that it shows is stored. */
   Runnable handle(SystemMessage.Request request) {
     if (request instanceof SystemMessage.UpsertWorld upsert) {
-      return tell(upsert.replyTo(), worlds.upsert(upsert.request(), clock.instant()));
+      return tell(upsert.replyTo(), worlds.upsert(upsert.request(), setup.now()));
     } else if (request instanceof SystemMessage.CompareWorld compare) {
       return tell(compare.replyTo(), worlds.compare(compare.request()));
     } else if (request instanceof SystemMessage.ApplyChange apply) {
-      return tell(apply.replyTo(), worlds.apply(apply.id(), apply.change(), clock.instant()));
+      return tell(apply.replyTo(), worlds.apply(apply.id(), apply.change(), setup.now()));
     } else if (request instanceof SystemMessage.GetProgress get) {
       return tell(get.replyTo(), worlds.progress(get.generation()));
     } else if (request instanceof SystemMessage.Stop stop) {
-      return stops.handle(stop, worlds);
+      return onStop(stop);
     } else if (request instanceof SystemMessage.Snapshot snapshot) {
       return onSnapshot(snapshot);
     } else if (request instanceof SystemMessage.Subscribe subscribe) {
@@ -71,6 +76,27 @@ final class Requests {
 
   private static <T> Runnable tell(ActorRef<T> replyTo, T reply) {
     return () -> replyTo.tell(reply);
+  }
+
+  /**
+   * A caller that waits for the outcome repeats its request, and learns from each reply that the
+   * stop is in progress. It therefore need not know the grace periods.
+   */
+  private Runnable onStop(SystemMessage.Stop stop) {
+    if (awaitedStops.containsKey(stop)) {
+      return tell(stop.replyTo(), new StopReply.Stopping(awaitedStops.get(stop)));
+    }
+    if (!stop.awaitOutcome()) {
+      List<WorldId> stopping = worlds.stop(stop.scope(), stop.gracePeriod(), Optional.empty());
+      return tell(stop.replyTo(), new StopReply.Stopping(stopping));
+    }
+    Consumer<ShutdownReport> caller =
+        report -> {
+          awaitedStops.remove(stop);
+          reply(stop.replyTo(), new StopReply.Stopped(report));
+        };
+    awaitedStops.put(stop, worlds.stop(stop.scope(), stop.gracePeriod(), Optional.of(caller)));
+    return NO_REPLY;
   }
 
   private Runnable onSnapshot(SystemMessage.Snapshot request) {

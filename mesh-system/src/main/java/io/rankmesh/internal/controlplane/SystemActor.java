@@ -27,7 +27,6 @@ import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -141,14 +140,14 @@ public final class SystemActor {
 
   private Behavior<Command> start() {
     context.getLog().info("system: the control plane has started, epoch {}", previous.epoch());
-    worlds.restore(previous.worlds(), now());
+    worlds.restore(previous.worlds(), setup.now());
     isRestoring = !worlds.isRestored();
     timers.startSingleTimer(new RestoreTimeout(), setup.settings().restoreTime());
     setup
         .membership()
         .subscribe(
             context.messageAdapter(MembershipEvent.class, MembershipChanged::new),
-            worlds.hostNodes());
+            worlds.hosts().nodes());
     commit(NO_REPLY);
     return running();
   }
@@ -156,7 +155,7 @@ public final class SystemActor {
   private Behavior<Command> running() {
     return ReceiveBuilder.<Command>create()
         .onMessage(Received.class, this::onReceived)
-        .onMessage(Outcome.class, m -> handle(() -> m.input().accept(worlds, now())))
+        .onMessage(Outcome.class, m -> handle(() -> m.input().accept(worlds, setup.now())))
         .onMessage(MembershipChanged.class, m -> handle(() -> reports.onMember(m.event())))
         .onMessage(Greet.class, m -> handle(() -> reports.onGreet(m)))
         .onMessage(HostAnnounced.class, m -> handle(() -> reports.onHost(m.host())))
@@ -182,12 +181,8 @@ public final class SystemActor {
   private void onRestoreTimeout() {
     if (isRestoring) {
       context.getLog().warn("system: not all hosts and procs have reported after the takeover");
-      worlds.restoreTimedOut(now());
+      worlds.restoreTimedOut();
     }
-  }
-
-  private Instant now() {
-    return setup.clock().instant();
   }
 
   /** Handles an input that has no reply. */
@@ -197,7 +192,7 @@ public final class SystemActor {
   }
 
   private Behavior<Command> commit(Runnable reply) {
-    commits.submit(reply, now());
+    commits.submit(reply, setup.now());
     return next();
   }
 

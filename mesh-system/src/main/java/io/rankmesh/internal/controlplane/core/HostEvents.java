@@ -15,14 +15,18 @@ import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.HostStopResult;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Handles hosts and nodes that arrive, become unreachable or are removed. */
-record HostEvents(
+public record HostEvents(
     MeshState state,
     Takeover takeover,
     WorldAdmission admission,
@@ -37,7 +41,33 @@ record HostEvents(
 
   private static final ProcHealth GONE = new ProcHealth.Expired(true);
 
-  Optional<Refusal> arrived(HostNode host, Instant now) {
+  /** Returns the nodes of all known hosts. */
+  public Set<ClusterNode> nodes() {
+    return state.hosts().all().stream().map(HostNode::clusterNode).collect(Collectors.toSet());
+  }
+
+  /** Sets the members of the cluster. Removes all other hosts before anything starts on them. */
+  public void present(Set<ClusterNode> members, Instant now) {
+    for (HostNode host : state.hosts().all()) {
+      if (!members.contains(host.clusterNode())) {
+        removed(host.clusterNode(), now);
+      }
+    }
+    takeover.clusterIsKnown();
+  }
+
+  /** Sets the version of a host. Ranks move to hosts of the newest version first. */
+  public void hasVersion(ClusterNode node, String version) {
+    state.hosts().hasVersion(node, version);
+  }
+
+  /**
+   * Handles the announcement of a host. A repeated announcement changes nothing. A new incarnation
+   * of the host on the same node replaces the old one.
+   *
+   * @return the reason why the host is not used, or empty if it is
+   */
+  public Optional<Refusal> arrived(HostNode host, Instant now) {
     Optional<HostNode> known = state.hosts().on(host.node());
     if (state.isRemoved(host.clusterNode())
         || known.filter(k -> !host.incarnation().isNewerThan(k.incarnation())).isPresent()) {
@@ -48,24 +78,29 @@ record HostEvents(
     }
     known.ifPresent(before -> removed(before.clusterNode(), now));
     if (state.isShuttingDown()) {
-      shutdowns.hostArrivedDuringShutdown(host);
+      state.hosts().add(host);
+      shutdowns.stopWithSystem(host, Optional.empty());
       return Optional.empty();
     }
     return admission.hostArrived(host);
   }
 
-  void unreachable(ClusterNode node, Instant now) {
+  /** Handles a node that the failure detector reports as unreachable. */
+  public void unreachable(ClusterNode node, Instant now) {
     state.hosts().reachable(node, false);
     state.hosts().on(node).ifPresent(state::hostUnusable);
     supervision.nodeReported(node, new ProcHealth.Expired(false), now);
   }
 
-  /** A host that has not announced itself since a takeover gets its requests when it does. */
-  void reachable(ClusterNode node, Instant now) {
-    state.hosts().reachable(node, true);
-    if (state.ledger().isUnreachable(node) && !takeover.awaits(node)) {
+  /**
+   * Resends the requests to the node's host, because messages in both directions may have been
+   * lost. A host that has not announced itself since a takeover gets them when it does.
+   */
+  public void reachable(ClusterNode node, Instant now) {
+    if (state.hosts().isUnreachable(node) && !takeover.awaits(node)) {
       state.hosts().on(node).ifPresent(this::repeatRequests);
     }
+    state.hosts().reachable(node, true);
     supervision.nodeReported(node, new ProcHealth.Alive(), now);
     state.hostUsable();
   }
@@ -73,29 +108,44 @@ record HostEvents(
   /** The host ignores duplicate requests, and reports the state of its procs again. */
   private void repeatRequests(HostNode host) {
     for (WorldState world : state.worldsOn(host)) {
-      if (world.request().isPresent() && state.isStopping(world.id())) {
-        shutdowns.repeatToHost(world.id(), host);
+      if (world.isConverging()) {
+        launcher.repeat(world, world.hosts().processesOn(host));
       } else if (world.request().isPresent()) {
-        launcher.repeat(world, startedBy(world, host));
+        shutdowns.repeatToHost(world.id(), host);
       }
     }
   }
 
-  void removed(ClusterNode node, Instant now) {
+  /**
+   * Handles a host's reply to a stop request.
+   *
+   * @param world the world whose procs it was asked to stop; empty if it was asked to shut down
+   */
+  public void stopped(Optional<WorldId> world, HostStopResult result, Instant now) {
+    shutdowns.hostReplied(world, result);
+    Optional<HostNode> drained = state.hosts().on(result.node()).filter(state.hosts()::isDraining);
+    if (drained.isPresent() && world.isEmpty() && result.ignored().isEmpty()) {
+      gone(drained.get(), now); // its node may have other roles
+    }
+  }
+
+  /** Handles a node that was removed from the cluster. Its procs and its host are lost. */
+  public void removed(ClusterNode node, Instant now) {
     takeover.confirm(node);
     state.removed(node);
     state.hosts().on(node).ifPresent(host -> gone(host, now));
+    state.hosts().reachable(node, true); // forgets the node
     supervision.nodeReported(node, GONE, now);
     routing.detachedLost(node);
     shutdowns.nodeGone(node);
   }
 
   /** Handles a host that was removed or has shut down. The procs that it started are lost. */
-  void gone(HostNode host, Instant now) {
+  private void gone(HostNode host, Instant now) {
     state.hostUnusable(host);
     List<ProcSlot> procs = new ArrayList<>();
     for (WorldState world : state.worldsOn(host)) {
-      List<ProcSlot> own = startedBy(world, host);
+      List<ProcSlot> own = world.hosts().processesOn(host);
       procs.addAll(own);
       if (world.runsPrograms() && !own.isEmpty()) {
         hold(world);
@@ -113,12 +163,5 @@ record HostEvents(
     world.group(world.group().withHold(true));
     state.emit(
         new Effect.StartDeadline(new Deadline.ProgramsKilled(world.id()), PROGRAMS_KILLED_WITHIN));
-  }
-
-  private static List<ProcSlot> startedBy(WorldState world, HostNode host) {
-    return world.hosts().rankOf(host).stream()
-        .flatMap(hostRank -> world.ranks().on(hostRank).stream())
-        .filter(slot -> slot.hasProcess() && slot.host().equals(Optional.of(host)))
-        .toList();
   }
 }

@@ -8,7 +8,6 @@ import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
-import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
@@ -27,7 +26,7 @@ import java.util.Optional;
  * Registers procs that join: their address, their supervision, and their rank in the world. Refuses
  * procs that are outdated or no longer belong to their world.
  */
-record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions evictions) {
+public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions evictions) {
   private static final String STOP_IT = "stop this proc";
 
   JoinReply join(JoinRequest request, Instant now) {
@@ -36,63 +35,55 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
       return new JoinReply.Refused(refusal.get(), state.epoch());
     }
     if (state.isStopping(request.proc().world())) {
-      shutdowns.repeatToProc(request);
+      shutdowns.stopProc(request);
     } else if (request.lifecycle() == ProcLifecycle.MANAGED_BY_SYSTEM) {
       WorldState world = state.worldOrAwaiting(request.proc().world());
       joinWorld(request.in(world), world, now);
     } else {
-      bind(request);
+      routing.bind(request);
       if (request.lifecycle() == ProcLifecycle.MANAGING_SYSTEM && !isRepeated(request)) {
-        state.ledger().start(request);
+        state.ledger().start(request, health(request));
       }
     }
     return new JoinReply.Joined(request.proc(), state.epoch());
   }
 
-  private void bind(JoinRequest request) {
-    routing.moved(request.proc(), state.addresses().bind(request));
-  }
-
   private void joinWorld(JoinRequest request, WorldState world, Instant now) {
-    bind(request);
+    routing.bind(request);
     if (isRepeated(request)) {
       return;
     }
-    state.ledger().start(request);
-    int rank = request.proc().rank().value();
-    Optional<RankState> before =
+    state.ledger().start(request, health(request));
+    ProcId proc = request.proc();
+    Optional<ProcSlot> slot =
         world
-            .slot(request.proc())
-            .filter(slot -> slot.start() == request.incarnation().start())
-            .map(ProcSlot::state);
-    if (before.filter(Stopping.class::isInstance).isPresent()) {
-      world
-          .ranks()
-          .transition(world.slot(request.proc()).orElseThrow(), new Stopping(Optional.of(request)));
-      return; // it needs the control plane to hand over, but is of no use to subscribers
-    } else if (before.filter(RankState::isActive).isPresent()) {
-      world.ranks().transition(world.slot(request.proc()).orElseThrow(), new Running(request));
-    } else {
+            .slot(proc)
+            .filter(its -> its.hasProcess() && its.start() == request.incarnation().start());
+    if (slot.isEmpty()) {
       world.ranks().adopt(request);
-    }
-
-    if (state.ledger().isUnreachable(request.member())) {
-      ProcSlot joined = world.slot(request.proc()).orElseThrow();
-      world.failures().unreachable(joined.failure(new ProcHealth.Expired(false), now));
+    } else if (slot.get().state() instanceof Stopping) {
+      world.ranks().transition(slot.get(), new Stopping(Optional.of(request)));
+      return; // it needs the control plane to hand over, but is of no use to subscribers
     } else {
-      world.failures().reachable(rank);
+      world.ranks().transition(slot.get(), new Running(request));
     }
-    if (before.filter(Unknown.class::isInstance).isEmpty()) {
-      state.publish(
-          world,
+    if (health(request) instanceof ProcHealth.Expired silent) {
+      world.failures().unreachable(world.slot(proc).orElseThrow().failure(silent, now));
+    } else {
+      world.failures().reachable(proc.rank().value());
+    }
+    if (slot.filter(before -> before.state() instanceof Unknown).isEmpty()) {
+      world.publish(
           new WorldEvent.ProcJoined(
-              request.proc(),
-              request.incarnation(),
-              request.node(),
-              request.pid(),
-              request.address()));
+              proc, request.incarnation(), request.node(), request.pid(), request.address()));
     }
     evictions.review(world, now);
+  }
+
+  private ProcHealth health(JoinRequest request) {
+    return state.hosts().isUnreachable(request.member())
+        ? new ProcHealth.Expired(false)
+        : new ProcHealth.Alive();
   }
 
   private boolean isRepeated(JoinRequest request) {
@@ -128,20 +119,15 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
    * proc may join so that the stop request can be resent to it.
    */
   private boolean awaitsStopRequest(JoinRequest request) {
-    WorldId world = request.proc().world();
-    return state.shutdown(world).filter(WorldShutdown::isRestored).isPresent()
-        && state
-            .world(world)
-            .flatMap(w -> w.slot(request.proc()))
-            .filter(slot -> slot.start() == request.incarnation().start())
-            .isPresent();
+    long start = request.incarnation().start();
+    return state.shutdown(request.proc().world()).filter(WorldShutdown::isRestored).isPresent()
+        && state.slot(request.proc()).filter(slot -> slot.start() == start).isPresent();
   }
 
   /** Checks a detached proc, whose name must differ from those of managed procs. */
   private Optional<Refusal> refusalOfDetached(JoinRequest request) {
     ProcId proc = request.proc();
-    boolean isRank = state.world(proc.world()).flatMap(world -> world.slot(proc)).isPresent();
-    if (isRank || state.ledger().state(proc).isPresent()) {
+    if (state.slot(proc).isPresent() || state.ledger().state(proc).isPresent()) {
       return refuse(proc, "a managed proc has that name", "join detached under another name");
     }
     return isOlder(request) ? replaced(proc) : Optional.empty();
@@ -157,12 +143,10 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
       return refuse(proc, "the world it was started for has stopped", STOP_IT);
     }
     Optional<WorldState> world = state.world(proc.world());
-    if (world
-        .filter(w -> w.request().isPresent() && !w.shape().contains(proc.rank()))
-        .isPresent()) {
+    if (world.filter(w -> !w.hasRank(proc.rank().value())).isPresent()) {
       return refuse(proc, "its rank is outside the world's shape " + world.get().shape(), STOP_IT);
     }
-    Optional<ProcSlot> slot = world.flatMap(w -> w.slot(proc));
+    Optional<ProcSlot> slot = state.slot(proc);
     if (isOlder(request) || slot.filter(s -> start < s.start()).isPresent()) {
       return replaced(proc);
     }
@@ -179,8 +163,7 @@ record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evictions 
   }
 
   private boolean isOlder(JoinRequest request) {
-    return state
-        .addresses()
+    return routing
         .find(request.proc())
         .filter(known -> known.incarnation().isNewerThan(request.incarnation()))
         .isPresent();

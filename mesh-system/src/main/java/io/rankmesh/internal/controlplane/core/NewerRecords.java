@@ -3,9 +3,11 @@ package io.rankmesh.internal.controlplane.core;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * Decides which copies from hosts replace the stored records at a takeover. The store may have lost
@@ -20,18 +22,13 @@ public final class NewerRecords {
    */
   public static List<WorldRecord> of(
       Collection<WorldRecord> copies, Collection<WorldRecord> stored) {
-    Map<WorldId, WorldRecord> newest = new HashMap<>();
+    Map<WorldId, WorldRecord> newest = new TreeMap<>();
     stored.forEach(record -> newest.put(record.world(), record));
     for (WorldRecord copy : copies) {
-      newest.merge(copy.world(), copy, NewerRecords::newer);
+      newest.merge(
+          copy.world(), copy, BinaryOperator.maxBy(Comparator.comparing(WorldRecord::version)));
     }
     newest.values().removeAll(List.copyOf(stored));
-    return newest.values().stream()
-        .sorted((one, other) -> one.world().compareTo(other.world()))
-        .toList();
-  }
-
-  private static WorldRecord newer(WorldRecord known, WorldRecord copy) {
-    return copy.version().compareTo(known.version()) > 0 ? copy : known;
+    return List.copyOf(newest.values());
   }
 }

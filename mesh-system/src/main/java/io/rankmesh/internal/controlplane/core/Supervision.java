@@ -1,20 +1,20 @@
 package io.rankmesh.internal.controlplane.core;
 
-import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.health.Causes;
+import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
-import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
@@ -22,12 +22,15 @@ import io.rankmesh.internal.controlplane.core.state.SupervisionLedger;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.ProcSupervisionState;
+import io.rankmesh.protocol.system.RankGoal;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,91 +39,94 @@ import java.util.Set;
  * Turns reports on procs from hosts, agents and the cluster into the observed state of their ranks.
  * The reconciler decides what follows from it.
  */
-record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
-
-  /**
-   * Resets the eviction deadline of a world that waits for the proc, because the proc's restart is
-   * making progress.
-   */
-  void procLoading(ProcId proc, long start, String progress) {
-    if (starting(proc, start, new Starting(progress, Optional.empty()))
-        && !state.isStopping(proc.world())) {
-      state.cancelEviction(state.world(proc.world()).orElseThrow());
+public record Supervision(
+    MeshState state, Joining joining, Launcher launcher, Shutdowns shutdowns, Routing routing) {
+  /** Handles a report that a host is loading the code of a proc. Progress defers an eviction. */
+  public void loading(ProcId proc, long start, String progress) {
+    Optional<ProcSlot> slot = slot(proc, start).filter(ProcSlot::awaitsProcess);
+    if (slot.isPresent()) {
+      WorldState world = worldOf(slot.get());
+      world.ranks().transition(slot.get(), new Starting(progress, Optional.empty()));
+      if (!world.isStopping()) {
+        world.cancelEviction();
+      }
     }
   }
 
-  void procWarning(ProcId proc, long start, String warning) {
-    if (slot(proc, start).isPresent()) {
-      state.publish(
-          state.world(proc.world()).orElseThrow(), new WorldEvent.ProcWarning(proc, warning));
-    }
+  /** Publishes a host's warning about a program. */
+  public void warning(ProcId proc, long start, String warning) {
+    slot(proc, start)
+        .ifPresent(slot -> worldOf(slot).publish(new WorldEvent.ProcWarning(proc, warning)));
   }
 
-  void procStarted(ProcId proc, long start, String hostNode, long pid) {
-    starting(proc, start, Starting.as(pid, hostNode));
-  }
-
-  /** Records the progress of a start, and returns whether it had no process yet. */
-  private boolean starting(ProcId proc, long start, Starting next) {
-    Optional<ProcSlot> slot =
-        slot(proc, start)
-            .filter(its -> its.state() instanceof Starting before && before.pid().isEmpty());
-    slot.ifPresent(its -> state.world(proc.world()).orElseThrow().ranks().transition(its, next));
-    return slot.isPresent();
+  /** Records that a host has started the process of a proc. */
+  public void started(ProcId proc, long start, String hostNode, long pid) {
+    slot(proc, start)
+        .filter(ProcSlot::awaitsProcess)
+        .ifPresent(slot -> worldOf(slot).ranks().transition(slot, Starting.as(pid, hostNode)));
   }
 
   /** A proc counts as unreachable while its process is unresponsive or its host is unreachable. */
-  void procResponsiveness(ProcId proc, long start, boolean isResponsive, Instant now) {
+  public void responsiveness(ProcId proc, long start, boolean isResponsive, Instant now) {
     Optional<JoinRequest> joined = slot(proc, start).flatMap(ProcSlot::joined);
-    boolean isReachable =
-        isResponsive && joined.filter(j -> state.ledger().isUnreachable(j.member())).isEmpty();
-    joined
-        .flatMap(
-            j ->
-                state
-                    .ledger()
-                    .update(
-                        proc, isReachable ? new ProcHealth.Alive() : new ProcHealth.Expired(false)))
-        .ifPresent(changed -> healthChanged(changed, now));
-  }
-
-  /** Handles the exit of a process. The exit of an older start is a repeated report. */
-  void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
-    ProcHealth health =
-        exit.isClean() && isProgram(proc)
-            ? new ProcHealth.Completed()
-            : new ProcHealth.Exited(exit);
-    ended(slot(proc, start).stream().toList(), health, now);
-  }
-
-  private boolean isProgram(ProcId proc) {
-    return state.world(proc.world()).filter(WorldState::runsPrograms).isPresent();
+    if (joined.isPresent()) {
+      boolean isReachable = isResponsive && !state.hosts().isUnreachable(joined.get().member());
+      ProcHealth health = isReachable ? new ProcHealth.Alive() : new ProcHealth.Expired(false);
+      state.ledger().update(proc, health).ifPresent(changed -> healthChanged(changed, now));
+    }
   }
 
   /**
-   * Returns a join request on behalf of a program that exited before its agent could join, so that
-   * its rank is reported like that of any other program.
+   * Checks a proc that another one could not reach. That alone is no evidence of a loss: the
+   * sender's link may be broken, or the proc slow. Its host reports again if it has exited.
    */
-  Optional<JoinRequest> lateJoin(ProcId proc, long start) {
-    return isProgram(proc) ? slot(proc, start).flatMap(ProcSlot::lateJoin) : Optional.empty();
+  public void unreachableReported(ProcId proc) {
+    state
+        .converging(proc.world())
+        .ifPresent(world -> launcher.repeat(world, world.slot(proc).stream().toList()));
+  }
+
+  /**
+   * Handles the exit of a process. The exit of an older start is a repeated report. A program that
+   * exits before its agent could join is joined first, so that it is reported like any other.
+   */
+  public void exited(ProcId proc, long start, ProcExit exit, Instant now) {
+    boolean isProgram = state.world(proc.world()).filter(WorldState::runsPrograms).isPresent();
+    if (isProgram) {
+      slot(proc, start).flatMap(ProcSlot::lateJoin).ifPresent(join -> joining.join(join, now));
+    }
+    ProcHealth health =
+        isProgram && exit.isClean() ? new ProcHealth.Completed() : new ProcHealth.Exited(exit);
+    ended(slot(proc, start).stream().toList(), health, now);
+    shutdowns.procExited(proc, start, exit);
+  }
+
+  /** Starts the programs that have waited for a port on the first host, or fails them. */
+  public void portReplied(Effect.FindPort request, FindPortReply reply, Instant now) {
+    if (reply instanceof FindPortReply.Found found) {
+      launcher.portFound(request, found.port());
+    } else if (reply instanceof FindPortReply.Refused no) {
+      ended(launcher.waitingFor(request), notStarted(no.refusal()), now);
+    }
   }
 
   /** Marks procs that the host refuses to start as lost, with the refusal as the reason. */
-  void spawnRefused(ProcStarts procs, Refusal refusal, Instant now) {
-    ProcExit exit = new ProcExit(new ProcExit.Outcome.NotStarted(refusal.toString()), List.of());
+  public void refused(ProcStarts procs, Refusal refusal, Instant now) {
     List<ProcSlot> refused =
-        procs.stream()
-            .flatMap(proc -> slot(proc.proc(), proc.start()).stream())
+        state
+            .slots(procs)
             .filter(slot -> slot.state() instanceof Starting || slot.state() instanceof Unknown)
             .toList();
-    ended(refused, new ProcHealth.Exited(exit), now);
+    ended(refused, notStarted(refusal), now);
+  }
+
+  private static ProcHealth notStarted(Refusal refusal) {
+    return new ProcHealth.Exited(
+        new ProcExit(new ProcExit.Outcome.NotStarted(refusal.toString()), List.of()));
   }
 
   private Optional<ProcSlot> slot(ProcId proc, long start) {
-    return state
-        .world(proc.world())
-        .flatMap(world -> world.slot(proc))
-        .filter(slot -> slot.start() == start);
+    return state.slot(proc).filter(slot -> slot.start() == start);
   }
 
   /**
@@ -135,10 +141,13 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
       }
       Optional<ProcSupervisionState> last =
           slot.joined().flatMap(join -> state.ledger().update(slot.proc(), health));
-      last.ifPresent(gone::add);
-      last.map(its -> slot.joined().orElseThrow().member())
-          .filter(node -> !state.hosts().isHost(node.address()))
-          .ifPresent(node -> state.emit(new Effect.DownNode(node)));
+      if (last.isPresent()) {
+        gone.add(last.get());
+        ClusterNode node = slot.joined().orElseThrow().member();
+        if (!state.hosts().isHost(node.address())) {
+          state.emit(new Effect.DownNode(node));
+        }
+      }
     }
     routing.procsTerminated(gone);
     for (ProcSlot slot : slots) {
@@ -163,16 +172,18 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
   private static void handOver(WorldState world, ProcSlot slot, ProcHealth health) {
     Set<String> actors =
         health instanceof ProcHealth.Exited exited ? exited.exit().restartableActors() : Set.of();
-    if (world.hasRank(slot.rank()) && isStopped(world, health)) {
-      boolean passesOn = actors.isEmpty() && slot.joined().isEmpty();
+    Optional<RankGoal> goal = world.goal().of(slot.rank()).filter(RankGoal::isPlanned);
+    if (goal.isEmpty() || !world.hasRank(slot.rank()) || !isStopped(world, health)) {
+      return;
+    }
+    boolean passesOn =
+        actors.isEmpty() && slot.joined().isEmpty() && goal.get().handedOver().isPresent();
+    if (!passesOn) {
       world
           .goal()
-          .edit(
+          .set(
               slot.rank(),
-              goal ->
-                  !goal.isPlanned() || passesOn && goal.handedOver().isPresent()
-                      ? goal
-                      : goal.withHandedOver(Optional.of(new ProcHealth.Restarting(actors))));
+              goal.get().withHandedOver(Optional.of(new ProcHealth.Restarting(actors))));
     }
   }
 
@@ -183,13 +194,13 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
   private void stopped(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     world.ranks().transition(slot, new Pending());
     world.failures().reachable(slot.rank());
-    if (state.isStopping(world.id()) || !world.hasRank(slot.rank())) {
+    if (world.isStopping() || !world.hasRank(slot.rank())) {
       return;
     }
     Optional<ProcHealth.Restarting> planned = world.goal().handedOver(slot.rank());
     if (planned.isPresent()) {
       state.ledger().remove(slot.proc());
-      state.publish(world, new WorldEvent.ProcLost(slot.proc(), planned.get()));
+      world.publish(new WorldEvent.ProcLost(slot.proc(), planned.get()));
     } else if (health instanceof ProcHealth.Exited exited
         && !exited.exit().isClean()
         && exited.exit().at().isPresent()) {
@@ -201,27 +212,20 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
   private void lost(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     boolean isCompleted = health instanceof ProcHealth.Completed;
     boolean hadJoined = slot.joined().isPresent() || slot.state() instanceof Unknown;
-    world
-        .ranks()
-        .transition(
-            slot,
-            isCompleted
-                ? new Completed(slot.joined())
-                : new Lost(health, slot.joined(), hadJoined));
-    if (state.isStopping(world.id()) || !world.hasRank(slot.rank())) {
+    RankState next =
+        isCompleted ? new Completed(slot.joined()) : new Lost(health, slot.joined(), hadJoined);
+    world.ranks().transition(slot, next);
+    if (world.isStopping() || !world.hasRank(slot.rank())) {
       return;
     }
     if (isCompleted) {
-      state.publish(world, new WorldEvent.ProcCompleted(slot.proc()));
+      world.publish(new WorldEvent.ProcCompleted(slot.proc()));
       return;
     }
-    Optional<Instant> silentSince =
-        world
-            .failures()
-            .unreachableSince(slot.rank())
-            .filter(since -> health instanceof ProcHealth.Expired);
-    world.failures().add(slot.failure(health, silentSince.orElse(now)));
-    state.publish(world, new WorldEvent.ProcLost(slot.proc(), health));
+    Optional<Instant> silentSince = world.failures().unreachableSince(slot.rank());
+    Instant at = health instanceof ProcHealth.Expired ? silentSince.orElse(now) : now;
+    world.failures().add(slot.failure(health, at));
+    world.publish(new WorldEvent.ProcLost(slot.proc(), health));
     if (world.managesSystem() && !world.respawns()) {
       shutdowns.stopEverything();
     }
@@ -241,7 +245,7 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
    *
    * @return the reason why the report was ignored, if it was
    */
-  Optional<Refusal> reported(ProcSupervisionState report, Instant now) {
+  public Optional<Refusal> reported(ProcSupervisionState report, Instant now) {
     ProcId proc = report.proc();
     Optional<ProcSupervisionState> known = state.ledger().state(proc);
     if (known.isEmpty()) {
@@ -252,10 +256,11 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
     }
     Optional<ProcSupervisionState> after = state.ledger().update(report);
     if (after.isPresent()) {
-      publishFailures(known.get(), report);
-      if (after.get().health().equals(known.get().health())) {
-        state.world(proc.world()).ifPresent(state::wake);
-      } else {
+      state
+          .world(proc.world())
+          .filter(world -> !world.isStopping())
+          .ifPresent(world -> actorsFailed(world, known.get(), report));
+      if (!after.get().health().equals(known.get().health())) {
         healthChanged(after.get(), now);
       }
     }
@@ -266,17 +271,18 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
     return Optional.of(new Refusal("supervision report of proc " + proc, reason, next));
   }
 
-  private void publishFailures(ProcSupervisionState before, ProcSupervisionState report) {
-    Optional<WorldState> world = state.world(report.proc().world());
-    if (world.isPresent() && !state.isStopping(world.get().id())) {
-      Optional<ProcSlot> slot = world.get().slot(report.proc());
-      for (ActorSupervisionEvent event : Causes.newFailures(before, report)) {
-        FailedActor failed = Causes.failedActor(event);
-        slot.ifPresent(its -> world.get().failures().add(its.failure(event)));
-        state.changed(world.get());
-        state.publish(world.get(), new WorldEvent.ActorFailed(failed, report.incarnation()));
+  /** Records and publishes the failures in a report that are not in {@code before}. */
+  private void actorsFailed(
+      WorldState world, ProcSupervisionState before, ProcSupervisionState report) {
+    Set<ActorSupervisionEvent> known = new HashSet<>(before.failedActors());
+    for (ActorSupervisionEvent event : report.failedActors()) {
+      if (known.add(event)) {
+        world.slot(report.proc()).ifPresent(slot -> world.failures().add(slot.failure(event)));
+        world.changed();
+        world.publish(new WorldEvent.ActorFailed(Causes.failedActor(event), report.incarnation()));
       }
     }
+    state.wake(world);
   }
 
   private void healthChanged(ProcSupervisionState after, Instant now) {
@@ -285,24 +291,20 @@ record Supervision(MeshState state, Shutdowns shutdowns, Routing routing) {
     if (isLost && state.ledger().managesSystem(proc)) {
       shutdowns.stopEverything();
     }
-    Optional<WorldState> known = state.world(proc.world());
-    known.ifPresent(state::wake);
-    Optional<ProcSlot> slot =
-        known
-            .flatMap(world -> world.slot(proc))
-            .filter(its -> its.isJoinOf(after) && its.state() instanceof Running);
+    state.world(proc.world()).ifPresent(state::wake);
+    Optional<ProcSlot> slot = state.slot(proc).filter(its -> its.isRunningAs(after.incarnation()));
     // A proc that is stopping may fall silent or leave the cluster. Its host reports the exit.
     if (slot.isEmpty()) {
       return;
     }
-    WorldState world = known.get();
+    WorldState world = worldOf(slot.get());
     if (isLost) {
       lost(world, slot.get(), after.health(), now);
     } else if (after.health() instanceof ProcHealth.Alive) {
       world.failures().reachable(proc.rank().value());
-    } else if (!state.isStopping(world.id())) {
+    } else if (!world.isStopping()) {
       world.failures().unreachable(slot.get().failure(after.health(), now));
-      state.publish(world, new WorldEvent.ProcLost(proc, after.health()));
+      world.publish(new WorldEvent.ProcLost(proc, after.health()));
     }
   }
 }

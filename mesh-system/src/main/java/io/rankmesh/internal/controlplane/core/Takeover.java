@@ -3,7 +3,6 @@ package io.rankmesh.internal.controlplane.core;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
@@ -11,6 +10,7 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Unknown;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.ClusterNode;
+import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.RankGoal;
 import io.rankmesh.protocol.system.RankGoal.Cause;
 import io.rankmesh.protocol.system.WorldRecord;
@@ -97,27 +97,17 @@ final class Takeover {
         isRetained
             ? state.limits().worldRetention()
             : state.limits().recoveryTime(record.request());
-    Instant earliest = isRetained ? Instant.MIN : now.plus(timeout.dividedBy(2));
-    Instant at =
-        Collections.min(
-            List.of(
-                now.plus(timeout), Collections.max(List.of(earliest, record.evictionAt().get()))));
-    world.evictionAt(Optional.of(at));
-    state.emit(
-        new Effect.StartDeadline(new Deadline.Eviction(world.id()), Duration.between(now, at)));
+    Duration left = Duration.between(now, record.evictionAt().get());
+    Duration least = isRetained ? left : timeout.dividedBy(2);
+    world.evictAfter(Collections.min(List.of(timeout, Collections.max(List.of(least, left)))), now);
     world.ranks().in(Starting.class).forEach(slot -> miss(world, slot));
   }
 
   /** Runs the eviction deadline until the newest start of the rank has joined. */
   private static void miss(WorldState world, ProcSlot slot) {
-    world
-        .goal()
-        .set(
-            slot.rank(),
-            world
-                .goal()
-                .of(slot.rank())
-                .or(() -> Optional.of(new RankGoal(slot.start(), Cause.RECOVERY))));
+    if (world.goal().of(slot.rank()).isEmpty()) {
+      world.goal().set(slot.rank(), new RankGoal(slot.start(), Cause.RECOVERY));
+    }
   }
 
   /**
@@ -137,7 +127,7 @@ final class Takeover {
   private void finish() {
     isOver = true;
     isClusterKnown = true;
-    state.drains().keySet().forEach(state::hostUnusable); // drains continue
+    state.hosts().drains().keySet().forEach(state::hostUnusable); // drains continue
   }
 
   /** Returns whether the nodes of the cluster are known, so that no lost host is used. */
@@ -167,10 +157,8 @@ final class Takeover {
     for (WorldState world : awaited) {
       for (ProcSlot slot : world.ranks().in(Unknown.class)) {
         boolean isCutOff =
-            slot.host()
-                .filter(host -> state.ledger().isUnreachable(host.clusterNode()))
-                .isPresent();
-        if (world.respawns() && !isCutOff && !state.isStopping(world.id())) {
+            slot.host().map(HostNode::clusterNode).filter(state.hosts()::isUnreachable).isPresent();
+        if (world.respawns() && !isCutOff && !world.isStopping()) {
           world.ranks().transition(slot, new Lost(SILENT, Optional.empty(), true));
         } else {
           world.ranks().transition(slot, Starting.on(slot.host()));

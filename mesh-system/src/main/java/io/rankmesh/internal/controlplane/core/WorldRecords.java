@@ -20,6 +20,8 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Assignment;
 import io.rankmesh.protocol.system.ChangeRecord;
 import io.rankmesh.protocol.system.WorldRecord;
+import io.rankmesh.protocol.system.WorldRecord.DrainedHost;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,10 +40,8 @@ record WorldRecords(MeshState state) {
     Optional<WorldRecord.Ending> ending = state.shutdown(id).map(WorldShutdown::ending);
     List<ChangeRecord> changes = state.changes(id).map(ChangeLog::toRecord).orElse(List.of());
     if (id.equals(WorldId.SYSTEM)) {
-      List<WorldRecord.DrainedHost> drains = new ArrayList<>();
-      state
-          .drains()
-          .forEach((host, isForced) -> drains.add(new WorldRecord.DrainedHost(host, isForced)));
+      List<DrainedHost> drains = new ArrayList<>();
+      state.hosts().drains().forEach((host, force) -> drains.add(new DrainedHost(host, force)));
       return ending.isPresent()
           ? new WorldRecord.SystemEnding(version, id, ending.get())
           : new WorldRecord.Draining(version, id, drains, changes);
@@ -94,14 +94,11 @@ record WorldRecords(MeshState state) {
     state.numberUsed(record.goal().generation());
 
     record.hosts().forEach(host -> world.hosts().add(host.rank(), known(host.host())));
-    record
-        .ranks()
-        .forEach(
-            some -> some.ranks().stream().forEach(rank -> load(world, rank, some.assignment())));
+    for (WorldRecord.Ranks some : record.ranks()) {
+      some.ranks().stream().forEach(rank -> load(world, rank, some.assignment()));
+    }
     world.group(record.group());
-    world
-        .respawn()
-        .ifPresent(limits -> record.deaths().forEach(death -> world.budget().spend(death, limits)));
+    record.deaths().forEach(world.budget()::spend);
     world.failures().restore(record.failures());
     if (record.status().isUp()) {
       world.failures().recovered(now);
@@ -116,7 +113,7 @@ record WorldRecords(MeshState state) {
   }
 
   private static void load(WorldState world, int rank, Assignment stored) {
-    int own = rank / world.request().orElseThrow().procsPerHost();
+    int own = rank / world.procsPerHost();
     Optional<Integer> hostRank =
         Optional.of(stored.movedTo().orElse(own)).filter(its -> stored.hasHost());
     // A host that has replaced a lost one knows nothing of the lost starts.
@@ -133,16 +130,10 @@ record WorldRecords(MeshState state) {
                   ? new Completed(Optional.empty())
                   : new Lost(stored.exit().get(), Optional.empty(), true);
         };
+    ProcId proc = world.id().proc(rank);
     world
         .ranks()
-        .put(
-            new ProcSlot(
-                world.id().proc(rank),
-                hostRank,
-                stored.start(),
-                host,
-                stored.lostStart(),
-                observed));
+        .put(new ProcSlot(proc, hostRank, stored.start(), host, stored.lostStart(), observed));
   }
 
   /** Joins are not stored, but the status implies those of the ranks that no change concerns. */

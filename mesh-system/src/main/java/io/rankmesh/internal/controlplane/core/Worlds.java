@@ -1,6 +1,5 @@
 package io.rankmesh.internal.controlplane.core;
 
-import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
@@ -22,17 +21,12 @@ import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.Epoch;
-import io.rankmesh.protocol.Refusal;
-import io.rankmesh.protocol.host.ClusterNode;
-import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.HostNode;
-import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Generation;
 import io.rankmesh.protocol.system.JoinReply;
-import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.UpsertWorldReply;
@@ -47,9 +41,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Holds all worlds and makes every decision about them; the entry point of the core.
@@ -96,9 +88,9 @@ public final class Worlds {
     this.drains = new Drains(state, launcher, shutdowns);
     this.creation = new WorldAdmission(state);
     this.admission = new Admission(state, changes, drains);
-    this.reconciler = new Reconciler(state, launcher, changes, drains, evictions);
-    this.supervision = new Supervision(state, shutdowns, routing);
+    this.reconciler = new Reconciler(state, launcher, changes, drains, evictions, routing);
     this.joining = new Joining(state, routing, shutdowns, evictions);
+    this.supervision = new Supervision(state, joining, launcher, shutdowns, routing);
     this.takeover = new Takeover(state, shutdowns);
     this.hosts =
         new HostEvents(
@@ -156,63 +148,29 @@ public final class Worlds {
   }
 
   /** Completes the restoration. Procs that have not reported by now count as unreachable. */
-  public void restoreTimedOut(Instant now) {
+  public void restoreTimedOut() {
     takeover.timedOut();
   }
 
-  // Nodes and hosts
+  // Hosts and procs
 
-  /** Returns the nodes of all known hosts. */
-  public Set<ClusterNode> hostNodes() {
-    return state.hosts().all().stream().map(HostNode::clusterNode).collect(Collectors.toSet());
+  /** Returns the inputs about hosts and their nodes. */
+  public HostEvents hosts() {
+    return hosts;
   }
 
-  /**
-   * Sets the current members of the cluster. Removes all other hosts before anything starts on
-   * them.
-   */
-  public void nodesPresent(Set<ClusterNode> present, Instant now) {
-    state.hosts().all().stream()
-        .map(HostNode::clusterNode)
-        .filter(node -> !present.contains(node))
-        .forEach(node -> nodeRemoved(node, now));
-    takeover.clusterIsKnown();
+  /** Returns the inputs about the starts, health and exits of procs. */
+  public Supervision procs() {
+    return supervision;
   }
 
-  /** Sets the version of a host. Ranks move to hosts of the newest version first. */
-  public void hostHasVersion(ClusterNode node, String version) {
-    state.hosts().hasVersion(node, version);
-  }
-
-  /**
-   * Handles the announcement of a host. A repeated announcement changes nothing. A new incarnation
-   * of the host on the same node replaces the old one.
-   *
-   * @return the reason why the host is not used, or empty if it is
-   */
-  public Optional<Refusal> hostArrived(HostNode host, Instant now) {
-    return hosts.arrived(host, now);
-  }
-
-  /** Handles a node that the failure detector reports as unreachable. */
-  public void nodeUnreachable(ClusterNode node, Instant now) {
-    hosts.unreachable(node, now);
-  }
-
-  /**
-   * Handles a node that is reachable again. Requests to its host are resent because messages in
-   * both directions may have been lost.
-   */
-  public void nodeReachable(ClusterNode node, Instant now) {
-    hosts.reachable(node, now);
-  }
-
-  /**
-   * Handles a node that was removed from the cluster: its procs are lost. A host on the node is
-   * forgotten, and the processes that the host started are terminated with it.
-   */
-  public void nodeRemoved(ClusterNode node, Instant now) {
-    hosts.removed(node, now);
+  /** Repeats a request that a host has not replied to in time, as far as it is still needed. */
+  public void timedOut(Effect.HostRequest request) {
+    if (request instanceof Effect.StopRequest stop) {
+      shutdowns.timedOut(stop);
+    } else {
+      launcher.timedOut(request);
+    }
   }
 
   // Worlds and procs
@@ -239,75 +197,6 @@ public final class Worlds {
     return joining.join(request, now);
   }
 
-  /** Handles the refusal of a host to start these procs. */
-  public void spawnRefused(Effect.SpawnProcs spawn, Refusal refusal, Instant now) {
-    supervision.spawnRefused(spawn.procs(), refusal, now);
-  }
-
-  /** Handles a request to start procs that has timed out. */
-  public void spawnTimedOut(Effect.SpawnProcs spawn) {
-    launcher.timedOut(spawn);
-  }
-
-  /** Starts the programs that have waited for a port on the first host, or fails them. */
-  public void portReplied(Effect.FindPort request, FindPortReply reply, Instant now) {
-    if (reply instanceof FindPortReply.Found found) {
-      launcher.portFound(request, found.port());
-    } else if (reply instanceof FindPortReply.Refused refused) {
-      launcher
-          .waitingStarts(request)
-          .forEach(starts -> supervision.spawnRefused(starts, refused.refusal(), now));
-    }
-  }
-
-  /** Handles a request for a port that has timed out. */
-  public void portTimedOut(Effect.FindPort request) {
-    launcher.timedOut(request);
-  }
-
-  /** Handles a report that a host is loading the code of a proc. */
-  public void procLoading(ProcId proc, long start, String hostNode, String progress, Instant now) {
-    supervision.procLoading(proc, start, progress);
-  }
-
-  /** Publishes a host's warning about a program. */
-  public void procWarning(ProcId proc, long start, String warning) {
-    supervision.procWarning(proc, start, warning);
-  }
-
-  /** Records that a host has started the process of a proc. */
-  public void procStarted(ProcId proc, long start, String hostNode, long pid) {
-    supervision.procStarted(proc, start, hostNode, pid);
-  }
-
-  /** Handles a report on whether the process of a proc responds to its host's heartbeats. */
-  public void procResponsiveness(ProcId proc, long start, boolean isResponsive, Instant now) {
-    supervision.procResponsiveness(proc, start, isResponsive, now);
-  }
-
-  /** Handles the exit of a proc's process. */
-  public void procExited(ProcId proc, long start, ProcExit exit, Instant now) {
-    supervision.lateJoin(proc, start).ifPresent(request -> joining.join(request, now));
-    supervision.procExited(proc, start, exit, now);
-    shutdowns.procExited(proc, start, exit);
-  }
-
-  /**
-   * Handles the supervision report of a proc's agent.
-   *
-   * @return the reason why the report was ignored, or empty if it was used
-   */
-  public Optional<Refusal> reported(ProcSupervisionState report, Instant now) {
-    return supervision.reported(report, now);
-  }
-
-  /** Handles a request to terminate procs that has timed out. */
-  public void terminateTimedOut(Effect.TerminateProcs end) {
-    launcher.timedOut(end);
-  }
-
-  // Changes
-
   /** Checks a change and, if it is admitted, edits the desired state. */
   public ChangeReply apply(String id, Change change, Instant now) {
     return admission.apply(id, change, now);
@@ -323,17 +212,6 @@ public final class Worlds {
   /** Resolves the address of a proc and sends the reply to {@code replyTo}. */
   public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
     routing.resolve(asker, proc, replyTo);
-  }
-
-  /**
-   * Checks a proc that another one could not reach. That alone is no evidence of a loss: the
-   * sender's link may be broken, or the proc slow. Its host reports again if it has exited.
-   */
-  public void unreachableReported(ProcId proc) {
-    state
-        .world(proc.world())
-        .filter(world -> world.request().isPresent() && !state.isStopping(world.id()))
-        .ifPresent(world -> launcher.repeat(world, world.slot(proc).stream().toList()));
   }
 
   // Stops
@@ -356,33 +234,6 @@ public final class Worlds {
   }
 
   /**
-   * Handles a host's reply to a stop request.
-   *
-   * @param world the world whose procs the host was asked to stop; empty if the host itself was
-   *     asked to stop
-   */
-  public void hostStopped(Optional<WorldId> world, HostStopResult result, Instant now) {
-    shutdowns.hostReplied(world, result);
-    if (world.isEmpty() && result.ignored().isEmpty()) {
-      state
-          .hosts()
-          .on(result.node())
-          .filter(state.drains()::containsKey)
-          .ifPresent(drained -> hosts.gone(drained, now)); // its node may have other roles
-    }
-  }
-
-  /** Handles a request to stop a world's procs that has timed out. */
-  public void stopTimedOut(Effect.StopWorldOnHost stop) {
-    shutdowns.stopTimedOut(stop);
-  }
-
-  /** Handles a request to stop a host that has timed out. */
-  public void stopTimedOut(Effect.StopHost stop) {
-    shutdowns.stopTimedOut(stop);
-  }
-
-  /**
    * Handles a deadline of {@link Effect.StartDeadline} that has expired. After a takeover, it is
    * postponed until hosts and procs have reported and received their requests again.
    */
@@ -393,8 +244,8 @@ public final class Worlds {
       shutdowns.deadlineExpired(deadline.world());
     } else if (deadline.world().equals(WorldId.SYSTEM)) {
       drains.stalled();
-    } else if (!state.isStopping(deadline.world())) {
-      state.world(deadline.world()).ifPresent(world -> deadlineExpired(deadline, world, now));
+    } else {
+      state.converging(deadline.world()).ifPresent(world -> deadlineExpired(deadline, world, now));
     }
   }
 
@@ -404,7 +255,7 @@ public final class Worlds {
     } else if (deadline instanceof Deadline.Stalled) {
       changes.stalled(world, now);
     } else if (!changes.rollBackBeforeEviction(world, now)) {
-      evictions.deadlineExpired(world.id(), now);
+      evictions.deadlineExpired(world, now);
     }
   }
 
@@ -424,7 +275,7 @@ public final class Worlds {
 
   /** Returns whether a world stops with this subscriber. */
   public boolean hasOwner(ProcAddress subscriber) {
-    return state.worlds().stream().anyMatch(world -> world.owner().equals(Optional.of(subscriber)));
+    return state.worlds().stream().anyMatch(world -> world.isOwnedBy(subscriber));
   }
 
   /** Returns the matching worlds, ordered by name. */
@@ -442,7 +293,7 @@ public final class Worlds {
 
   /** Returns the nodes of the hosts that are being drained, in order. */
   public List<String> drainingHosts() {
-    return state.drains().keySet().stream().map(HostNode::node).sorted().toList();
+    return state.hosts().drains().keySet().stream().map(HostNode::node).sorted().toList();
   }
 
   /** Returns the unhealthy procs of a world. */
@@ -452,6 +303,6 @@ public final class Worlds {
 
   /** Returns the address of a proc, if it has joined. */
   public Optional<ProcAddress> lookup(ProcId proc) {
-    return state.addresses().find(proc).map(JoinRequest::address);
+    return routing.find(proc).map(JoinRequest::address);
   }
 }

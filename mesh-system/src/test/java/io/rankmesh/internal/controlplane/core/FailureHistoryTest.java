@@ -122,7 +122,10 @@ class FailureHistoryTest {
     assertThat(scene.ended()).containsExactly("p: train[1]");
     scene.passes(Duration.ofSeconds(1));
 
-    scene.worlds.procExited(TRAIN.proc(1), before, exit(failed, "java.lang.Error: a"), scene.now);
+    scene
+        .worlds
+        .procs()
+        .exited(TRAIN.proc(1), before, exit(failed, "java.lang.Error: a"), scene.now);
 
     WorldProblems problems = scene.snapshot(TRAIN).problems();
     assertThat(problems.first().map(RankFailure::rank)).contains(1);
@@ -138,7 +141,7 @@ class FailureHistoryTest {
     scene.exits(TRAIN.proc(0), 1);
 
     ProcExit ended = new ProcExit(new Outcome.Signaled(15), List.of());
-    scene.worlds.procExited(TRAIN.proc(1), before, ended, scene.now);
+    scene.worlds.procs().exited(TRAIN.proc(1), before, ended, scene.now);
 
     assertThat(scene.snapshot(TRAIN).problems().lines())
         .containsExactly("proc train[0] exited with code 1");

@@ -68,14 +68,14 @@ class HostLossTest {
   void anUnansweredStopIsRepeated() {
     scene.stop(TRAIN);
     Effect.StopWorldOnHost stop = scene.all(Effect.StopWorldOnHost.class).get(1);
-    assertThat(scene.effectsOf(worlds -> worlds.stopTimedOut(stop))).isEqualTo(List.of(stop));
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop))).isEqualTo(List.of(stop));
 
     scene.graceIsOver(TRAIN);
-    assertThat(scene.effectsOf(worlds -> worlds.stopTimedOut(stop)))
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop)))
         .as("the world has ended")
         .isEqualTo(List.of(stop));
     scene.removed("q");
-    assertThat(scene.effectsOf(worlds -> worlds.stopTimedOut(stop))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop))).isEmpty();
   }
 
   @Test
@@ -86,7 +86,7 @@ class HostLossTest {
     scene.graceIsOver(TRAIN);
     scene.create(respawning(TRAIN, 2, 1));
 
-    assertThat(scene.effectsOf(worlds -> worlds.stopTimedOut(stop))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(stop))).isEmpty();
   }
 
   @Test

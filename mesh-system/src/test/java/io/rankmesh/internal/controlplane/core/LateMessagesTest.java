@@ -45,8 +45,8 @@ class LateMessagesTest {
     scene.poolHosts("p");
     scene.create(TRAIN, 1, 1);
     scene.join(request(FIRST, scene.startOf(FIRST), "same"));
-    scene.worlds.nodeRemoved(new ClusterNode("same", 99), scene.now);
-    scene.worlds.nodeUnreachable(new ClusterNode("same", 99), scene.now);
+    scene.worlds.hosts().removed(new ClusterNode("same", 99), scene.now);
+    scene.worlds.hosts().unreachable(new ClusterNode("same", 99), scene.now);
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
 
     scene.removed("same");

@@ -83,7 +83,7 @@ class ProcLossTest {
     scene.forgetEffects();
 
     scene.exits(FIRST, start - 1, 1);
-    scene.worlds.procStarted(FIRST, start - 1, "h", 5);
+    scene.worlds.procs().started(FIRST, start - 1, "h", 5);
     scene.exits(EVAL.proc(0), 1, 1);
     scene.exits(TRAIN.proc(7), 1, 1);
 
@@ -193,7 +193,7 @@ class ProcLossTest {
   void theLastOutputIsKept() {
     ProcExit exit =
         new ProcExit(new ProcExit.Outcome.Signaled(9), List.of("loading", "out of memory"));
-    scene.worlds.procExited(FIRST, scene.startOf(FIRST), exit, scene.now);
+    scene.worlds.procs().exited(FIRST, scene.startOf(FIRST), exit, scene.now);
 
     assertThat(scene.snapshot(TRAIN).pending().get(0).activity())
         .startsWith("lost before it joined: it was killed by signal 9")
@@ -207,8 +207,8 @@ class ProcLossTest {
         new ProcExit(
             new ProcExit.Outcome.NeverJoined(Duration.ofSeconds(60)), List.of("no license"));
     String why = "lost before it joined: it was started but did not join within 60000 ms";
-    scene.worlds.procStarted(FIRST, scene.startOf(FIRST), "h", 4711);
-    scene.worlds.procExited(FIRST, scene.startOf(FIRST), exit, scene.now);
+    scene.worlds.procs().started(FIRST, scene.startOf(FIRST), "h", 4711);
+    scene.worlds.procs().exited(FIRST, scene.startOf(FIRST), exit, scene.now);
 
     JoinReply late = scene.join(FIRST, scene.startOf(FIRST));
     scene.exits(FIRST, 0);

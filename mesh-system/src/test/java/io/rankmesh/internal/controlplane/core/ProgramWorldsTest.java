@@ -53,7 +53,7 @@ class ProgramWorldsTest {
   }
 
   private void startLast() {
-    scene.worlds.procStarted(LAST, scene.startOf(LAST), Q, 4711);
+    scene.worlds.procs().started(LAST, scene.startOf(LAST), Q, 4711);
   }
 
   @Test
@@ -140,8 +140,8 @@ class ProgramWorldsTest {
   void aWarningIsPublished() {
     create(new Recovery.Evict());
 
-    scene.worlds.procWarning(LAST, scene.startOf(LAST), "has loaded MPI");
-    scene.worlds.procWarning(LAST, scene.startOf(LAST) - 1, "is stale");
+    scene.worlds.procs().warning(LAST, scene.startOf(LAST), "has loaded MPI");
+    scene.worlds.procs().warning(LAST, scene.startOf(LAST) - 1, "is stale");
     join(0);
 
     assertThat(scene.events())
@@ -173,9 +173,9 @@ class ProgramWorldsTest {
     scene.create(Given.worldSpec(TRAIN, Shape.of(4), 2, program, Labels.none()));
     Effect.FindPort first = scene.all(Effect.FindPort.class).get(0);
 
-    assertThat(scene.effectsOf(worlds -> worlds.portTimedOut(first))).containsExactly(first);
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(first))).containsExactly(first);
     scene.portIsFound(29_500);
-    assertThat(scene.effectsOf(worlds -> worlds.portTimedOut(first))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(first))).isEmpty();
   }
 
   @Test

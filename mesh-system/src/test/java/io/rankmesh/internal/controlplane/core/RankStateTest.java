@@ -119,9 +119,9 @@ class RankStateTest {
     ProcExit exit = new ProcExit(new ProcExit.Outcome.Exited(1), List.of(), Optional.of(scene.now));
     scene.restart(TRAIN, 0);
 
-    scene.effectsOf(worlds -> worlds.procResponsiveness(FIRST, start, false, scene.now));
+    scene.effectsOf(worlds -> worlds.procs().responsiveness(FIRST, start, false, scene.now));
     scene.exits(FIRST, exit);
-    scene.effectsOf(worlds -> worlds.procExited(FIRST, start, exit, scene.now));
+    scene.effectsOf(worlds -> worlds.procs().exited(FIRST, start, exit, scene.now));
 
     assertThat(scene.snapshot(TRAIN).problems().isEmpty()).isTrue();
     assertThat(scene.wasThreatened()).isFalse();

@@ -300,8 +300,8 @@ class RequestedRestartTest {
     scene.restart(TRAIN, 3);
     Effect.TerminateProcs end = scene.all(Effect.TerminateProcs.class).get(0);
 
-    assertThat(scene.effectsOf(worlds -> worlds.terminateTimedOut(end))).containsExactly(end);
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(end))).containsExactly(end);
     scene.exits(LAST, 0);
-    assertThat(scene.effectsOf(worlds -> worlds.terminateTimedOut(end))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(end))).isEmpty();
   }
 }

@@ -89,7 +89,7 @@ final class Scene {
     worlds = new Worlds(epoch, LIMITS, transitions::add);
     effects.clear();
     worlds.restore(List.copyOf(records.values()), now);
-    worlds.nodesPresent(recordedHosts(), now);
+    worlds.hosts().present(recordedHosts(), now);
     keep();
   }
 
@@ -102,12 +102,12 @@ final class Scene {
   }
 
   void present(String... nodes) {
-    worlds.nodesPresent(Arrays.stream(nodes).map(Given::node).collect(Collectors.toSet()), now);
+    worlds.hosts().present(Arrays.stream(nodes).map(Given::node).collect(Collectors.toSet()), now);
     keep();
   }
 
   void restoreTimeIsOver() {
-    worlds.restoreTimedOut(now);
+    worlds.restoreTimedOut();
     keep();
   }
 
@@ -131,11 +131,11 @@ final class Scene {
   // Hosts
 
   Optional<Refusal> arrives(HostNode host) {
-    return keep(worlds.hostArrived(host, now));
+    return keep(worlds.hosts().arrived(host, now));
   }
 
   void hasVersion(String node, String version) {
-    worlds.hostHasVersion(Given.node(node), version);
+    worlds.hosts().hasVersion(Given.node(node), version);
   }
 
   void poolHosts(String... nodes) {
@@ -145,7 +145,7 @@ final class Scene {
   }
 
   void hostAnswers(String node, Optional<WorldId> world, ProcTermination... ended) {
-    worlds.hostStopped(world, HostStopResult.of(node, List.of(ended)), now);
+    worlds.hosts().stopped(world, HostStopResult.of(node, List.of(ended)), now);
     keep();
   }
 
@@ -154,17 +154,17 @@ final class Scene {
   }
 
   void removed(String node, long uid) {
-    worlds.nodeRemoved(new ClusterNode(node, uid), now);
+    worlds.hosts().removed(new ClusterNode(node, uid), now);
     keep();
   }
 
   void unreachable(String node) {
-    worlds.nodeUnreachable(Given.node(node), now);
+    worlds.hosts().unreachable(Given.node(node), now);
     keep();
   }
 
   void reachable(String node) {
-    worlds.nodeReachable(Given.node(node), now);
+    worlds.hosts().reachable(Given.node(node), now);
     keep();
   }
 
@@ -343,17 +343,17 @@ final class Scene {
 
   void portReplied(FindPortReply reply) {
     List<Effect.FindPort> requests = all(Effect.FindPort.class);
-    worlds.portReplied(requests.get(requests.size() - 1), reply, now);
+    worlds.procs().portReplied(requests.get(requests.size() - 1), reply, now);
     keep();
   }
 
   void isRefused(Effect.SpawnProcs spawn, Refusal refusal) {
-    worlds.spawnRefused(spawn, refusal, now);
+    worlds.procs().refused(spawn.procs(), refusal, now);
     keep();
   }
 
   Optional<Refusal> reports(ProcSupervisionState report) {
-    return keep(worlds.reported(report, now));
+    return keep(worlds.procs().reported(report, now));
   }
 
   // Envelopes
@@ -364,7 +364,7 @@ final class Scene {
   }
 
   void isReportedUnreachable(ProcId proc) {
-    worlds.unreachableReported(proc);
+    worlds.procs().unreachableReported(proc);
     keep();
   }
 
@@ -397,7 +397,7 @@ final class Scene {
   }
 
   void loads(ProcId proc, String progress) {
-    worlds.procLoading(proc, startOf(proc), "h", progress, now);
+    worlds.procs().loading(proc, startOf(proc), progress);
     keep();
   }
 
@@ -406,7 +406,7 @@ final class Scene {
   }
 
   void exits(ProcId proc, long start, int code) {
-    worlds.procExited(proc, start, Given.exit(code), now);
+    worlds.procs().exited(proc, start, Given.exit(code), now);
     keep();
   }
 
@@ -415,7 +415,7 @@ final class Scene {
   }
 
   void exits(ProcId proc, ProcExit exit) {
-    worlds.procExited(proc, startOf(proc), exit, now);
+    worlds.procs().exited(proc, startOf(proc), exit, now);
     keep();
   }
 

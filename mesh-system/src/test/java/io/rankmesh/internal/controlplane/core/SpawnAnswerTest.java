@@ -60,34 +60,34 @@ class SpawnAnswerTest {
   @Test
   @DisplayName("SA-22: a start request is repeated unchanged until its host answers")
   void aStartRequestIsRepeated() {
-    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEqualTo(List.of(spawn));
-    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEqualTo(List.of(spawn));
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn))).isEqualTo(List.of(spawn));
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn))).isEqualTo(List.of(spawn));
   }
 
   @Test
   @DisplayName("SA-22: a start request is not repeated if its procs have started, joined or ended")
   void anEffectiveRequestIsNotRepeated() {
-    scene.worlds.procStarted(TRAIN.proc(0), spawn.procs().start(), "p", 4711);
+    scene.worlds.procs().started(TRAIN.proc(0), spawn.procs().start(), "p", 4711);
     scene.exits(TRAIN.proc(1), 1);
 
-    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn))).isEmpty();
   }
 
   @Test
   @DisplayName("SA-22: a start request is not repeated for a stopped world or a lost host")
   void anObsoleteRequestIsNotRepeated() {
     scene.stop(TRAIN);
-    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn))).isEmpty();
     scene.graceIsOver(TRAIN);
-    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn))).isEmpty();
 
     scene.create(TRAIN, 2, 2);
     Effect.SpawnProcs second = scene.all(Effect.SpawnProcs.class).get(0);
-    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(spawn)))
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(spawn)))
         .as("starts of an older life")
         .isEmpty();
     scene.removed("p");
-    assertThat(scene.effectsOf(worlds -> worlds.spawnTimedOut(second))).isEmpty();
+    assertThat(scene.effectsOf(worlds -> worlds.timedOut(second))).isEmpty();
     assertThat(scene.join(TRAIN.proc(0), scene.startOf(TRAIN.proc(0))))
         .as("it was given up with its host")
         .isInstanceOf(JoinReply.Refused.class);

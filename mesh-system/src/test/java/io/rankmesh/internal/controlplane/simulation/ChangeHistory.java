@@ -77,7 +77,7 @@ final class ChangeHistory {
         before.stream().filter(some -> some.world().equals(generation.world())).findAny();
     this.world = snapshot.map(some -> mesh.checker.worlds.of(some.labels()));
     this.host =
-        plane.worlds().hostNodes().stream()
+        plane.worlds().hosts().nodes().stream()
             .filter(node -> Optional.of(node.address()).equals(node(change)))
             .findAny()
             .map(node -> mesh.hosts.get(node.uid()));

@@ -68,7 +68,7 @@ final class Plane {
     if (isNewest()) {
       mesh.checker.worlds.restored(snapshot());
     }
-    view.begin(worlds.hostNodes());
+    view.begin(worlds.hosts().nodes());
     stash.forEach(Runnable::run);
     stash.clear();
   }
@@ -77,7 +77,7 @@ final class Plane {
     if (isRestoring) {
       mesh.clock.say("%s: the restore time is over", this);
       mesh.seen.add("restore time over");
-      worlds.restoreTimedOut(now());
+      worlds.restoreTimedOut();
       commit();
     }
   }
@@ -193,24 +193,24 @@ final class Plane {
     if (event instanceof MembershipEvent.HostUp up) {
       announceRequests.greet(up.node());
     } else if (event instanceof MembershipEvent.Members members) {
-      worlds.nodesPresent(members.nodes(), now());
+      worlds.hosts().present(members.nodes(), now());
       commit();
     } else if (event instanceof MembershipEvent.NodeUnreachable unreachable) {
-      worlds.nodeUnreachable(unreachable.node(), now());
+      worlds.hosts().unreachable(unreachable.node(), now());
       commit();
     } else if (event instanceof MembershipEvent.NodeReachable reachable) {
-      worlds.nodeReachable(reachable.node(), now());
+      worlds.hosts().reachable(reachable.node(), now());
       commit();
     } else if (event instanceof MembershipEvent.NodeRemoved removed) {
       announceRequests.forget(removed.node());
-      worlds.nodeRemoved(removed.node(), now());
+      worlds.hosts().removed(removed.node(), now());
       commit();
     }
   }
 
   void onHost(HostNode host) {
     if (announceRequests.hasAnswered(host.incarnation().nodeUid())) {
-      worlds.hostArrived(host, now());
+      worlds.hosts().arrived(host, now());
       commit();
     }
   }

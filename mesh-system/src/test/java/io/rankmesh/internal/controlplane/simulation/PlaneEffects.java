@@ -68,13 +68,13 @@ final class PlaneEffects {
           end.host(),
           (host, reply) -> host.terminateProcs(plane, end, reply),
           (worlds, now) -> {},
-          (worlds, now) -> worlds.terminateTimedOut(end));
+          (worlds, now) -> worlds.timedOut(end));
     } else if (effect instanceof Effect.FindPort find) {
       ask(
           find.host(),
           (host, reply) -> host.findPort(plane, reply),
-          (worlds, now) -> worlds.portReplied(find, new FindPortReply.Found(29_500), now),
-          (worlds, now) -> worlds.portTimedOut(find));
+          (worlds, now) -> worlds.procs().portReplied(find, new FindPortReply.Found(29_500), now),
+          (worlds, now) -> worlds.timedOut(find));
     } else if (effect instanceof Effect.StopProc stop) {
       SimulatedProc proc = mesh.procs.get(stop.address());
       if (proc != null) {
@@ -140,7 +140,9 @@ final class PlaneEffects {
                   if (!isAnswered[0]) {
                     isAnswered[0] = true;
                     refusal.ifPresent(
-                        why -> plane.on((worlds, now) -> worlds.spawnRefused(spawn, why, now)));
+                        why ->
+                            plane.on(
+                                (worlds, now) -> worlds.procs().refused(spawn.procs(), why, now)));
                   }
                 }));
     plane.node.later(
@@ -148,7 +150,7 @@ final class PlaneEffects {
         () -> {
           if (!isAnswered[0]) {
             isAnswered[0] = true;
-            plane.on((worlds, now) -> worlds.spawnTimedOut(spawn));
+            plane.on((worlds, now) -> worlds.timedOut(spawn));
           }
         });
   }
@@ -173,7 +175,8 @@ final class PlaneEffects {
     plane.node.later(Times.SPAWN_ANSWER, () -> once.accept(onTimeout));
   }
 
-  private void askToStop(Effect stop, HostNode at, Optional<WorldId> world, Duration timeout) {
+  private void askToStop(
+      Effect.StopRequest stop, HostNode at, Optional<WorldId> world, Duration timeout) {
     SimulatedHost host = hostOf(at);
 
     boolean[] isOver = {false};
@@ -188,7 +191,7 @@ final class PlaneEffects {
                 result -> {
                   if (!isOver[0]) {
                     isOver[0] = true;
-                    plane.on((worlds, now) -> worlds.hostStopped(world, result, now));
+                    plane.on((worlds, now) -> worlds.hosts().stopped(world, result, now));
                   }
                 }));
     plane.node.later(
@@ -196,17 +199,9 @@ final class PlaneEffects {
         () -> {
           if (!isOver[0]) {
             isOver[0] = true;
-            plane.on((worlds, now) -> timedOut(worlds, stop));
+            plane.on((worlds, now) -> worlds.timedOut(stop));
           }
         });
-  }
-
-  private static void timedOut(Worlds worlds, Effect stop) {
-    if (stop instanceof Effect.StopHost ofHost) {
-      worlds.stopTimedOut(ofHost);
-    } else {
-      worlds.stopTimedOut((Effect.StopWorldOnHost) stop);
-    }
   }
 
   private SimulatedHost hostOf(HostNode host) {

@@ -164,7 +164,7 @@ final class SimulatedHost {
     beginIfPossible(start.proc());
     if (launch.spawn.isLeased() && !hasLease()) {
       String text = "is waiting for its host to acquire a lease";
-      tell((worlds, now) -> worlds.procLoading(start.proc(), start.start(), id.node(), text, now));
+      tell((worlds, now) -> worlds.procs().loading(start.proc(), start.start(), text));
     }
   }
 
@@ -205,7 +205,7 @@ final class SimulatedHost {
   }
 
   private void reportStart(ProcStart start) {
-    tell((worlds, now) -> worlds.procStarted(start.proc(), start.start(), id.node(), 1));
+    tell((worlds, now) -> worlds.procs().started(start.proc(), start.start(), id.node(), 1));
   }
 
   // Exits
@@ -243,7 +243,7 @@ final class SimulatedHost {
 
     private void arrive(Plane plane) {
       plane.on(
-          (worlds, now) -> worlds.procExited(start.proc(), start.start(), exit, now),
+          (worlds, now) -> worlds.procs().exited(start.proc(), start.start(), exit, now),
           () -> mesh.network.send(plane.node, node, () -> isAcknowledged = true));
     }
   }

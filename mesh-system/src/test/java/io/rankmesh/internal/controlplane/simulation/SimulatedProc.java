@@ -242,7 +242,8 @@ final class SimulatedProc {
 
   private void reportResponsiveness() {
     boolean isResponsive = isResponsive();
-    host.tell((worlds, now) -> worlds.procResponsiveness(id(), start.start(), isResponsive, now));
+    host.tell(
+        (worlds, now) -> worlds.procs().responsiveness(id(), start.start(), isResponsive, now));
   }
 
   // Stops and exits

@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.health;
 
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldProblems.Restarts;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
@@ -14,16 +15,17 @@ import io.rankmesh.protocol.system.WorldRecord.Death;
 import io.rankmesh.rootcause.FailureHistory;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Describes why a world is unhealthy, with the probable cause first. */
 public final class Causes {
@@ -50,16 +52,14 @@ public final class Causes {
         abandoned(world));
   }
 
-  private static Optional<WorldProblems.Restarts> restartsUsed(WorldState world, int rank) {
+  private static Optional<Restarts> restartsUsed(WorldState world, int rank) {
+    int used = world.budget().of(rank).size();
     return world
         .respawn()
-        .filter(limits -> !world.budget().of(rank, limits).isEmpty())
+        .filter(max -> used > 0)
         .map(
-            limits ->
-                new WorldProblems.Restarts(
-                    Math.min(world.budget().of(rank, limits).size(), limits.maxRestarts()),
-                    limits.maxRestarts(),
-                    limits.window()));
+            max ->
+                new Restarts(Math.min(used, max.maxRestarts()), max.maxRestarts(), max.window()));
   }
 
   /** Returns the ranks that have exceeded the restart limit. */
@@ -70,47 +70,41 @@ public final class Causes {
   }
 
   /** Describes the failures, followed by the ranks that were abandoned or have not rejoined. */
-  static List<String> of(WorldState world, Collection<ProcSupervisionState> unhealthy) {
+  static List<String> of(WorldState world, Stream<ProcSupervisionState> unhealthy) {
     List<String> causes = new ArrayList<>(problems(world).lines());
     abandoned(world).stream()
         .mapToObj(rank -> givenUp(world, rank))
         .distinct()
         .forEach(causes::add);
-    Set<Integer> explained = ranks(unhealthy);
-    world
-        .goal()
-        .restarting()
-        .filter(rank -> !explained.contains(rank))
-        .mapToObj(world.ranks()::get)
-        .flatMap(Optional::stream)
+    Set<ProcId> explained = unhealthy.map(ProcSupervisionState::proc).collect(Collectors.toSet());
+    world.goal().restarting().stream()
+        .filter(slot -> !explained.contains(slot.proc()))
         .filter(slot -> slot.joined().isEmpty() && !(slot.state() instanceof Ended))
         .forEach(slot -> causes.add(awaited(world, slot)));
-    world
-        .goal()
-        .rollback()
-        .ifPresent(before -> causes.add("it is growing from " + before + " to " + world.shape()));
+    Optional<Shape> before = world.goal().rollback();
+    before.ifPresent(shape -> causes.add("it is growing from " + shape + " to " + world.shape()));
     return first(MAX_LINES + 1, causes);
   }
 
   private static String givenUp(WorldState world, int rank) {
-    List<Death> deaths = deaths(world, rank);
-    String reasons =
-        deaths.stream()
-            .map(
-                death ->
-                    (world.restartsJointly() ? "proc " + world.id().proc(death.rank()) + " " : "")
-                        + death.reason())
-            .distinct()
-            .collect(Collectors.joining("; "));
-    return world.restartsJointly()
-        ? "world %s has exceeded its restart limit: %s".formatted(world.id(), reasons)
-        : "proc %s has exceeded its restart limit: it died %s times: %s"
-            .formatted(world.id().proc(rank), deaths.size(), reasons);
+    List<Death> deaths = world.budget().of(rank);
+    if (world.restartsJointly()) {
+      Stream<String> reasons =
+          deaths.stream().map(its -> "proc " + world.id().proc(its.rank()) + " " + its.reason());
+      return "world %s has exceeded its restart limit: %s".formatted(world.id(), joined(reasons));
+    }
+    return "proc %s has exceeded its restart limit: it died %s times: %s"
+        .formatted(
+            world.id().proc(rank), deaths.size(), joined(deaths.stream().map(Death::reason)));
+  }
+
+  private static String joined(Stream<String> reasons) {
+    return reasons.distinct().collect(Collectors.joining("; "));
   }
 
   private static String awaited(WorldState world, ProcSlot slot) {
     Optional<String> since =
-        deaths(world, slot.rank()).stream()
+        world.budget().of(slot.rank()).stream()
             .filter(death -> death.rank() == slot.rank())
             .reduce((earlier, later) -> later)
             .filter(death -> world.goal().isRecovering(slot.rank()))
@@ -118,10 +112,6 @@ public final class Causes {
     String joined = slot.start() == ProcSlot.NEVER ? "joined yet" : "rejoined";
     return "proc %s has not %s%s: %s"
         .formatted(slot.proc(), joined, since.orElse(""), slot.state().doing());
-  }
-
-  private static List<Death> deaths(WorldState world, int rank) {
-    return world.respawn().map(limits -> world.budget().of(rank, limits)).orElse(List.of());
   }
 
   /** Returns the lines as the indented continuation of an error. */
@@ -141,10 +131,6 @@ public final class Causes {
     return first;
   }
 
-  private static Set<Integer> ranks(Collection<ProcSupervisionState> procs) {
-    return procs.stream().map(state -> state.proc().rank().value()).collect(Collectors.toSet());
-  }
-
   /** Returns the first failure of the proc's actors and the number of further failures. */
   static Optional<String> failure(ProcSupervisionState state) {
     int more = state.failedActors().size() - 1;
@@ -158,13 +144,6 @@ public final class Causes {
   /** Truncates the text to the length that snapshots allow. */
   public static String cut(String text) {
     return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + " ...";
-  }
-
-  /** Returns the failures in a report that are not in {@code before}. */
-  public static List<ActorSupervisionEvent> newFailures(
-      ProcSupervisionState before, ProcSupervisionState report) {
-    Set<ActorSupervisionEvent> known = new HashSet<>(before.failedActors());
-    return report.failedActors().stream().filter(known::add).toList();
   }
 
   public static FailedActor failedActor(ActorSupervisionEvent event) {

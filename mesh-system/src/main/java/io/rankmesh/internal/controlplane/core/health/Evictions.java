@@ -5,8 +5,8 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.shutdown.Shutdowns;
 import io.rankmesh.internal.controlplane.core.state.Effect;
-import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Lost;
@@ -21,11 +21,11 @@ import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.ProcAddress;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -43,7 +43,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    * other programs run to completion.
    */
   public void review(WorldState world, Instant now) {
-    if (world.request().isEmpty() || state.isStopping(world.id())) {
+    if (!world.isConverging()) {
       return;
     }
     WorldStatus status = status(world, now);
@@ -52,11 +52,10 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
       if (status instanceof WorldStatus.Live) {
         world.failures().recovered(now);
       }
-      state.changed(world);
-      state.publish(world, event(world));
+      world.changed();
+      world.publish(event(world));
       if (world.status().isOver()) {
-        state.cancelEviction(world);
-        startDeadline(world, state.limits().worldRetention(), now);
+        world.evictAfter(state.limits().worldRetention(), now);
       }
     }
     if (world.status().isOver()) {
@@ -69,11 +68,11 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     boolean hasLost =
         unhealthy(world).anyMatch(proc -> !(proc.health() instanceof ProcHealth.Alive));
     if (!hasLost && !hasLostRanks(world)) {
-      state.cancelEviction(world);
+      world.cancelEviction();
     } else if (world.request().get().lifecycle() != ProcLifecycle.DETACHED
         && !world.hasIndependentRanks()
         && world.evictionAt().isEmpty()) {
-      startDeadline(world, recoveryTime(world), now);
+      world.evictAfter(recoveryTime(world), now);
     }
   }
 
@@ -109,12 +108,6 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     return world.request().map(state.limits()::recoveryTime).orElse(state.limits().worldEviction());
   }
 
-  private void startDeadline(WorldState world, Duration after, Instant now) {
-    state.changed(world);
-    world.evictionAt(Optional.of(now.plus(after)));
-    state.emit(new Effect.StartDeadline(new Deadline.Eviction(world.id()), after));
-  }
-
   /** Returns the event for the new status of a world. */
   private WorldEvent.Change event(WorldState world) {
     if (world.status() instanceof WorldStatus.Live) {
@@ -135,21 +128,17 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    * Evicts a world whose deadline has expired: stops its remaining procs and removes it. A world
    * whose programs have exited is only removed.
    */
-  public void deadlineExpired(WorldId id, Instant now) {
-    Optional<WorldState> expired = state.world(id).filter(world -> world.evictionAt().isPresent());
-    if (expired.filter(world -> world.status().isOver()).isPresent()) {
-      StopScope world = new StopScope.Worlds(List.of(id));
-      shutdowns.stop(world, Optional.empty(), Optional.empty());
-    } else if (expired
-        .filter(
-            world ->
-                waitsForLease(world)
-                    || waitsForStop(world)
-                    || canRecover(world) && world.isDebugged())
-        .isPresent()) {
-      startDeadline(expired.get(), recoveryTime(expired.get()), now);
+  public void deadlineExpired(WorldState world, Instant now) {
+    if (world.evictionAt().isEmpty()) {
+      return;
+    }
+    if (world.status().isOver()) {
+      shutdowns.stop(new StopScope.Worlds(List.of(world.id())), Optional.empty(), Optional.empty());
+    } else if (canRecover(world)
+        && (waitsForLease(world) || waitsForStop(world) || world.isDebugged())) {
+      world.evictAfter(recoveryTime(world), now);
     } else {
-      expired.ifPresent(world -> shutdowns.evict(world, causes(world)));
+      shutdowns.evict(world, causes(world));
     }
   }
 
@@ -158,24 +147,22 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    * recover.
    */
   private boolean waitsForLease(WorldState world) {
-    return canRecover(world)
-        && world.hosts().byRank().values().stream()
-            .anyMatch(host -> state.ledger().isUnreachable(host.clusterNode()));
+    return world.hosts().byRank().values().stream()
+        .anyMatch(host -> state.hosts().isUnreachable(host.clusterNode()));
   }
 
   /** A proc that uses its grace period may keep the lost ranks from starting. */
   private boolean waitsForStop(WorldState world) {
     RankTable ranks = world.ranks();
-    return canRecover(world)
-        && (world.restartsJointly() && ranks.countLeaving() > 0
-            || ranks.in(Stopping.class).stream()
-                .anyMatch(slot -> world.goal().isRecovering(slot.rank())));
+    return world.restartsJointly() && ranks.countLeaving() > 0
+        || ranks.in(Stopping.class).stream()
+            .anyMatch(slot -> world.goal().isRecovering(slot.rank()));
   }
 
   /** Gives a world the full timeout to replace the ranks of a host that it has waited for. */
   public void hostGone(WorldState world, Instant now) {
-    if (world.evictionAt().isPresent() && waitsForLease(world)) {
-      startDeadline(world, recoveryTime(world), now);
+    if (world.evictionAt().isPresent() && canRecover(world) && waitsForLease(world)) {
+      world.evictAfter(recoveryTime(world), now);
     }
   }
 
@@ -183,7 +170,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     return world.respawns()
         && world.ranks().count(Failed.class) == 0
         && !world.status().isOver()
-        && !state.isStopping(world.id());
+        && !world.isStopping();
   }
 
   /**
@@ -193,16 +180,11 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
    */
   public void ownerLost(ProcAddress subscriber, String how) {
     for (WorldState world : state.worlds()) {
-      if (!world.owner().equals(Optional.of(subscriber))) {
-        continue;
-      }
-      world
-          .request()
-          .flatMap(request -> OfReader.nameIn(request.labels()))
-          .ifPresent(reader -> abandonOutput(world, reader));
-      if (!state.isStopping(world.id())) {
-        String cause = "its creator at " + subscriber.node() + " " + how;
-        shutdowns.evict(world, List.of(cause));
+      if (world.isOwnedBy(subscriber)) {
+        OfReader.nameIn(world.labels()).ifPresent(reader -> abandonOutput(world, reader));
+        if (!world.isStopping()) {
+          shutdowns.evict(world, List.of("its creator at " + subscriber.node() + " " + how));
+        }
       }
     }
   }
@@ -214,17 +196,14 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
   }
 
   public List<String> causes(WorldState world) {
-    return Causes.of(world, unhealthy(world).toList());
+    return Causes.of(world, unhealthy(world));
   }
 
   /** Returns the unhealthy procs, except those that were asked to stop. */
   private Stream<ProcSupervisionState> unhealthy(WorldState world) {
+    Predicate<ProcSlot> isLeaving =
+        slot -> slot.state() instanceof Stopping || !world.hasRank(slot.rank());
     return state.ledger().unhealthy(world.id()).stream()
-        .filter(
-            proc ->
-                world
-                    .slot(proc.proc())
-                    .filter(slot -> slot.state() instanceof Stopping || !world.hasRank(slot.rank()))
-                    .isEmpty());
+        .filter(proc -> world.slot(proc.proc()).filter(isLeaving).isEmpty());
   }
 }

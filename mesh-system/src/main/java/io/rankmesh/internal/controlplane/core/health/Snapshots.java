@@ -11,6 +11,7 @@ import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
+import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.HostId;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Creates snapshots of the worlds for users and tools. */
 public record Snapshots(MeshState state) {
@@ -34,19 +36,7 @@ public record Snapshots(MeshState state) {
 
   private WorldSnapshot snapshot(WorldState world, SnapshotFilter filter) {
     List<HostInfo> hosts = new ArrayList<>();
-    world
-        .hosts()
-        .byRank()
-        .forEach(
-            (rank, host) ->
-                hosts.add(
-                    new HostInfo(
-                        HostId.of(world.id(), rank),
-                        host.node(),
-                        RankSet.of(
-                            world.ranks().on(rank).stream()
-                                .mapToInt(ProcSlot::rank)
-                                .filter(world::hasRank)))));
+    world.hosts().byRank().forEach((hostRank, host) -> hosts.add(info(world, hostRank, host)));
     Labels procLabels = world.request().map(WorldRequest::procLabels).orElse(Labels.none());
     List<ProcInfo> procs = new ArrayList<>();
     List<ProcSlot> slots = world.ranks().inShape();
@@ -63,10 +53,16 @@ public record Snapshots(MeshState state) {
         world.labels(),
         hosts,
         procs,
-        pending(world, slots),
+        world.shape().isKnown() ? pending(world, slots) : List.of(),
         Causes.problems(world),
         world.respawns(),
         state.gracePeriod(world));
+  }
+
+  private static HostInfo info(WorldState world, int hostRank, HostNode host) {
+    IntStream ranks = world.ranks().on(hostRank).stream().mapToInt(ProcSlot::rank);
+    return new HostInfo(
+        HostId.of(world.id(), hostRank), host.node(), RankSet.of(ranks.filter(world::hasRank)));
   }
 
   private ProcInfo info(JoinRequest proc, Labels labels, long lostStart) {
@@ -100,11 +96,8 @@ public record Snapshots(MeshState state) {
       }
       next = rank + 1;
     }
-    if (world.shape().isKnown()) {
-      addRun(runs, world, next, world.shape().size() - next, NO_HOST);
-      return runs;
-    }
-    return List.of();
+    addRun(runs, world, next, world.shape().size() - next, NO_HOST);
+    return runs;
   }
 
   /** Adds a run of ranks or extends the last one; does nothing if {@code count} is 0. */
@@ -114,8 +107,7 @@ public record Snapshots(MeshState state) {
       return;
     }
     int last = runs.size() - 1;
-    Set<String> restarting =
-        world.goal().handedOver(first).map(ProcHealth.Restarting::actors).orElse(Set.of());
+    Set<String> restarting = world.goal().expectedActors(first);
     if (last >= 0
         && continues(runs.get(last), first, doing)
         && runs.get(last).restarting().equals(restarting)) {

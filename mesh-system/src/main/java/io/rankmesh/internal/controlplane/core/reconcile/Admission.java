@@ -36,7 +36,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
   /** Maximum number of ranks that a refusal lists. */
   private static final int MAX_LISTED = 20;
 
-  /** The result of a check: a refusal, or the edit that applies the change. */
+  /** The result of a request: a refusal, or the change that was applied. */
   sealed interface Verdict {}
 
   record Refuse(Refusal refusal) implements Verdict {
@@ -49,7 +49,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
    * @param change the change as it is stored
    * @param ranks the ranks that run anew when it is complete
    */
-  record Admit(Change change, RankSet ranks, Runnable edit) implements Verdict {}
+  record Applied(Change change, RankSet ranks) implements Verdict {}
 
   /** Applies a change, or returns the generation that an earlier request with this id has got. */
   public ChangeReply apply(String id, Change change, Instant now) {
@@ -58,44 +58,36 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     if (earlier.isPresent()) {
       return new ChangeReply.Accepted(new Generation(subject, earlier.get().generation()));
     }
-    Verdict verdict = check(subject, change);
-    if (!(verdict instanceof Admit admit)) {
+    Verdict verdict = admit(subject, change);
+    if (!(verdict instanceof Applied applied)) {
       return new ChangeReply.Refused(((Refuse) verdict).refusal());
     }
     long generation = state.nextNumber(now);
-    admit.edit().run();
-    Optional<Progress> outcome =
-        change instanceof Change.CancelDrain
-            ? Optional.of(new Progress.Reached(RankSet.none()))
-            : Optional.empty();
-    state
-        .changes(subject)
-        .orElseThrow()
-        .add(new ChangeRecord(id, generation, admit.change(), admit.ranks(), outcome));
-    state.world(subject).ifPresent(world -> changes.begin(world, generation, admit.ranks()));
+    ChangeLog log = state.changes(subject).orElseThrow();
+    log.add(new ChangeRecord(id, generation, applied.change(), applied.ranks(), Optional.empty()));
+    if (change instanceof Change.CancelDrain) {
+      log.open(generation).ifPresent(log::reach);
+    }
+    state.world(subject).ifPresent(world -> changes.begin(world, generation, applied.ranks()));
     return new ChangeReply.Accepted(new Generation(subject, generation));
   }
 
   /** Returns the outcome of a change, or what it waits for. */
   public Progress progress(Generation generation) {
     WorldId id = generation.world();
-    String subject = id.equals(WorldId.SYSTEM) ? "mesh" : "world " + id;
-    Optional<ChangeLog> log = state.changes(id);
-    Optional<ChangeRecord> change = log.flatMap(its -> its.withGeneration(generation.value()));
-    if (change.isEmpty()) {
-      return new Progress.Failed(
-          subject + ": the outcome of the change is no longer stored; check `mesh top`");
-    } else if (change.get().outcome().isPresent()) {
-      return change.get().outcome().get();
-    } else if (change.get().change() instanceof Change.Drain drain) {
-      return new Progress.Pending(drains.remaining(drain));
+    Optional<ChangeLog.Open> open = state.changes(id).flatMap(log -> log.open(generation.value()));
+    if (open.isPresent()) {
+      return new Progress.Pending(
+          open.get().record().change() instanceof Change.Drain drain
+              ? drains.remaining(drain)
+              : changes.remaining(state.world(id).orElseThrow(), open.get()));
     }
-    ChangeLog.Open open =
-        log.get().open().stream()
-            .filter(its -> its.record().equals(change.get()))
-            .findFirst()
-            .orElseThrow();
-    return new Progress.Pending(changes.remaining(state.world(id).orElseThrow(), open));
+    String subject = id.equals(WorldId.SYSTEM) ? "mesh" : "world " + id;
+    String unknown = subject + ": the outcome of the change is no longer stored; check `mesh top`";
+    return state
+        .changes(id)
+        .flatMap(log -> log.outcome(generation.value()))
+        .orElse(new Progress.Failed(unknown));
   }
 
   private static WorldId subject(Change change) {
@@ -107,13 +99,13 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     return change instanceof Change.Resize resize ? resize.world() : WorldId.SYSTEM;
   }
 
-  private Verdict check(WorldId id, Change change) {
+  private Verdict admit(WorldId id, Change change) {
     if (state.changes(id).filter(log -> log.open().size() >= ChangeLog.MAX_CHANGES).isPresent()) {
       return new Refuse(id, ChangeLog.MAX_CHANGES + " changes are in progress", "try again later");
     } else if (change instanceof Change.Drain drain) {
-      return drains.check(drain);
+      return drains.drain(drain);
     } else if (change instanceof Change.CancelDrain cancel) {
-      return drains.check(cancel);
+      return drains.cancel(cancel);
     }
     Optional<WorldState> world = state.world(id).filter(its -> its.request().isPresent());
     if (world.isEmpty()) {
@@ -152,29 +144,23 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     if (stray.isPresent()) {
       return mayStillRun(stray.get().proc());
     }
-    List<String> foreign =
-        foreign((world.restartsJointly() ? world.ranks().inShape() : slots).stream());
+    List<String> foreign = foreign(world.restartingWith(slots).stream());
     return foreign.isEmpty() ? next.apply(slots) : refuse(world, foreign);
   }
 
   /** A manual restart gives the ranks their full restart limit, and replaces their recovery. */
   private Verdict restart(WorldState world, Change.Restart restart, List<ProcSlot> slots) {
-    RankSet ranks = restarted(world, slots);
-    return new Admit(
-        restart,
-        ranks,
-        () -> {
-          world.goal().outdate(slots, Cause.RESTART);
-          for (ProcSlot slot : world.restartsJointly() ? world.ranks().inShape() : slots) {
-            world.respawn().ifPresent(limits -> world.budget().reset(slot.rank(), limits));
-            world
-                .goal()
-                .edit(slot.rank(), goal -> goal.isPlanned() ? goal : goal.withCause(Cause.RESTART));
-            if (state.ledger().isGone(slot.proc())) {
-              state.ledger().remove(slot.proc());
-            }
-          }
-        });
+    world.goal().outdate(slots, Cause.RESTART);
+    for (ProcSlot slot : world.restartingWith(slots)) {
+      world.budget().reset(slot.rank());
+      if (world.goal().isRecovering(slot.rank())) {
+        world.goal().edit(slot.rank(), goal -> goal.withCause(Cause.RESTART));
+      }
+      if (state.ledger().isGone(slot.proc())) {
+        state.ledger().remove(slot.proc());
+      }
+    }
+    return new Applied(restart, restarted(world, slots));
   }
 
   private Verdict move(WorldState world, Change.Move move, List<ProcSlot> slots) {
@@ -186,7 +172,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     for (ProcSlot slot : slots) {
       if (slot.state() instanceof Ended && !world.goal().isOutdated(slot)) {
         obstacles.add(slot.proc() + " has terminated and can only be restarted");
-      } else if (wanted.isPresent() && slot.hostRank().flatMap(world.hosts()::at).equals(wanted)) {
+      } else if (wanted.isPresent() && world.hosts().of(slot).equals(wanted)) {
         obstacles.add(slot.proc() + " already runs on this host");
       }
     }
@@ -203,19 +189,13 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
               .toList();
       String host =
           wanted.map(its -> "the host on " + its.node() + " has no").orElse("no other host has");
-      int max = world.request().orElseThrow().procsPerHost();
-      return new Refuse(
-          world.id(),
-          host + " room for " + listed(homeless),
-          "start another host, which has room for " + max);
+      String next = "start another host, which has room for " + world.procsPerHost();
+      return new Refuse(world.id(), host + " room for " + listed(homeless), next);
     }
-    return new Admit(
-        new Change.Move(move.world(), move.ranks(), wanted.map(HostNode::node)),
-        restarted(world, slots),
-        () -> {
-          world.goal().outdate(slots, Cause.MOVE);
-          plan.forEach(world.hosts()::reserve);
-        });
+    world.goal().outdate(slots, Cause.MOVE);
+    plan.forEach(world.hosts()::reserve);
+    Change resolved = new Change.Move(move.world(), move.ranks(), wanted.map(HostNode::node));
+    return new Applied(resolved, restarted(world, slots));
   }
 
   private static RankSet restarted(WorldState world, List<ProcSlot> slots) {
@@ -238,13 +218,15 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
           "only the outermost dimension of %s can be resized, which is %s"
               .formatted(current, names.get(0)));
     }
+    Shape shape;
     try {
-      return resize(world, resize, current.withOutermostSize(resize.size()));
+      shape = current.withOutermostSize(resize.size());
     } catch (IllegalArgumentException e) {
       String next =
           resize.size() < 1 ? "stop the world to remove all its ranks" : "choose a smaller size";
       return new Refuse(world.id(), e.getMessage(), next);
     }
+    return resize(world, resize, shape);
   }
 
   /** A request for the size that the world is about to get waits with the earlier one. */
@@ -255,15 +237,13 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     RankSet ranks = RankSet.range(world.restartsJointly() ? 0 : stable.size(), size);
     if (shape.equals(current)) {
       return world.changes().open().stream().anyMatch(open -> ChangeTracker.isResize(open.record()))
-          ? new Admit(resize, ranks, () -> {})
+          ? new Applied(resize, ranks)
           : new Refuse(world.id(), "it already has the shape " + shape, "choose a different size");
     }
     if (size > current.size() && world.ranks().countLeaving() > 0) {
       String lines = listed(ChangeTracker.leaving(world).toList());
-      return new Refuse(
-          world.id(),
-          "its ranks are still changing (" + lines + ")",
-          "try again when this is complete");
+      String reason = "its ranks are still changing (" + lines + ")";
+      return new Refuse(world.id(), reason, "try again when this is complete");
     }
     Optional<Integer> stray = world.goal().strayRank().filter(rank -> rank < size);
     if (stray.isPresent()) {
@@ -279,24 +259,15 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     if (tooMany.isPresent()) {
       return new Refuse(tooMany.get());
     }
-    return new Admit(
-        resize,
-        ranks,
-        () -> {
-          world
-              .changes()
-              .fail(
-                  ChangeTracker::isResize,
-                  "world %s: its shape is now %s, not %s, because of another request; try again"
-                      .formatted(world.id(), shape, current));
-          world.goal().resize(shape, Optional.of(stable).filter(its -> its.size() < size));
-          world
-              .hosts()
-              .byRank()
-              .tailMap(current.size() / world.request().orElseThrow().procsPerHost())
-              .keySet()
-              .forEach(hostRank -> WorldAdmission.offerOwnRanks(world, hostRank));
-        });
+    String superseded =
+        "world %s: its shape is now %s, not %s, because of another request; try again";
+    world.changes().fail(ChangeTracker::isResize, superseded.formatted(world.id(), shape, current));
+    world.goal().resize(shape, Optional.of(stable).filter(its -> its.size() < size));
+    for (int hostRank :
+        world.hosts().byRank().tailMap(current.size() / world.procsPerHost()).keySet()) {
+      WorldAdmission.offerOwnRanks(world, hostRank);
+    }
+    return new Applied(resize, ranks);
   }
 
   // Refusals

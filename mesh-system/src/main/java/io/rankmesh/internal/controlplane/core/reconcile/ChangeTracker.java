@@ -42,10 +42,9 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   void begin(WorldState world, long generation, RankSet ranks) {
     world.goal().generation(generation);
     if (!ranks.isEmpty()) {
-      int first = ranks.runs().get(0);
       world
           .ranks()
-          .from(first)
+          .from(ranks.runs().get(0))
           .mapToInt(ProcSlot::rank)
           .takeWhile(rank -> rank < ranks.end())
           .filter(ranks::contains)
@@ -71,14 +70,12 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     for (ChangeLog.Open change : world.changes().open()) {
       int last = change.record().ranks().end() - 1;
       if (!world.hasRank(last)) {
-        fail(
-            world,
-            change.record(),
-            world.id().proc(last) + " was removed by a resize before the restart was complete");
+        String how = " was removed by a resize before the restart was complete";
+        fail(world, change.record(), world.id().proc(last) + how);
       }
       for (int rank : dirty.stream().toArray()) {
         if (change.awaited().contains(rank) && world.changes().isOpen(change)) {
-          observe(world, change, rank, now);
+          world.ranks().get(rank).ifPresent(slot -> observe(world, change, slot, now));
           hasProgress = true;
         }
       }
@@ -111,46 +108,37 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     }
   }
 
-  private void observe(WorldState world, ChangeLog.Open open, int rank, Instant now) {
+  private void observe(WorldState world, ChangeLog.Open open, ProcSlot slot, Instant now) {
     ChangeRecord change = open.record();
-    ProcId proc = world.id().proc(rank);
-    Optional<ProcSlot> slot = world.ranks().get(rank);
-    if (slot.isEmpty()) {
-      return;
-    } else if (runsAnew(world, change, slot.get())) {
-      open.awaited().remove(rank);
-      Optional<String> node = slot.get().host().map(HostNode::node);
-      if (change.change() instanceof Change.Move move
-          && moves(move, rank)
-          && !move.node().or(() -> node).equals(node)) {
-        fail(
-            world,
-            change,
-            proc
-                + " runs on "
-                + node.orElse("no host")
-                + " instead, because of a later change or failure");
+    boolean isOutdated = world.goal().isOutdated(slot);
+    Optional<Change.Move> move = moveOf(change, slot.rank());
+    if (runsAnew(world, change, slot)) {
+      open.awaited().remove(slot.rank());
+      String node = slot.host().map(HostNode::node).orElse("no host");
+      if (!move.flatMap(Change.Move::node).orElse(node).equals(node)) {
+        String why = " instead, because of a later change or failure";
+        fail(world, change, slot.proc() + " runs on " + node + why);
       }
-    } else if (slot.get().state() instanceof Failed failed
-        && !world.goal().isOutdated(slot.get())) {
+    } else if (slot.state() instanceof Failed failed && !isOutdated) {
       if (isResize(change)) {
         failResize(world, "a rank has failed", evictions.causes(world), now);
       } else {
-        fail(world, change, "the restart of " + proc + " failed: it " + failed.health());
+        fail(world, change, "the restart of " + slot.proc() + " failed: it " + failed.health());
       }
-    } else if (change.change() instanceof Change.Move move
-        && moves(move, rank)
-        && world.goal().isOutdated(slot.get())
-        && world.hosts().at(world.hosts().nextHostRank(rank)).isEmpty()) {
-      fail(
-          world,
-          change,
-          "the new host of " + proc + " was lost; the rank restarts on any host with room");
+    } else if (move.isPresent()
+        && isOutdated
+        && world.hosts().at(world.hosts().nextHostRank(slot.rank())).isEmpty()) {
+      String next = "the rank restarts on any host with room";
+      fail(world, change, "the new host of " + slot.proc() + " was lost; " + next);
     }
   }
 
-  private static boolean moves(Change.Move move, int rank) {
-    return move.ranks().isEmpty() || move.ranks().contains(rank);
+  /** Returns the change if it moves this rank, and does not only restart it jointly. */
+  private static Optional<Change.Move> moveOf(ChangeRecord change, int rank) {
+    return change.change() instanceof Change.Move move
+            && (move.ranks().isEmpty() || move.ranks().contains(rank))
+        ? Optional.of(move)
+        : Optional.empty();
   }
 
   /** A program that runs on its own has started, whatever its exit code will be. */
@@ -179,12 +167,8 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     for (ChangeLog.Open change : world.changes().open()) {
       List<String> lines = remaining(world, change);
       if (!isResize(change.record())) {
-        fail(
-            world,
-            change.record(),
-            "not all ranks have restarted, but they will when they can; "
-                + reason
-                + Causes.indented(lines));
+        String outcome = "not all ranks have restarted, but they will when they can; ";
+        fail(world, change.record(), outcome + reason + Causes.indented(lines));
       } else if (world.changes().isOpen(change)) {
         failResize(world, reason, lines, now);
       }
@@ -206,25 +190,16 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   private void failResize(WorldState world, String reason, List<String> lines, Instant now) {
     Optional<Shape> rollback = world.goal().rollback();
     String outcome =
-        rollback
-            .map(
-                shape ->
-                    "the new ranks did not start, and it keeps the shape "
-                        + shape
-                        + "; start the missing hosts or fix the cause, then try again")
-            .orElse(
-                "it has the shape "
-                    + world.shape()
-                    + ", but not all of its ranks are ready; start the missing hosts, or choose a smaller size");
-    world
-        .changes()
-        .fail(
-            ChangeTracker::isResize,
-            "world " + world.id() + ": " + outcome + ": " + reason + Causes.indented(lines));
+        rollback.isPresent()
+            ? "the new ranks did not start, and it keeps the shape %s; start the missing hosts or fix the cause, then try again"
+            : "it has the shape %s, but not all of its ranks are ready; start the missing hosts, or choose a smaller size";
+    String summary =
+        "world " + world.id() + ": " + outcome.formatted(rollback.orElse(world.shape()));
+    world.changes().fail(ChangeTracker::isResize, summary + ": " + reason + Causes.indented(lines));
     if (rollback.isPresent()) {
       world.goal().generation(state.nextNumber(now));
       world.goal().resize(rollback.get(), Optional.empty());
-      state.cancelEviction(world); // the remaining ranks get the whole time to recover
+      world.cancelEviction(); // the remaining ranks get the whole time to recover
     }
   }
 
@@ -237,9 +212,9 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   /** Returns what a change waits for: a line for each of the first ranks, or for adjacent ones. */
   List<String> remaining(WorldState world, ChangeLog.Open change) {
     List<String> lines = new ArrayList<>();
-    int procsPerHost = world.request().orElseThrow().procsPerHost();
-    long homeless = (long) world.ranks().countUnplaced() + world.queue().needHost().size();
-    long hosts = (homeless + procsPerHost - 1) / procsPerHost;
+    int unplaced = world.ranks().countUnplaced();
+    long homeless = (long) unplaced + world.queue().needHost().size();
+    long hosts = (homeless + world.procsPerHost() - 1) / world.procsPerHost();
     if (hosts > 0) {
       lines.add(hosts == 1 ? "1 more host is needed" : hosts + " more hosts are needed");
     }
@@ -247,25 +222,13 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     if (isResize(change.record())) {
       leaving(world).limit(max).forEach(lines::add);
     }
-    change
-        .awaited()
-        .first(max)
-        .mapToObj(world.ranks()::get)
-        .flatMap(Optional::stream)
-        .forEach(slot -> lines.add(line(world, slot)));
-    world
-        .ranks()
-        .unplaced()
-        .findFirst()
-        .ifPresent(
-            first ->
-                lines.add(
-                    new PendingRanks(
-                            world.id().proc(first),
-                            world.ranks().countUnplaced(),
-                            new Pending().doing(),
-                            Set.of())
-                        .toString()));
+    for (ProcSlot slot : world.ranks().get(RankSet.of(change.awaited().first(max)))) {
+      lines.add(line(world, slot));
+    }
+    if (unplaced > 0) {
+      ProcId first = world.id().proc(world.ranks().unplaced().findFirst().orElseThrow());
+      lines.add(new PendingRanks(first, unplaced, new Pending().doing(), Set.of()).toString());
+    }
     int ranks = change.awaited().size() + world.ranks().countLeaving();
     if (ranks > max) {
       lines.add(0, ranks + " ranks remain");
@@ -279,11 +242,12 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
 
   /** Returns what a rank is doing for a change. */
   static String line(WorldState world, ProcSlot slot) {
-    if (world.queue().readyToStart().contains(slot.rank())) {
+    if (world.isStopping()) {
+      return slot.proc() + ": its world is being stopped";
+    } else if (world.queue().readyToStart().contains(slot.rank())) {
       return slot.proc() + ": waiting for other procs to stop";
     }
-    return slot.proc()
-        + ": "
-        + (slot.state() instanceof Running ? "waiting to stop" : slot.state().doing());
+    String doing = slot.state() instanceof Running ? "waiting to stop" : slot.state().doing();
+    return slot.proc() + ": " + doing;
   }
 }

@@ -36,35 +36,32 @@ import java.util.stream.Stream;
 public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   // Admission
 
-  Admission.Verdict check(Change.Drain drain) {
-    return check(
-        drain.node(),
-        host -> {
-          boolean isDraining = state.drains().containsKey(host);
-          List<String> obstacles = drain.isForced() || isDraining ? List.of() : obstacles(host);
-          if (!obstacles.isEmpty()) {
-            return refuse(
-                host.node(),
-                String.join("; ", obstacles),
-                "start another host, or force the drain to stop the ranks");
-          }
-          return new Admission.Admit(
-              new Change.Drain(host.node(), drain.isForced()),
-              RankSet.none(),
-              () -> {
-                state.drain(host, drain.isForced() || state.drains().getOrDefault(host, false));
-                restartDeadline();
-              });
-        });
+  Admission.Verdict drain(Change.Drain drain) {
+    return check(drain.node(), host -> drain(host, drain.isForced()));
   }
 
-  Admission.Verdict check(Change.CancelDrain cancel) {
+  private Admission.Verdict drain(HostNode host, boolean isForced) {
+    List<String> obstacles =
+        isForced || state.hosts().isDraining(host) ? List.of() : obstacles(host);
+    if (!obstacles.isEmpty()) {
+      String next = "start another host, or force the drain to stop the ranks";
+      return refuse(host.node(), String.join("; ", obstacles), next);
+    }
+    state.drain(host, isForced || isForced(host));
+    restartDeadline();
+    return new Admission.Applied(new Change.Drain(host.node(), isForced), RankSet.none());
+  }
+
+  Admission.Verdict cancel(Change.CancelDrain cancel) {
     return check(
         cancel.node(),
-        host ->
-            shutdowns.isShuttingDown(host)
-                ? refuse(host.node(), "it is drained and already shutting down", "restart it")
-                : new Admission.Admit(cancel, RankSet.none(), () -> cancel(host, "")));
+        host -> {
+          if (shutdowns.isShuttingDown(host)) {
+            return refuse(host.node(), "it is drained and already shutting down", "restart it");
+          }
+          cancel(host, "");
+          return new Admission.Applied(cancel, RankSet.none());
+        });
   }
 
   private Admission.Verdict check(String node, Function<HostNode, Admission.Verdict> next) {
@@ -90,9 +87,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     List<String> obstacles = new ArrayList<>();
     for (WorldState world : state.worldsOn(host)) {
       List<ProcSlot> own = toMove(world, host);
-      if (!own.isEmpty() && !state.isStopping(world.id())) {
+      if (!own.isEmpty() && !world.isStopping()) {
         List<ProcSlot> all = new ArrayList<>(); // earlier drains need room, too
-        state.drains().keySet().stream()
+        state.hosts().drains().keySet().stream()
             .takeWhile(other -> !other.equals(host))
             .forEach(other -> all.addAll(toMove(world, other)));
         all.addAll(own);
@@ -114,16 +111,14 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
 
   /** Returns the ranks whose next start would be on the host. */
   private static List<ProcSlot> toMove(WorldState world, HostNode host) {
-    return world.hosts().rankOf(host).stream()
-        .flatMap(
-            hostRank ->
-                Stream.concat(
-                        world.ranks().on(hostRank).stream(),
-                        world.ranks().get(world.goal().reservedOn(hostRank)).stream())
-                    .filter(
-                        slot ->
-                            world.hasRank(slot.rank())
-                                && world.hosts().nextHostRank(slot.rank()) == hostRank))
+    if (world.hosts().rankOf(host).isEmpty()) {
+      return List.of();
+    }
+    int hostRank = world.hosts().rankOf(host).get();
+    List<ProcSlot> arriving = world.ranks().get(world.goal().reservedOn(hostRank));
+    return Stream.concat(world.ranks().on(hostRank).stream(), arriving.stream())
+        .filter(slot -> world.hasRank(slot.rank()))
+        .filter(slot -> world.hosts().nextHostRank(slot.rank()) == hostRank)
         .filter(slot -> slot.host().isPresent() || !slot.hasProcess())
         .filter(slot -> !(slot.state() instanceof Ended) || world.goal().isOutdated(slot))
         .toList();
@@ -141,7 +136,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   /** Moves the next ranks of a world off draining hosts. Returns whether it has such a host. */
   boolean evacuate(WorldState world) {
     boolean isDraining = false;
-    for (Map.Entry<HostNode, Boolean> drain : state.drains().entrySet()) {
+    for (Map.Entry<HostNode, Boolean> drain : state.hosts().drains().entrySet()) {
       if (world.hosts().rankOf(drain.getKey()).isPresent()) {
         isDraining = true;
         if (world.queue().dirty().isEmpty() && !isMoving(world, drain.getValue())) {
@@ -174,38 +169,35 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
             || world.ranks().count(Stopping.class) + world.ranks().count(Starting.class) > 0);
   }
 
-  private static List<ProcSlot> withProcess(WorldState world, HostNode host) {
-    return world.ranks().on(world.hosts().rankOf(host).orElseThrow()).stream()
-        .filter(slot -> slot.hasProcess() && slot.host().isPresent())
-        .toList();
-  }
-
   private static List<ProcSlot> active(WorldState world, HostNode host) {
-    return withProcess(world, host).stream().filter(slot -> slot.state().isActive()).toList();
+    return world.hosts().processesOn(host).stream()
+        .filter(slot -> slot.state().isActive())
+        .toList();
   }
 
   /** Shuts down the hosts whose ranks run elsewhere. By force, ranks that can't move are lost. */
   void shutDownDrainedHosts() {
-    state
-        .drains()
-        .forEach(
-            (host, isForced) -> {
-              if (!shutdowns.isShuttingDown(host)
-                  && state.worldsOn(host).stream()
-                      .allMatch(world -> hasLeft(world, host, isForced))) {
-                state.worldsOn(host).forEach(world -> launcher.terminate(active(world, host)));
-                shutdowns.shutDownHost(host, Extent.HOST, Optional.empty());
-              }
-            });
+    for (HostNode host : state.hosts().drains().keySet()) {
+      if (!shutdowns.isShuttingDown(host)
+          && state.worldsOn(host).stream().allMatch(world -> hasLeft(world, host))) {
+        state.worldsOn(host).forEach(world -> launcher.terminate(active(world, host)));
+        shutdowns.shutDownHost(host, Extent.HOST, Optional.empty());
+      }
+    }
   }
 
-  private boolean hasLeft(WorldState world, HostNode host, boolean isForced) {
-    if (state.isStopping(world.id())) {
-      return withProcess(world, host).isEmpty();
+  private boolean isForced(HostNode host) {
+    return state.hosts().drains().getOrDefault(host, false);
+  }
+
+  private boolean hasLeft(WorldState world, HostNode host) {
+    if (world.isStopping()) {
+      return world.hosts().processesOn(host).isEmpty();
     }
-    boolean mayLose = isForced && !world.respawns();
-    return !isMoving(world, isForced)
-        && withProcess(world, host).stream().allMatch(slot -> mayLose && slot.state().isActive());
+    boolean mayLose = isForced(host) && !world.respawns();
+    return !isMoving(world, isForced(host))
+        && world.hosts().processesOn(host).stream()
+            .allMatch(slot -> mayLose && slot.state().isActive());
   }
 
   // Outcomes
@@ -219,20 +211,17 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
 
   /** Cancels the drains whose ranks have lost their room, and checks the others again later. */
   public void stalled() {
-    for (HostNode host : List.copyOf(state.drains().keySet())) {
-      if (!state.drains().get(host) && !shutdowns.isShuttingDown(host)) {
+    for (HostNode host : List.copyOf(state.hosts().drains().keySet())) {
+      if (!isForced(host) && !shutdowns.isShuttingDown(host)) {
         List<String> obstacles = new ArrayList<>(obstacles(host));
-        state.worldsOn(host).stream()
-            .filter(
-                world ->
-                    !state.isStopping(world.id())
-                        && world.goal().isMoving()
-                        && Reconciler.lacksHosts(world))
-            .forEach(world -> obstacles.add("world " + world.id() + " lacks a host"));
+        for (WorldState world : state.worldsOn(host)) {
+          if (!world.isStopping() && world.goal().isMoving() && Reconciler.lacksHosts(world)) {
+            obstacles.add("world " + world.id() + " lacks a host");
+          }
+        }
         if (!obstacles.isEmpty()) {
-          cancel(
-              host,
-              ": " + String.join("; ", obstacles) + "; start another host, then drain it again");
+          String next = "; start another host, then drain it again";
+          cancel(host, ": " + String.join("; ", obstacles) + next);
         }
       }
     }
@@ -240,7 +229,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   }
 
   public void restartDeadline() {
-    if (!state.drains().isEmpty()) {
+    if (!state.hosts().drains().isEmpty()) {
       state.emit(
           new Effect.StartDeadline(
               new Deadline.Stalled(WorldId.SYSTEM), state.limits().changeTimeout()));
@@ -248,11 +237,8 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   }
 
   private void cancel(HostNode host, String reason) {
-    state
-        .hostChanges()
-        .fail(
-            change -> isDrainOf(host, change),
-            "host on " + host.node() + ": its drain was cancelled" + reason);
+    String outcome = "host on " + host.node() + ": its drain was cancelled" + reason;
+    state.hostChanges().fail(change -> isDrainOf(host, change), outcome);
     state.cancelDrain(host);
   }
 
@@ -265,19 +251,10 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     List<String> lines = new ArrayList<>();
     Optional<HostNode> host = state.hosts().on(drain.node());
     for (WorldState world : host.map(state::worldsOn).orElse(List.of())) {
-      boolean isStopping = state.isStopping(world.id());
-      Stream<ProcSlot> moving =
-          world.goal().isMoving()
-              ? world.goal().restarting().mapToObj(world.ranks()::get).flatMap(Optional::stream)
-              : Stream.empty();
-      Stream.concat(moving, withProcess(world, host.get()).stream())
+      List<ProcSlot> moving = world.goal().isMoving() ? world.goal().restarting() : List.of();
+      Stream.concat(moving.stream(), world.hosts().processesOn(host.get()).stream())
           .distinct()
-          .forEach(
-              slot ->
-                  lines.add(
-                      isStopping
-                          ? slot.proc() + ": its world is being stopped"
-                          : ChangeTracker.line(world, slot)));
+          .forEach(slot -> lines.add(ChangeTracker.line(world, slot)));
     }
     return lines.isEmpty()
         ? List.of("the host is shutting down")

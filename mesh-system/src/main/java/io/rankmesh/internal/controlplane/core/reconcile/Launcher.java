@@ -1,10 +1,8 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
-import io.rankmesh.internal.controlplane.core.state.RankRuns;
 import io.rankmesh.internal.controlplane.core.state.RankState;
 import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
@@ -17,19 +15,15 @@ import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.protocol.system.Recovery.Respawn;
+import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.protocol.system.WorldRequest;
-import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -50,7 +44,7 @@ public record Launcher(MeshState state) {
       restartPrograms(world, restarted);
     }
     for (ProcSlot slot : slots) {
-      world.ranks().start(slot, start, slot.hostRank().flatMap(world.hosts()::at).orElseThrow());
+      world.ranks().start(slot, start, world.hosts().of(slot).orElseThrow());
     }
     spawn(world, slots.stream().map(slot -> world.slot(slot.proc()).orElseThrow()).toList());
   }
@@ -61,27 +55,23 @@ public record Launcher(MeshState state) {
    */
   private long startNumber(WorldState world, List<ProcSlot> slots, Instant now) {
     long shared = world.ranks().newestStart();
-    boolean isNew =
-        slots.stream()
-            .allMatch(
-                slot ->
-                    shared
-                        > (slot.start() == ProcSlot.NEVER
-                            ? world.goal().generation()
-                            : slot.start()));
-    return isNew ? shared : state.nextNumber(now);
+    for (ProcSlot slot : slots) {
+      if (shared <= (slot.start() == ProcSlot.NEVER ? world.goal().generation() : slot.start())) {
+        return state.nextNumber(now);
+      }
+    }
+    return shared;
   }
 
   /** Rank 0 has no standard input after a restart, because the input can't be replayed. */
   private static void restartPrograms(WorldState world, RankSet ranks) {
-    RestartCounts counts = world.group().restartCounts();
-    world.group(
-        world.restartsJointly()
-            ? world
-                .group()
-                .withRestartCounts(counts.allRestarted(world.shape().size()))
-                .withRendezvous(Optional.empty())
-            : world.group().withRestartCounts(counts.restarted(ranks)));
+    WorldRecord.Group group = world.group();
+    if (world.restartsJointly()) {
+      RestartCounts counts = group.restartCounts().allRestarted(world.shape().size());
+      world.group(group.withRestartCounts(counts).withRendezvous(Optional.empty()));
+    } else {
+      world.group(group.withRestartCounts(group.restartCounts().restarted(ranks)));
+    }
     if (ranks.contains(0)) {
       world.request(world.request().orElseThrow().withoutInput());
     }
@@ -99,7 +89,7 @@ public record Launcher(MeshState state) {
     Optional<ProcessGroup> group =
         rendezvous.map(
             at -> new ProcessGroup(at, request.id(), limit, world.group().restartCounts()));
-    toHosts(
+    state.emitToHosts(
         slots,
         (host, starts) ->
             new Effect.SpawnProcs(
@@ -116,17 +106,14 @@ public record Launcher(MeshState state) {
 
   /** Returns, by name, the ranks on which an actor has a successor. */
   private static Map<String, RankSet> expectedActors(WorldState world, RankSet ranks) {
-    Map<String, RankRuns> byName = new HashMap<>();
+    Map<String, List<Integer>> byName = new HashMap<>();
     for (int rank : ranks.stream().toArray()) {
-      world
-          .goal()
-          .handedOver(rank)
-          .map(ProcHealth.Restarting::actors)
-          .orElse(Set.of())
-          .forEach(name -> byName.computeIfAbsent(name, its -> new RankRuns()).add(rank));
+      for (String name : world.goal().expectedActors(rank)) {
+        byName.computeIfAbsent(name, its -> new ArrayList<>()).add(rank);
+      }
     }
     return byName.keySet().stream()
-        .collect(Collectors.toMap(name -> name, name -> byName.get(name).toSet()));
+        .collect(Collectors.toMap(name -> name, name -> RankSet.of(byName.get(name))));
   }
 
   // Stops
@@ -138,20 +125,7 @@ public record Launcher(MeshState state) {
   }
 
   void terminate(List<ProcSlot> slots) {
-    toHosts(slots, Effect.TerminateProcs::new);
-  }
-
-  private void toHosts(List<ProcSlot> slots, BiFunction<HostNode, ProcStarts, Effect> request) {
-    Map<HostNode, List<ProcStart>> byHost = new LinkedHashMap<>();
-    for (ProcSlot slot : slots) {
-      slot.host()
-          .filter(state.hosts()::contains)
-          .ifPresent(
-              host -> byHost.computeIfAbsent(host, its -> new ArrayList<>()).add(slot.procStart()));
-    }
-    byHost.forEach(
-        (host, procs) ->
-            ProcStarts.of(procs).forEach(some -> state.emit(request.apply(host, some))));
+    state.emitToHosts(slots, Effect.TerminateProcs::new);
   }
 
   // Repetitions
@@ -163,33 +137,19 @@ public record Launcher(MeshState state) {
   }
 
   /** Repeats a request that has timed out, for the procs of which the host has reported nothing. */
-  public void timedOut(Effect.SpawnProcs spawn) {
-    repeat(
-        spawn.procs(),
-        observed ->
-            observed instanceof Unknown
-                || observed instanceof Starting starting && starting.pid().isEmpty());
+  public void timedOut(Effect.HostRequest request) {
+    if (request instanceof Effect.SpawnProcs spawn) {
+      repeat(spawn.procs(), slot -> slot.awaitsProcess() || slot.state() instanceof Unknown);
+    } else if (request instanceof Effect.TerminateProcs terminate) {
+      repeat(terminate.procs(), slot -> slot.state() instanceof Stopping);
+    } else if (request instanceof Effect.FindPort find) { // another host may count by now
+      state.converging(find.world()).filter(WorldState::runsPrograms).ifPresent(this::findPort);
+    }
   }
 
-  /** Repeats a request that has timed out, for the procs that have not exited. */
-  public void timedOut(Effect.TerminateProcs terminate) {
-    repeat(terminate.procs(), Stopping.class::isInstance);
-  }
-
-  private void repeat(ProcStarts procs, Predicate<RankState> isAwaited) {
-    running(procs.world())
-        .ifPresent(
-            world ->
-                repeat(
-                    world,
-                    world.ranks().get(procs.ranks()).stream()
-                        .filter(
-                            slot -> slot.start() == procs.start() && isAwaited.test(slot.state()))
-                        .toList()));
-  }
-
-  private Optional<WorldState> running(WorldId id) {
-    return state.world(id).filter(world -> world.request().isPresent() && !state.isStopping(id));
+  private void repeat(ProcStarts procs, Predicate<ProcSlot> isAwaited) {
+    List<ProcSlot> awaited = state.slots(procs).filter(isAwaited).toList();
+    state.converging(procs.world()).ifPresent(world -> repeat(world, awaited));
   }
 
   // The port of programs
@@ -212,37 +172,29 @@ public record Launcher(MeshState state) {
   }
 
   public void portFound(Effect.FindPort request, int port) {
-    awaitingPort(request)
-        .ifPresentOrElse(
-            world -> {
-              String node = request.host().node();
-              String address = node.substring(node.indexOf('@') + 1, node.lastIndexOf(':'));
-              int procsPerHost = world.request().orElseThrow().procsPerHost();
-              Rendezvous at =
-                  new Rendezvous(address.replaceAll("[\\[\\]]", ""), port, procsPerHost);
-              world.group(world.group().withRendezvous(Optional.of(at)));
-              spawn(world, world.ranks().in(Starting.class));
-            },
-            () -> timedOut(request));
+    if (awaitingPort(request).isEmpty()) {
+      timedOut(request);
+      return;
+    }
+    WorldState world = state.world(request.world()).orElseThrow();
+    String node = request.host().node();
+    String address = node.substring(node.indexOf('@') + 1, node.lastIndexOf(':'));
+    Rendezvous at = new Rendezvous(address.replaceAll("[\\[\\]]", ""), port, world.procsPerHost());
+    world.group(world.group().withRendezvous(Optional.of(at)));
+    spawn(world, world.ranks().in(Starting.class));
   }
 
-  /** Asks again, another host if the one of the request no longer counts. */
-  public void timedOut(Effect.FindPort request) {
-    running(request.world()).filter(WorldState::runsPrograms).ifPresent(this::findPort);
-  }
-
-  /** Returns the starts that wait for the requested port. */
-  public List<ProcStarts> waitingStarts(Effect.FindPort request) {
-    return ProcStarts.of(
-        awaitingPort(request).stream()
-            .flatMap(world -> world.ranks().in(Starting.class).stream())
-            .filter(slot -> ((Starting) slot.state()).pid().isEmpty())
-            .map(ProcSlot::procStart)
-            .toList());
+  /** Returns the ranks that wait for the requested port. */
+  public List<ProcSlot> waitingFor(Effect.FindPort request) {
+    return awaitingPort(request).stream()
+        .flatMap(world -> world.ranks().in(Starting.class).stream())
+        .filter(ProcSlot::awaitsProcess)
+        .toList();
   }
 
   private Optional<WorldState> awaitingPort(Effect.FindPort request) {
-    return running(request.world())
+    return state
+        .converging(request.world())
         .filter(world -> world.group().rendezvous().isEmpty())
         .filter(world -> portHost(world).equals(Optional.of(request.host())));
   }

@@ -73,7 +73,7 @@ final class Placement {
       Predicate<HostNode> isPermitted) {
     Placement placement = new Placement(state, world);
     for (ProcSlot slot : slots) {
-      Optional<HostNode> current = slot.hostRank().flatMap(world.hosts()::at);
+      Optional<HostNode> current = world.hosts().of(slot);
       placement.placeAnywhere(
           slot.rank(), isPermitted.and(host -> !current.equals(Optional.of(host))));
     }
@@ -83,7 +83,7 @@ final class Placement {
   private boolean place(int rank) {
     int own = world.hosts().nextHostRank(rank);
     Optional<HostNode> host = hostAt(own);
-    if (hasRoom(own, rank) && host.filter(state.drains()::containsKey).isEmpty()) {
+    if (hasRoom(own, rank) && host.filter(state.hosts()::isDraining).isEmpty()) {
       Optional<HostNode> chosen = host.or(this::nextSpare);
       chosen.ifPresent(its -> add(rank, own, its));
       if (chosen.isPresent() || world.hosts().isRegular()) {
@@ -129,8 +129,7 @@ final class Placement {
   }
 
   private boolean hasRoom(int hostRank, int rank) {
-    return isCounted(hostRank, rank)
-        || load(hostRank) < world.request().orElseThrow().procsPerHost();
+    return isCounted(hostRank, rank) || load(hostRank) < world.procsPerHost();
   }
 
   private boolean isCounted(int hostRank, int rank) {

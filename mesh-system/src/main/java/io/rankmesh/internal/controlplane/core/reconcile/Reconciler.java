@@ -4,6 +4,7 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.health.Evictions;
+import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankRuns;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Converges the ranks of all worlds to their goals. Operations and failures only edit goals and
@@ -37,7 +37,12 @@ import java.util.stream.Collectors;
  * WorkQueue}, so the cost of an input does not depend on the size of a world.
  */
 public record Reconciler(
-    MeshState state, Launcher launcher, ChangeTracker changes, Drains drains, Evictions evictions) {
+    MeshState state,
+    Launcher launcher,
+    ChangeTracker changes,
+    Drains drains,
+    Evictions evictions,
+    Routing routing) {
   /**
    * Reconciles the worlds that have changed.
    *
@@ -48,7 +53,7 @@ public record Reconciler(
         next.isPresent();
         next = state.takeAwake()) {
       WorldState world = next.get();
-      if (world.request().isPresent() && !state.isStopping(world.id())) {
+      if (world.isConverging()) {
         reconcile(world, now);
         boolean isDraining = areHostsKnown && drains.evacuate(world);
         state.needsHosts(world, isDraining || lacksHosts(world));
@@ -68,15 +73,14 @@ public record Reconciler(
       RankSet dirty = queue.dirty().take();
       changes.observe(world, dirty, now);
       List<ProcSlot> toStop = new ArrayList<>();
-      List<Integer> toPlace =
-          dirty.stream()
-              .filter(rank -> world.hasRank(rank) && world.ranks().get(rank).isEmpty())
-              .boxed()
-              .collect(Collectors.toList());
+      List<Integer> toPlace = new ArrayList<>();
+      dirty.stream()
+          .filter(rank -> world.hasRank(rank) && world.ranks().get(rank).isEmpty())
+          .forEach(toPlace::add);
       for (ProcSlot slot : world.ranks().get(dirty)) {
         switch (step(world, slot)) {
           case NONE -> {}
-          case FORGET_GOAL -> world.goal().set(slot.rank(), Optional.empty());
+          case FORGET_GOAL -> world.goal().clear(slot.rank());
           case RECOVER -> recover(world, slot, now);
           case RESET -> reset(world, slot);
           case RESERVE -> toPlace.add(slot.rank());
@@ -160,10 +164,10 @@ public record Reconciler(
     }
     Lost lost = (Lost) slot.state();
     Death death = new Death(slot.rank(), now, Causes.cut(lost.health().toString()));
-    if (world.respawn().filter(limits -> world.budget().spend(death, limits)).isPresent()) {
+    if (world.respawns() && world.budget().spend(death)) {
       world.goal().outdate(List.of(slot), Cause.RECOVERY);
     } else {
-      world.goal().set(slot.rank(), Optional.empty());
+      world.goal().clear(slot.rank());
       world.ranks().transition(slot, new Failed(lost.health(), lost.joined(), lost.hadJoined()));
     }
   }
@@ -176,19 +180,18 @@ public record Reconciler(
 
   private void remove(WorldState world, ProcSlot slot) {
     state.ledger().remove(slot.proc());
-    state.addresses().unbind(slot.proc());
+    routing.forget(slot.proc());
     if (world.ranks().mayStillRun(slot)) {
       world.goal().stray(slot.rank());
     }
     world.ranks().remove(slot);
-    world.goal().set(slot.rank(), Optional.empty());
+    world.goal().clear(slot.rank());
     world.failures().reachable(slot.rank());
-    world
-        .respawn()
-        .filter(limits -> !limits.isJoint())
-        .ifPresent(limits -> world.budget().reset(slot.rank(), limits));
+    if (!world.restartsJointly()) {
+      world.budget().reset(slot.rank());
+    }
     if (slot.start() != ProcSlot.NEVER) {
-      state.publish(world, new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Removed()));
+      world.publish(new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Removed()));
     }
   }
 

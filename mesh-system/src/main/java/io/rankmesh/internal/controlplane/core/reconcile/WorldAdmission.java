@@ -44,7 +44,7 @@ public record WorldAdmission(MeshState state) {
     world.status(new WorldStatus.Unhealthy(now));
     world.group(world.group().withSize(request.shape().size()));
     request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
-    state.publish(world, new WorldEvent.Created(world.id(), request.shape()));
+    world.publish(new WorldEvent.Created(world.id(), request.shape()));
     // These hosts have served an evicted world of this name, or their rank was taken.
     for (HostNode host : state.hosts().dedicatedTo(world.id())) {
       int hostRank = host.dedicated().orElseThrow().rank().value();

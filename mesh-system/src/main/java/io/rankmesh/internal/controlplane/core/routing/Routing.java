@@ -6,52 +6,85 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.JoinRequest;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
+import io.rankmesh.internal.controlplane.core.state.Multimap;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
+import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Sends the addresses of procs to other procs, and notifies them of changes. */
-public record Routing(MeshState state) {
+/**
+ * The address book. It sends the addresses of procs to other procs, and notifies those that have
+ * received an address when it changes.
+ */
+public final class Routing {
+  private final MeshState state;
+  private final Map<WorldId, Map<ProcId, JoinRequest>> joins = new HashMap<>();
+  private final Multimap<ClusterNode, ProcId> detached = new Multimap<>();
+  private final Multimap<ProcId, ProcId> subscribers = new Multimap<>();
+  private final Multimap<ProcId, ProcId> destinations = new Multimap<>();
+
+  public Routing(MeshState state) {
+    this.state = state;
+  }
+
+  /** Returns the request with which the proc joined. */
+  public Optional<JoinRequest> find(ProcId proc) {
+    return Optional.ofNullable(joins.getOrDefault(proc.world(), Map.of()).get(proc));
+  }
+
   /**
    * Replies to a request for the address of a proc, and notifies the requester of later changes.
    */
   public void resolve(ProcId asker, ProcId proc, ProcAddress replyTo) {
-    Optional<JoinRequest> known = state.addresses().find(proc);
     Optional<ProcLost> restarting = restarting(proc);
-    if (restarting.isPresent()) {
-      if (isSubscriber(asker)) {
-        state.addresses().subscribe(asker, proc);
-      }
-      send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, proc, restarting));
-      return;
+    Optional<JoinRequest> running =
+        find(proc).filter(join -> restarting.isEmpty() && !state.ledger().isGone(proc));
+    if (isSubscriber(asker) && (running.isPresent() || restarting.isPresent())) {
+      subscribers.add(proc, asker);
+      destinations.add(asker, proc);
     }
-    if (known.isEmpty() || state.ledger().isGone(proc)) {
-      send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, missing(proc), loss(proc)));
-      return;
+    if (running.isPresent()) {
+      sendAddress(List.of(replyTo), running.get());
+    } else {
+      Optional<ProcLost> loss = restarting.or(() -> loss(proc));
+      send(List.of(replyTo), new NoSuchProc(state.epoch(), proc, missing(proc), loss));
     }
-    if (isSubscriber(asker)) {
-      state.addresses().subscribe(asker, proc);
-    }
-    sendAddress(List.of(replyTo), proc, known.get());
   }
 
-  /** Sends the new address of a proc to all procs that have received an older one. */
-  public void moved(ProcId proc, List<ProcId> subscribers) {
-    unbind(subscribers, proc, List.of());
-    sendAddress(addresses(subscribers), proc, state.addresses().find(proc).orElseThrow());
+  /**
+   * Sets the address of a proc, and sends it to all that have received an older one. A new address
+   * belongs to a new incarnation, which has not received any addresses yet.
+   */
+  public void bind(JoinRequest join) {
+    ProcId proc = join.proc();
+    JoinRequest before = joins.computeIfAbsent(proc.world(), w -> new HashMap<>()).put(proc, join);
+    if (before != null) {
+      detached.remove(before.member(), proc);
+    }
+    if (join.lifecycle() == ProcLifecycle.DETACHED) {
+      detached.add(join.member(), proc);
+    }
+    if (before != null && !before.address().equals(join.address())) {
+      forgetSubscriber(proc);
+      unbind(subscribers.get(proc), proc, List.of());
+      sendAddress(addresses(subscribers.get(proc)), join);
+    }
   }
 
   /**
@@ -59,41 +92,67 @@ public record Routing(MeshState state) {
    * If a world is being stopped, they receive one notification when it has stopped instead.
    */
   public void procsTerminated(List<ProcSupervisionState> gone) {
-    gone.forEach(last -> state.addresses().forgetSubscriber(last.proc()));
+    gone.forEach(last -> forgetSubscriber(last.proc()));
     for (ProcSupervisionState last : gone) {
       if (!state.isStopping(last.proc().world())) {
-        unbind(state.addresses().forgetDestination(last.proc()), last.proc(), List.of(last));
+        unbind(forgetDestination(last.proc()), last.proc(), List.of(last));
       }
     }
   }
 
-  /** Handles the loss of the detached procs on a node that is gone. */
+  /** Detached procs are not supervised, so only the removal of their node reveals their loss. */
   public void detachedLost(ClusterNode node) {
-    for (ProcId proc : state.addresses().detachedOn(node)) {
-      state.addresses().forgetSubscriber(proc);
-      unbind(state.addresses().forgetDestination(proc), proc, List.of());
-      state.addresses().unbind(proc);
+    for (ProcId proc : detached.removeAll(node)) {
+      forgetSubscriber(proc);
+      unbind(subscribers.get(proc), proc, List.of());
+      forget(proc);
     }
   }
 
-  /** Notifies the procs that know addresses in a world that is being removed. */
+  /** Removes the addresses in a world, and notifies the procs outside it that know one. */
   public void worldRemoved(WorldState world) {
+    List<ProcId> procs = List.copyOf(joins.getOrDefault(world.id(), Map.of()).keySet());
+    procs.forEach(this::forgetSubscriber);
+    Set<ProcId> outside = new TreeSet<>();
+    procs.forEach(proc -> outside.addAll(subscribers.get(proc)));
     unbind(
-        state.addresses().subscribersOf(world.id()),
+        outside,
         world.id(),
         world.ranks().from(0).flatMap(slot -> state.ledger().state(slot.proc()).stream()).toList());
+    procs.forEach(this::forget);
+  }
+
+  /** Removes the address of a proc and all subscriptions of and to it. */
+  public void forget(ProcId proc) {
+    find(proc).ifPresent(join -> detached.remove(join.member(), proc));
+    forgetSubscriber(proc);
+    forgetDestination(proc);
+    joins.computeIfPresent(
+        proc.world(),
+        (world, procs) -> procs.remove(proc) != null && procs.isEmpty() ? null : procs);
+  }
+
+  private void forgetSubscriber(ProcId proc) {
+    destinations.removeAll(proc).forEach(destination -> subscribers.remove(destination, proc));
+  }
+
+  /** Removes all subscriptions to the proc, and returns the procs that were subscribed. */
+  private Set<ProcId> forgetDestination(ProcId proc) {
+    Set<ProcId> subscribed = subscribers.removeAll(proc);
+    subscribed.forEach(subscriber -> destinations.remove(subscriber, proc));
+    return subscribed;
   }
 
   /**
    * @param gone the last states of the procs under the name
    */
-  private void unbind(List<ProcId> subscribers, MeshName prefix, List<ProcSupervisionState> gone) {
+  private void unbind(Set<ProcId> recipients, MeshName prefix, List<ProcSupervisionState> gone) {
     Set<Long> ended = nodes(gone, this::hasProcessExited);
     Set<Long> removed =
         nodes(gone, proc -> proc.health() instanceof ProcHealth.Expired lost && lost.isPermanent());
     Optional<ProcLost> loss =
         gone.stream().filter(last -> last.proc().equals(prefix)).findAny().map(this::loss);
-    send(addresses(subscribers), new Unbind(state.epoch(), prefix, ended, removed, loss));
+    send(addresses(recipients), new Unbind(state.epoch(), prefix, ended, removed, loss));
   }
 
   private Optional<ProcLost> loss(ProcId proc) {
@@ -138,7 +197,7 @@ public record Routing(MeshState state) {
    */
   private boolean isSubscriber(ProcId asker) {
     return !asker.world().equals(WorldId.USER)
-        && state.addresses().find(asker).isPresent()
+        && find(asker).isPresent()
         && !state.ledger().isGone(asker);
   }
 
@@ -146,14 +205,12 @@ public record Routing(MeshState state) {
    * Returns the addresses of subscribed procs. Each has one, because a proc without an address is
    * not subscribed.
    */
-  private List<ProcAddress> addresses(List<ProcId> procs) {
-    return procs.stream()
-        .map(proc -> state.addresses().find(proc).orElseThrow().address())
-        .toList();
+  private List<ProcAddress> addresses(Set<ProcId> procs) {
+    return procs.stream().map(proc -> find(proc).orElseThrow().address()).toList();
   }
 
-  private void sendAddress(List<ProcAddress> recipients, ProcId proc, JoinRequest entry) {
-    send(recipients, new UpdateAddress(state.epoch(), proc, entry.incarnation(), entry.address()));
+  private void sendAddress(List<ProcAddress> recipients, JoinRequest to) {
+    send(recipients, new UpdateAddress(state.epoch(), to.proc(), to.incarnation(), to.address()));
   }
 
   private void send(List<ProcAddress> recipients, MailboxAdminMessage message) {

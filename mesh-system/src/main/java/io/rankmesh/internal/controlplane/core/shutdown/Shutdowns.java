@@ -14,20 +14,16 @@ import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
-import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.WorldRecord.Ending;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -120,28 +116,15 @@ public final class Shutdowns {
   }
 
   private void stop(WorldState world, Ending ending) {
-    String how =
-        ending
-            .evictedFor()
-            .map(
-                causes ->
-                    "evicted before the change was complete:\n  " + String.join("\n  ", causes))
-            .orElse("stopped before the change was complete");
-    world.changes().fail(any -> true, "world " + world.id() + ": it was " + how);
-    WorldShutdown shutdown = begin(world.id(), ending, false);
-    state.cancelEviction(world);
-    stopProcs(world, shutdown);
-    for (HostNode host : world.hosts().byRank().values()) {
-      shutdown.awaitHost(host.clusterNode());
-      stopOnHost(host, world.id(), ending);
-    }
+    stopProcs(world, begin(world.id(), ending, false));
+    world.hosts().byRank().values().forEach(host -> stopOnHost(host, world.id(), ending));
   }
 
   /** Gives the procs of a stopping world at most this much more time. */
   private void shorten(WorldState world, Duration gracePeriod) {
     if (gracePeriod.compareTo(state.gracePeriod(world)) < 0) {
       state.shutdown(world.id()).orElseThrow().gracePeriod(gracePeriod);
-      state.changed(world);
+      world.changed();
       startDeadline(world.id());
       for (HostNode host : world.hosts().byRank().values()) {
         state.emit(new Effect.StopWorldOnHost(host, world.id(), gracePeriod));
@@ -151,43 +134,47 @@ public final class Shutdowns {
 
   /** Asks the procs to stop, or their host if they run in its JVM. */
   private void stopProcs(WorldState world, WorldShutdown shutdown) {
-    Map<HostNode, List<ProcStart>> insideHosts = new LinkedHashMap<>();
+    List<ProcSlot> insideHosts = new ArrayList<>();
     for (ProcSlot slot : world.ranks().from(0).toList()) {
       if (slot.joined().isPresent() && !state.ledger().isGone(slot.proc())) {
         if (slot.isInsideHost()) {
           shutdown.awaitProc(slot.joined().get());
-          insideHosts
-              .computeIfAbsent(slot.host().orElseThrow(), host -> new ArrayList<>())
-              .add(new ProcStart(slot.proc(), slot.start()));
+          insideHosts.add(slot);
         } else {
-          stopProc(shutdown, slot.joined().get());
+          stopProc(slot.joined().get());
         }
       }
     }
     Duration timeout = state.gracePeriod(world);
-    insideHosts.forEach(
-        (host, procs) ->
-            ProcStarts.of(procs)
-                .forEach(some -> state.emit(new Effect.StopLocalProcs(host, some, timeout))));
+    state.emitToHosts(
+        insideHosts, (host, procs) -> new Effect.StopLocalProcs(host, procs, timeout));
   }
 
   private void stopHosts(Optional<Duration> gracePeriod) {
     if (!state.isShuttingDown()) {
-      Ending ending = new Ending(Optional.empty(), true, gracePeriod);
-      state.hostChanges().fail(any -> true, "mesh: it was stopped before the drain was complete");
-      WorldShutdown system = begin(WorldId.SYSTEM, ending, false);
-      for (HostNode host : state.hosts().all()) {
-        system.awaitHost(host.clusterNode());
-        shutDownHost(host, Extent.SYSTEM, gracePeriod);
-      }
+      begin(WorldId.SYSTEM, new Ending(Optional.empty(), true, gracePeriod), false);
+      state.hosts().all().forEach(host -> stopWithSystem(host, gracePeriod));
     }
   }
 
-  /** Begins or restores a shutdown. */
+  /** Stops a host while the whole system stops, also one that arrives only then. */
+  public void stopWithSystem(HostNode host, Optional<Duration> gracePeriod) {
+    state.shutdown(WorldId.SYSTEM).orElseThrow().awaitHost(host.clusterNode());
+    shutDownHost(host, Extent.SYSTEM, gracePeriod);
+  }
+
+  /**
+   * Begins or restores a shutdown. It fails the changes in progress and awaits the world's hosts.
+   */
   private WorldShutdown begin(WorldId id, Ending ending, boolean isRestored) {
     WorldShutdown shutdown = new WorldShutdown(id, ending, isRestored);
+    state.changes(id).orElseThrow().fail(any -> true, shutdown.interruption());
     state.add(shutdown);
     startDeadline(id);
+    for (WorldState world : state.world(id).stream().toList()) {
+      world.cancelEviction();
+      world.hosts().byRank().values().forEach(host -> shutdown.awaitHost(host.clusterNode()));
+    }
     return shutdown;
   }
 
@@ -212,15 +199,14 @@ public final class Shutdowns {
         .orElse(Duration.ZERO);
   }
 
-  private void stopProc(WorldShutdown shutdown, JoinRequest proc) {
-    shutdown.awaitProc(proc);
+  /** Asks a proc of a stopping world to stop, again if it has rejoined. */
+  public void stopProc(JoinRequest proc) {
+    WorldId world = proc.proc().world();
+    state.shutdown(world).orElseThrow().awaitProc(proc);
+    Optional<HostNode> host = state.hosts().on(proc.member());
     state.emit(
         new Effect.StopProc(
-            proc.proc(),
-            proc.incarnation(),
-            proc.address(),
-            state.hosts().on(proc.member()),
-            gracePeriod(shutdown.world())));
+            proc.proc(), proc.incarnation(), proc.address(), host, gracePeriod(world)));
   }
 
   /**
@@ -249,13 +235,6 @@ public final class Shutdowns {
     return hostsShuttingDown.contains(host.clusterNode());
   }
 
-  /** Stops a host that arrives while the whole system stops. */
-  public void hostArrivedDuringShutdown(HostNode host) {
-    state.hosts().add(host);
-    state.shutdown(WorldId.SYSTEM).orElseThrow().awaitHost(host.clusterNode());
-    shutDownHost(host, Extent.SYSTEM, Optional.empty());
-  }
-
   // Resending
 
   /**
@@ -263,14 +242,7 @@ public final class Shutdowns {
    * already notified is unknown, so all are notified again when they report.
    */
   public void restore(WorldId id, Ending ending) {
-    WorldShutdown shutdown = begin(id, ending, true);
-    state
-        .world(id)
-        .ifPresent(
-            world -> {
-              state.cancelEviction(world);
-              world.hosts().byRank().values().forEach(h -> shutdown.awaitHost(h.clusterNode()));
-            });
+    begin(id, ending, true);
   }
 
   /**
@@ -286,27 +258,14 @@ public final class Shutdowns {
         .forEach(this::startDeadline);
   }
 
-  /** Resends the stop request to a proc that has rejoined. */
-  public void repeatToProc(JoinRequest request) {
-    stopProc(state.shutdown(request.proc().world()).orElseThrow(), request);
-  }
-
-  /** Resends a shutdown request that has timed out, until the host is gone. */
-  public void stopTimedOut(Effect.StopHost stop) {
-    if (state.hosts().contains(stop.host())
-        && hostsShuttingDown.contains(stop.host().clusterNode())) {
-      state.emit(stop);
-    }
-  }
-
-  /**
-   * Resends a stop request that has timed out, until the host is gone or a new world has the same
-   * name.
-   */
-  public void stopTimedOut(Effect.StopWorldOnHost stop) {
-    boolean isNewWorld = state.world(stop.world()).isPresent() && !state.isStopping(stop.world());
-    if (state.hosts().contains(stop.host()) && !isNewWorld) {
-      state.emit(stop);
+  /** Resends a stop request until the host is gone, or a new world has the same name. */
+  public void timedOut(Effect.StopRequest request) {
+    boolean isWanted =
+        request instanceof Effect.StopWorldOnHost stop
+            ? state.world(stop.world()).isEmpty() || state.isStopping(stop.world())
+            : isShuttingDown(request.host());
+    if (isWanted && state.hosts().contains(request.host())) {
+      state.emit(request);
     }
   }
 
@@ -404,7 +363,7 @@ public final class Shutdowns {
           .filter(host -> host.dedicated().isPresent())
           .forEach(host -> state.hosts().remove(host.node()));
     }
-    state.publish(world, shutdown.end());
+    world.publish(shutdown.end());
   }
 
   private void replyToWaiters() {

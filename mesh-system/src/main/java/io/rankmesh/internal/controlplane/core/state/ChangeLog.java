@@ -47,8 +47,13 @@ public final class ChangeLog {
     return all.values().stream().filter(change -> change.id().equals(id)).findFirst();
   }
 
-  public Optional<ChangeRecord> withGeneration(long generation) {
-    return Optional.ofNullable(all.get(generation));
+  /** Returns the outcome of a change; empty while it is in progress, or if it is unknown. */
+  public Optional<Progress> outcome(long generation) {
+    return Optional.ofNullable(all.get(generation)).flatMap(ChangeRecord::outcome);
+  }
+
+  public Optional<Open> open(long generation) {
+    return Optional.ofNullable(open.get(generation));
   }
 
   /** Returns the changes in progress, oldest first. */
@@ -94,14 +99,11 @@ public final class ChangeLog {
 
   private void close(ChangeRecord change, Progress outcome) {
     if (open.remove(change.generation()) != null) {
+      long generation = change.generation();
       all.put(
-          change.generation(),
+          generation,
           new ChangeRecord(
-              change.id(),
-              change.generation(),
-              change.change(),
-              change.ranks(),
-              Optional.of(outcome)));
+              change.id(), generation, change.change(), change.ranks(), Optional.of(outcome)));
       changed.run();
     }
   }

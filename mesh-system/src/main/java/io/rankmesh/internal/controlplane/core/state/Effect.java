@@ -25,6 +25,17 @@ import java.util.function.Consumer;
 
 /** An action that the core has decided on; {@code EffectRunner} runs it. */
 public sealed interface Effect {
+  /** A request that a host replies to. If it does not in time, call {@code Worlds.timedOut}. */
+  sealed interface HostRequest extends Effect {
+    HostNode host();
+  }
+
+  /** A request that the host replies to when its procs have stopped. */
+  sealed interface StopRequest extends HostRequest {
+    /** Returns the longest grace period that one of the procs may have. */
+    Duration longest();
+  }
+
   /** Asks the host to start these procs and awaits its reply. */
   record SpawnProcs(
       HostNode host,
@@ -36,16 +47,16 @@ public sealed interface Effect {
       Duration gracePeriod,
       Optional<String> outputReader,
       Map<String, RankSet> expected)
-      implements Effect {}
+      implements HostRequest {}
 
   /** Asks the host for a free port for the programs of this world. */
-  record FindPort(HostNode host, WorldId world) implements Effect {}
+  record FindPort(HostNode host, WorldId world) implements HostRequest {}
 
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
 
   /** Asks the host to terminate procs that are being restarted, or whose ranks were removed. */
-  record TerminateProcs(HostNode host, ProcStarts procs) implements Effect {}
+  record TerminateProcs(HostNode host, ProcStarts procs) implements HostRequest {}
 
   /**
    * Asks the proc to stop.
@@ -67,16 +78,21 @@ public sealed interface Effect {
   record AbandonOutput(HostNode host, WorldId world, String reader) implements Effect {}
 
   /** Asks the host to stop its procs of this world. */
-  record StopWorldOnHost(HostNode host, WorldId world, Duration gracePeriod) implements Effect {}
+  record StopWorldOnHost(HostNode host, WorldId world, Duration gracePeriod)
+      implements StopRequest {
+    @Override
+    public Duration longest() {
+      return gracePeriod;
+    }
+  }
 
   /**
    * Asks the host to stop all its procs and then shut down.
    *
    * @param gracePeriod replaces the grace periods of the worlds
-   * @param longest the longest grace period that one of the procs may have
    */
   record StopHost(HostNode host, Extent extent, Optional<Duration> gracePeriod, Duration longest)
-      implements Effect {}
+      implements StopRequest {}
 
   /** Calls {@code Worlds.deadlineExpired} after the given time. */
   record StartDeadline(Deadline deadline, Duration after) implements Effect {}

@@ -4,15 +4,17 @@ import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.WorldId;
 import java.lang.module.ModuleDescriptor.Version;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,25 +32,14 @@ public final class HostPool {
 
   private final Map<String, Entry> byNode = new HashMap<>();
   private final Map<ClusterNode, Version> versions = new HashMap<>();
+  private final Set<ClusterNode> unreachable = new HashSet<>();
+  private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
   private final NavigableSet<Entry> spare = new TreeSet<>(BY_LOAD);
 
   /** How many of the spare hosts each world uses. */
   private final Map<WorldId, Integer> usedSpares = new HashMap<>();
 
-  private static final class Entry {
-    final HostNode host;
-    final Set<WorldId> worlds = new TreeSet<>();
-    boolean reachable = true;
-    boolean draining;
-
-    Entry(HostNode host) {
-      this.host = host;
-    }
-
-    boolean isForAnyWorld() {
-      return host.dedicated().isEmpty() && reachable && !draining;
-    }
-  }
+  private record Entry(HostNode host, Set<WorldId> worlds) {}
 
   /** Returns the host on the node, if any. */
   public Optional<HostNode> on(String node) {
@@ -77,7 +68,7 @@ public final class HostPool {
   }
 
   public void add(HostNode host) {
-    Entry entry = new Entry(host);
+    Entry entry = new Entry(host, new TreeSet<>());
     byNode.put(host.node(), entry);
     enlist(entry);
   }
@@ -106,19 +97,35 @@ public final class HostPool {
         host -> versions.getOrDefault(host.clusterNode(), NO_VERSION), Comparator.reverseOrder());
   }
 
-  /** Sets whether the host is reachable. Unreachable hosts are not assigned to worlds. */
-  public void reachable(ClusterNode node, boolean reachable) {
-    on(node).ifPresent(host -> change(host.node(), entry -> entry.reachable = reachable));
+  /** Sets whether a node is reachable. It need not be that of a host. */
+  public void reachable(ClusterNode node, boolean isReachable) {
+    change(node, isReachable ? () -> unreachable.remove(node) : () -> unreachable.add(node));
   }
 
-  /** Returns whether the host is still registered, is reachable and may get ranks. */
+  public boolean isUnreachable(ClusterNode node) {
+    return unreachable.contains(node);
+  }
+
+  /** Returns the hosts that are being drained, each with whether its drain is forced. */
+  public Map<HostNode, Boolean> drains() {
+    return Collections.unmodifiableMap(drains);
+  }
+
+  public boolean isDraining(HostNode host) {
+    return drains.containsKey(host);
+  }
+
+  void drain(HostNode host, boolean isForced) {
+    change(host.clusterNode(), () -> drains.put(host, isForced));
+  }
+
+  void cancelDrain(HostNode host) {
+    change(host.clusterNode(), () -> drains.remove(host));
+  }
+
+  /** Returns whether the host may get ranks. */
   public boolean isUsable(HostNode host) {
-    return contains(host) && byNode.get(host.node()).reachable && !byNode.get(host.node()).draining;
-  }
-
-  /** Sets whether the host is being drained. Such a host gets no ranks. */
-  void draining(HostNode host, boolean draining) {
-    change(host.node(), entry -> entry.draining = draining);
+    return contains(host) && !isUnreachable(host.clusterNode()) && !isDraining(host);
   }
 
   /** Returns all hosts, ordered by node. */
@@ -185,15 +192,15 @@ public final class HostPool {
     }
   }
 
-  private void change(String node, Consumer<Entry> how) {
-    Entry entry = byNode.get(node);
-    delist(entry);
-    how.accept(entry);
-    enlist(entry);
+  private void change(ClusterNode node, Runnable edit) {
+    Optional<Entry> entry = Optional.ofNullable(byNode.get(node.address()));
+    entry.ifPresent(this::delist);
+    edit.run();
+    entry.ifPresent(this::enlist);
   }
 
   private void enlist(Entry entry) {
-    if (entry.isForAnyWorld() && spare.add(entry)) {
+    if (entry.host.dedicated().isEmpty() && isUsable(entry.host) && spare.add(entry)) {
       entry.worlds.forEach(world -> count(world, 1));
     }
   }

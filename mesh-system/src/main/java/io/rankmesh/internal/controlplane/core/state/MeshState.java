@@ -1,18 +1,18 @@
 package io.rankmesh.internal.controlplane.core.state;
 
-import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.protocol.Epoch;
 import io.rankmesh.protocol.RecordVersion;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
+import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.WorldRequest;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The state of the control plane that all decisions share, and the effects of the current input.
@@ -39,11 +41,9 @@ public final class MeshState {
   private final Map<WorldId, WorldState> worlds = new TreeMap<>();
   private final Map<WorldId, WorldShutdown> shutdowns = new TreeMap<>();
   private final SupervisionLedger ledger = new SupervisionLedger();
-  private final AddressBook addresses = new AddressBook();
   private final HostPool hosts = new HostPool();
   private final Map<ClusterNode, Boolean> removedNodes = new Latest<>();
   private final Map<WorldId, StoppedWorld> stoppedWorlds = new Latest<>();
-  private final Map<HostNode, Boolean> drains = new LinkedHashMap<>();
   private final ChangeLog hostChanges = newLog(WorldId.SYSTEM);
   private final NavigableSet<WorldId> awake = new TreeSet<>();
   private final Set<WorldId> needHosts = new HashSet<>();
@@ -94,10 +94,6 @@ public final class MeshState {
     return ledger;
   }
 
-  public AddressBook addresses() {
-    return addresses;
-  }
-
   public HostPool hosts() {
     return hosts;
   }
@@ -108,8 +104,18 @@ public final class MeshState {
     effects.add(effect);
   }
 
-  public void publish(WorldState world, WorldEvent.Change event) {
-    emit(new Effect.Publish(event, world.labels()));
+  /** Emits one request per host and start number. Hosts that are gone get none. */
+  public void emitToHosts(List<ProcSlot> slots, BiFunction<HostNode, ProcStarts, Effect> request) {
+    Map<HostNode, List<ProcStart>> byHost = new LinkedHashMap<>();
+    for (ProcSlot slot : slots) {
+      if (slot.host().filter(hosts::contains).isPresent()) {
+        byHost
+            .computeIfAbsent(slot.host().get(), its -> new ArrayList<>())
+            .add(new ProcStart(slot.proc(), slot.start()));
+      }
+    }
+    byHost.forEach(
+        (host, procs) -> ProcStarts.of(procs).forEach(some -> emit(request.apply(host, some))));
   }
 
   /** Returns the effects since the last call. */
@@ -119,11 +125,9 @@ public final class MeshState {
     return taken;
   }
 
-  /** Marks a world whose record must be stored. Worlds that are not created yet are not stored. */
-  public void changed(WorldState world) {
-    if (world.request().isPresent()) {
-      changed.add(world.id());
-    }
+  /** Marks a record that must be stored. */
+  void changed(WorldId world) {
+    changed.add(world);
   }
 
   /** Returns the worlds whose records have changed since the last call. */
@@ -143,18 +147,14 @@ public final class MeshState {
 
   /** Schedules a world for the reconciler. */
   public void wake(WorldState world) {
-    awake.add(world.id());
+    if (worlds.containsKey(world.id())) {
+      awake.add(world.id());
+    }
   }
 
   /** Returns the next world that the reconciler has to look at. */
   public Optional<WorldState> takeAwake() {
-    while (!awake.isEmpty()) {
-      Optional<WorldState> world = world(awake.pollFirst());
-      if (world.isPresent()) {
-        return world;
-      }
-    }
-    return Optional.empty();
+    return Optional.ofNullable(awake.pollFirst()).map(worlds::get);
   }
 
   /** Sets whether the world is woken when a host becomes usable. */
@@ -187,14 +187,25 @@ public final class MeshState {
     return Optional.ofNullable(worlds.get(id));
   }
 
+  /** Returns the world if it was created and is not being stopped. */
+  public Optional<WorldState> converging(WorldId id) {
+    return world(id).filter(WorldState::isConverging);
+  }
+
   public WorldState worldOrAwaiting(WorldId id) {
-    return world(id)
-        .orElseGet(
-            () -> {
-              WorldState world = new WorldState(this, id, changes(id).orElseGet(() -> newLog(id)));
-              worlds.put(id, world);
-              return world;
-            });
+    return worlds.computeIfAbsent(
+        id, its -> new WorldState(this, id, changes(id).orElseGet(() -> newLog(id))));
+  }
+
+  public Optional<ProcSlot> slot(ProcId proc) {
+    return world(proc.world()).flatMap(world -> world.slot(proc));
+  }
+
+  /** Returns the slots whose newest starts are these. */
+  public Stream<ProcSlot> slots(ProcStarts procs) {
+    return procs.stream()
+        .flatMap(proc -> slot(proc.proc()).stream())
+        .filter(slot -> slot.start() == procs.start());
   }
 
   /** Returns the worlds that use a host, ordered by name. */
@@ -219,25 +230,17 @@ public final class MeshState {
     return new ChangeLog(() -> changed.add(id));
   }
 
-  /** Removes a world with its slots, addresses and supervision, and releases its hosts. */
+  /** Removes a world with its slots and supervision, and releases its hosts. */
   public void remove(WorldState world) {
-    changed(world);
+    world.changed();
     long newestStart =
         world.ranks().from(0).mapToLong(ProcSlot::start).max().orElse(ProcSlot.NEVER);
     worldStopped(world.id(), Math.max(newestStart, world.goal().generation()));
     worlds.remove(world.id());
+    awake.remove(world.id());
     needHosts.remove(world.id());
     ledger.remove(world.id());
-    addresses.unbind(world.id());
     world.hosts().byRank().values().forEach(host -> hosts.used(host, world.id(), false));
-  }
-
-  public void cancelEviction(WorldState world) {
-    if (world.evictionAt().isPresent()) {
-      changed(world);
-      world.evictionAt(Optional.empty());
-      emit(new Effect.CancelDeadline(new Deadline.Eviction(world.id())));
-    }
   }
 
   // Worlds that are being stopped. While the whole system stops, `system` is one of them.
@@ -245,7 +248,7 @@ public final class MeshState {
   public void add(WorldShutdown shutdown) {
     WorldId id = shutdown.world();
     shutdowns.put(id, shutdown);
-    world(id).ifPresentOrElse(this::changed, () -> changed.add(id));
+    world(id).ifPresentOrElse(WorldState::changed, () -> changed.add(id));
   }
 
   public void remove(WorldShutdown shutdown) {
@@ -271,28 +274,19 @@ public final class MeshState {
 
   // Hosts that are being drained
 
-  /** Returns the hosts that are being drained, each with whether its drain is forced. */
-  public Map<HostNode, Boolean> drains() {
-    return Collections.unmodifiableMap(drains);
-  }
-
   public void drain(HostNode host, boolean isForced) {
-    hosts.draining(host, true);
+    hosts.drain(host, isForced);
     hostUnusable(host);
-    if (!Optional.of(isForced).equals(Optional.ofNullable(drains.put(host, isForced)))) {
-      changed.add(WorldId.SYSTEM);
-    }
+    changed.add(WorldId.SYSTEM);
   }
 
   /** Cancels the drain of a host. Does nothing if it is not being drained. */
   public void cancelDrain(HostNode host) {
-    if (drains.remove(host) != null) {
+    if (hosts.isDraining(host)) {
+      hosts.cancelDrain(host);
       changed.add(WorldId.SYSTEM);
-      if (hosts.contains(host)) {
-        hosts.draining(host, false);
-        worldsOn(host).forEach(world -> world.hosts().removeIfEmpty(host));
-        hostUsable();
-      }
+      worldsOn(host).forEach(world -> world.hosts().removeIfEmpty(host));
+      hostUsable();
     }
   }
 

@@ -6,24 +6,24 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** A map from keys to sorted sets of values. Keys without values take no memory. */
-final class Multimap<K, V> {
+public final class Multimap<K, V> {
   private final Map<K, Set<V>> sets = new HashMap<>();
 
-  Set<V> get(K key) {
+  public Set<V> get(K key) {
     return sets.getOrDefault(key, Set.of());
   }
 
-  void add(K key, V value) {
+  public void add(K key, V value) {
     sets.computeIfAbsent(key, k -> new TreeSet<>()).add(value);
   }
 
-  void remove(K key, V value) {
+  public void remove(K key, V value) {
     sets.computeIfPresent(
         key, (k, values) -> values.remove(value) && values.isEmpty() ? null : values);
   }
 
   /** Removes the key and returns its values. */
-  Set<V> removeAll(K key) {
+  public Set<V> removeAll(K key) {
     Set<V> removed = sets.remove(key);
     return removed == null ? Set.of() : removed;
   }

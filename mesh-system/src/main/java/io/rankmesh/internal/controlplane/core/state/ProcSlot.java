@@ -1,22 +1,22 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import static io.rankmesh.protocol.system.ProcLifecycle.MANAGED_BY_SYSTEM;
+
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.controlplane.core.state.RankState.Ended;
 import io.rankmesh.internal.controlplane.core.state.RankState.Failed;
 import io.rankmesh.internal.controlplane.core.state.RankState.Pending;
+import io.rankmesh.internal.controlplane.core.state.RankState.Running;
 import io.rankmesh.internal.controlplane.core.state.RankState.Starting;
 import io.rankmesh.internal.controlplane.core.state.RankState.Stopping;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.Assignment;
-import io.rankmesh.protocol.system.ProcLifecycle;
-import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.ProcStart;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -46,8 +46,8 @@ public record ProcSlot(
     return proc.rank().value();
   }
 
-  public ProcStart procStart() {
-    return new ProcStart(proc, start);
+  ProcSlot withHostRank(int other) {
+    return new ProcSlot(proc, Optional.of(other), start, host, lostStart, state);
   }
 
   /** Returns the stored form. */
@@ -79,6 +79,11 @@ public record ProcSlot(
     return state.isActive() || state instanceof Stopping;
   }
 
+  /** Returns whether a host was asked to start the rank, and has not reported a process. */
+  public boolean awaitsProcess() {
+    return state instanceof Starting starting && starting.pid().isEmpty();
+  }
+
   /** Returns whether the proc has joined from its host's own JVM. */
   public boolean isInsideHost() {
     return host.isPresent()
@@ -87,17 +92,14 @@ public record ProcSlot(
 
   /** Returns the request to join on behalf of a started program whose agent can't. */
   public Optional<JoinRequest> lateJoin() {
-    return host.filter(its -> state instanceof Starting starting && starting.pid().isPresent())
-        .map(
-            its ->
-                new JoinRequest(
-                    proc,
-                    new Incarnation(start, its.incarnation().nodeUid()),
-                    its.node(),
-                    pid(),
-                    its.agent(),
-                    Labels.none(),
-                    ProcLifecycle.MANAGED_BY_SYSTEM));
+    if (host.isEmpty() || !(state instanceof Starting) || awaitsProcess()) {
+      return Optional.empty();
+    }
+    HostNode on = host.get();
+    Incarnation incarnation = new Incarnation(start, on.incarnation().nodeUid());
+    return Optional.of(
+        new JoinRequest(
+            proc, incarnation, on.node(), pid(), on.agent(), Labels.none(), MANAGED_BY_SYSTEM));
   }
 
   /** Returns the failure of this start. */
@@ -124,8 +126,8 @@ public record ProcSlot(
         .orElse(0L);
   }
 
-  /** Returns whether this incarnation of the proc has joined and is the newest one of the rank. */
-  public boolean isJoinOf(ProcSupervisionState proc) {
-    return joined().filter(joined -> joined.incarnation().equals(proc.incarnation())).isPresent();
+  /** Returns whether this incarnation of the proc is the one that runs. */
+  public boolean isRunningAs(Incarnation incarnation) {
+    return state instanceof Running running && running.join().incarnation().equals(incarnation);
   }
 }

@@ -10,7 +10,6 @@ import io.rankmesh.internal.controlplane.core.state.RankState.Transition;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.Assignment;
 import io.rankmesh.protocol.system.WorldRecord;
-import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,16 +179,15 @@ public final class RankTable {
     if (rank < size) {
       byState.update(rank, before.map(RankTable::stateOf), after.map(RankTable::stateOf));
     }
-    int procsPerHost = world.request().map(WorldRequest::procsPerHost).orElse(1);
-    Optional<Assignment> stored = before.map(slot -> slot.toAssignment(procsPerHost));
-    Optional<Assignment> toStore = after.map(slot -> slot.toAssignment(procsPerHost));
+    Optional<Assignment> stored = before.map(slot -> slot.toAssignment(world.procsPerHost()));
+    Optional<Assignment> toStore = after.map(slot -> slot.toAssignment(world.procsPerHost()));
     if (!stored.equals(toStore)) {
       byAssignment.update(rank, stored, toStore);
       byHostRank.update(
           rank, before.flatMap(ProcSlot::hostRank), after.flatMap(ProcSlot::hostRank));
       moved -= stored.flatMap(Assignment::movedTo).isPresent() ? 1 : 0;
       moved += toStore.flatMap(Assignment::movedTo).isPresent() ? 1 : 0;
-      mesh.changed(world);
+      world.changed();
       world.hosts().vacate(before.flatMap(ProcSlot::hostRank), after.flatMap(ProcSlot::hostRank));
     }
     world.queue().add(rank);

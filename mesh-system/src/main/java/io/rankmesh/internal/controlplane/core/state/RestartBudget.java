@@ -22,14 +22,20 @@ public final class RestartBudget {
   /** By rank; the ranks of a world that restarts jointly share one list. */
   private final Map<Integer, List<Death>> deaths = new TreeMap<>();
 
-  private static int key(int rank, Respawn limits) {
-    return limits.isJoint() ? 0 : rank;
+  private final WorldState world;
+
+  RestartBudget(WorldState world) {
+    this.world = world;
   }
 
-  /** Records a loss, and returns whether the rank may restart. */
-  public boolean spend(Death death, Respawn limits) {
-    List<Death> counted =
-        deaths.computeIfAbsent(key(death.rank(), limits), key -> new ArrayList<>());
+  private int key(int rank) {
+    return world.restartsJointly() ? 0 : rank;
+  }
+
+  /** Records a loss in a world that respawns, and returns whether the rank may restart. */
+  public boolean spend(Death death) {
+    Respawn limits = world.respawn().orElseThrow();
+    List<Death> counted = deaths.computeIfAbsent(key(death.rank()), key -> new ArrayList<>());
     // An earlier death is in the future if the wall clock was set back.
     List<Death> expired =
         counted.stream()
@@ -46,14 +52,14 @@ public final class RestartBudget {
     return counted.size() <= limits.maxRestarts();
   }
 
-  public void reset(int rank, Respawn limits) {
-    of(rank, limits).forEach(stored::remove);
-    deaths.remove(key(rank, limits));
+  public void reset(int rank) {
+    of(rank).forEach(stored::remove);
+    deaths.remove(key(rank));
   }
 
   /** Returns the losses that count toward the limit of a rank, oldest first. */
-  public List<Death> of(int rank, Respawn limits) {
-    return deaths.getOrDefault(key(rank, limits), List.of());
+  public List<Death> of(int rank) {
+    return deaths.getOrDefault(key(rank), List.of());
   }
 
   public List<Death> toRecord() {

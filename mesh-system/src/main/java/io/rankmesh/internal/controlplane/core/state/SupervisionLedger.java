@@ -10,7 +10,6 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,36 +35,19 @@ public final class SupervisionLedger {
 
   private final Map<WorldId, WorldEntry> worlds = new HashMap<>();
   private final Multimap<ClusterNode, ProcId> byNode = new Multimap<>();
-  private final Set<ClusterNode> unreachable = new HashSet<>();
 
   private static final class WorldEntry {
     final Map<ProcId, Entry> procs = new HashMap<>();
     final Map<ProcId, ProcSupervisionState> unhealthy = new TreeMap<>();
   }
 
-  private record Entry(JoinRequest join, ProcSupervisionState state) {
-    static Entry of(JoinRequest join, ProcHealth health, List<ActorSupervisionEvent> failedActors) {
-      return new Entry(
-          join,
-          new ProcSupervisionState(
-              join.proc(), join.incarnation(), join.address(), health, failedActors));
-    }
-  }
+  private record Entry(JoinRequest join, ProcSupervisionState state) {}
 
-  /**
-   * Starts the supervision of a proc, or restarts it after a new join. The proc is alive unless its
-   * node is unreachable.
-   */
-  public void start(JoinRequest join) {
-    entry(join.proc()).ifPresent(before -> unindex(before.join()));
-    ProcHealth health =
-        isUnreachable(join.member()) ? new ProcHealth.Expired(false) : new ProcHealth.Alive();
-    put(Entry.of(join, health, List.of()));
+  /** Starts the supervision of a proc, or restarts it after a new join. */
+  public void start(JoinRequest join, ProcHealth health) {
+    remove(join.proc());
+    put(join, health, List.of());
     byNode.add(join.member(), join.proc());
-  }
-
-  private void unindex(JoinRequest join) {
-    byNode.remove(join.member(), join.proc());
   }
 
   /**
@@ -84,28 +66,14 @@ public final class SupervisionLedger {
    * @return the new state if it has changed
    */
   public Optional<ProcSupervisionState> update(ProcSupervisionState report) {
+    boolean isAlive = report.health() instanceof ProcHealth.Alive;
     return entry(report.proc())
-        .flatMap(
-            entry -> {
-              ProcHealth known = entry.state().health();
-              ProcHealth health =
-                  report.health() instanceof ProcHealth.Alive ? known : report.health();
-              return change(entry, health, report.failedActors());
-            });
+        .flatMap(e -> change(e, (isAlive ? e.state() : report).health(), report.failedActors()));
   }
 
   /** Records a report on every proc of a node, and returns the states that have changed. */
   public List<ProcSupervisionState> updateNode(ClusterNode node, ProcHealth health) {
-    if (isUnreachable(health)) {
-      unreachable.add(node);
-    } else {
-      unreachable.remove(node);
-    }
     return byNode.get(node).stream().flatMap(proc -> update(proc, health).stream()).toList();
-  }
-
-  public boolean isUnreachable(ClusterNode node) {
-    return unreachable.contains(node);
   }
 
   public Optional<ProcSupervisionState> state(ProcId proc) {
@@ -138,20 +106,18 @@ public final class SupervisionLedger {
 
   /** Stops supervising a proc that was stopped for a restart. */
   public void remove(ProcId proc) {
-    entry(proc)
-        .ifPresent(
-            entry -> {
-              unindex(entry.join());
-              worlds.get(proc.world()).procs.remove(proc);
-              worlds.get(proc.world()).unhealthy.remove(proc);
-            });
+    if (entry(proc).isPresent()) {
+      WorldEntry world = worlds.get(proc.world());
+      byNode.remove(world.procs.remove(proc).join().member(), proc);
+      world.unhealthy.remove(proc);
+    }
   }
 
   /** Removes a world and all its procs. */
   void remove(WorldId world) {
     WorldEntry entry = worlds.remove(world);
     if (entry != null) {
-      entry.procs.values().forEach(its -> unindex(its.join()));
+      entry.procs.forEach((proc, its) -> byNode.remove(its.join().member(), proc));
     }
   }
 
@@ -165,20 +131,21 @@ public final class SupervisionLedger {
     }
     List<ActorSupervisionEvent> latest =
         all.stream().skip(Math.max(0, all.size() - MAX_FAILURES)).toList();
-    Entry changed = Entry.of(entry.join(), health, latest);
-    put(changed);
-    return Optional.of(changed.state());
+    return Optional.of(put(entry.join(), health, latest));
   }
 
-  private void put(Entry entry) {
-    ProcId proc = entry.state().proc();
+  private ProcSupervisionState put(
+      JoinRequest join, ProcHealth health, List<ActorSupervisionEvent> failed) {
+    ProcId proc = join.proc();
+    var state = new ProcSupervisionState(proc, join.incarnation(), join.address(), health, failed);
     WorldEntry world = worlds.computeIfAbsent(proc.world(), w -> new WorldEntry());
-    world.procs.put(proc, entry);
-    if (entry.state().isHealthy()) {
+    world.procs.put(proc, new Entry(join, state));
+    if (state.isHealthy()) {
       world.unhealthy.remove(proc);
     } else {
-      world.unhealthy.put(proc, entry.state());
+      world.unhealthy.put(proc, state);
     }
+    return state;
   }
 
   private Optional<Entry> entry(ProcId proc) {
@@ -192,17 +159,14 @@ public final class SupervisionLedger {
    * because the exit is more precise. The only recovery is from temporarily unreachable to alive.
    */
   public static ProcHealth after(ProcHealth known, ProcHealth reported) {
-    boolean recovers = isUnreachable(known) && reported instanceof ProcHealth.Alive;
+    boolean recovers =
+        known.equals(new ProcHealth.Expired(false)) && reported instanceof ProcHealth.Alive;
     return recovers || rank(reported) > rank(known) ? reported : known;
   }
 
   /** Returns whether the proc is gone for good, as opposed to being unreachable. */
   public static boolean isFinal(ProcHealth health) {
     return rank(health) >= GONE;
-  }
-
-  private static boolean isUnreachable(ProcHealth health) {
-    return health instanceof ProcHealth.Expired expired && !expired.isPermanent();
   }
 
   private static int rank(ProcHealth health) {

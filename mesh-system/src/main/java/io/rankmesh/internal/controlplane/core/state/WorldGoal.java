@@ -9,10 +9,11 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 
 /**
  * The desired state of one world, apart from its request. Only ranks that must restart have a goal
@@ -59,8 +60,8 @@ public final class WorldGoal {
   }
 
   /** Returns the ranks that must restart or have not rejoined, in order. */
-  public IntStream restarting() {
-    return ranks.keySet().stream().mapToInt(rank -> rank).sorted();
+  public List<ProcSlot> restarting() {
+    return world.ranks().get(RankSet.of(ranks.keySet()));
   }
 
   public boolean isRestarting() {
@@ -92,14 +93,14 @@ public final class WorldGoal {
 
   /** Returns the health of a rank between a planned stop and its next join. */
   public Optional<ProcHealth.Restarting> handedOver(int rank) {
-    boolean isUp =
-        world
-            .ranks()
-            .get(rank)
-            .flatMap(ProcSlot::joined)
-            .filter(join -> !mesh.ledger().isGone(join.proc()))
-            .isPresent();
-    return of(rank).flatMap(RankGoal::handedOver).filter(its -> !isUp);
+    boolean hasJoined = world.ranks().get(rank).flatMap(ProcSlot::joined).isPresent();
+    boolean isUp = hasJoined && !mesh.ledger().isGone(world.id().proc(rank));
+    return isUp ? Optional.empty() : of(rank).flatMap(RankGoal::handedOver);
+  }
+
+  /** Returns the actors of a rank that have a successor after its planned stop. */
+  public Set<String> expectedActors(int rank) {
+    return handedOver(rank).map(ProcHealth.Restarting::actors).orElse(Set.of());
   }
 
   // Edits
@@ -115,7 +116,7 @@ public final class WorldGoal {
     }
     rollback = rollbackShape;
     world.request(world.request().orElseThrow().withShape(shape));
-    mesh.publish(world, new WorldEvent.Resized(world.id(), shape));
+    world.publish(new WorldEvent.Resized(world.id(), shape));
   }
 
   /** Makes the current shape final. */
@@ -133,24 +134,30 @@ public final class WorldGoal {
    * change that interrupts a recovery gives it the whole eviction timeout again.
    */
   public void outdate(Collection<ProcSlot> slots, Cause cause) {
-    for (ProcSlot slot : world.restartsJointly() ? world.ranks().inShape() : slots) {
+    for (ProcSlot slot : world.restartingWith(slots)) {
       if (cause != Cause.RECOVERY && isRecovering(slot.rank()) && slot.state().isActive()) {
-        mesh.cancelEviction(world);
+        world.cancelEviction();
       }
       RankGoal before = of(slot.rank()).orElse(new RankGoal(ProcSlot.NEVER, cause));
-      set(slot.rank(), Optional.of(before.raisedTo(slot.start() + 1, cause)));
+      set(slot.rank(), before.raisedTo(slot.start() + 1, cause));
     }
   }
 
   /** Edits the goal of a rank, if it has one. */
   public void edit(int rank, UnaryOperator<RankGoal> edit) {
-    set(rank, of(rank).map(edit));
+    update(rank, of(rank).map(edit));
   }
 
-  /**
-   * Sets the goal of a rank. A goal that was reached may stay in the record, which saves a write.
-   */
-  public void set(int rank, Optional<RankGoal> after) {
+  public void set(int rank, RankGoal goal) {
+    update(rank, Optional.of(goal));
+  }
+
+  /** Removes the goal of a rank. It may stay in the record, which saves a write. */
+  public void clear(int rank) {
+    update(rank, Optional.empty());
+  }
+
+  private void update(int rank, Optional<RankGoal> after) {
     Optional<RankGoal> before = of(rank);
     if (!before.equals(after)) {
       ranks.compute(rank, (its, old) -> after.orElse(null));
@@ -160,7 +167,7 @@ public final class WorldGoal {
           rank, before.flatMap(RankGoal::hostRank), after.flatMap(RankGoal::hostRank));
       world.hosts().vacate(before.flatMap(RankGoal::hostRank), after.flatMap(RankGoal::hostRank));
       world.queue().add(rank);
-      after.ifPresent(its -> mesh.changed(world));
+      after.ifPresent(its -> world.changed());
     }
   }
 
@@ -174,7 +181,7 @@ public final class WorldGoal {
     rollback = record.rollback();
     strayRank = record.strayRank();
     for (WorldRecord.Restart restart : record.restarts()) {
-      restart.ranks().stream().forEach(rank -> set(rank, Optional.of(restart.goal())));
+      restart.ranks().stream().forEach(rank -> set(rank, restart.goal()));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.RankGoal;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +47,18 @@ public final class WorldHosts {
     return Optional.ofNullable(byNode.get(host.node()));
   }
 
+  /** Returns the host to which a rank belongs. */
+  public Optional<HostNode> of(ProcSlot slot) {
+    return slot.hostRank().flatMap(this::at);
+  }
+
+  /** Returns the ranks whose processes the host has started, and that may still run. */
+  public List<ProcSlot> processesOn(HostNode host) {
+    return rankOf(host).map(world.ranks()::on).orElse(List.of()).stream()
+        .filter(slot -> slot.hasProcess() && slot.host().equals(Optional.of(host)))
+        .toList();
+  }
+
   /** Returns the host of rank 0, at which programs find each other. */
   public Optional<HostNode> first() {
     return at(world.ranks().get(0).flatMap(ProcSlot::hostRank).orElse(0));
@@ -58,7 +71,7 @@ public final class WorldHosts {
         .of(rank)
         .flatMap(RankGoal::hostRank)
         .or(() -> world.ranks().get(rank).flatMap(ProcSlot::hostRank))
-        .orElse(rank / world.request().orElseThrow().procsPerHost());
+        .orElse(rank / world.procsPerHost());
   }
 
   /** Returns the number of ranks that a host rank has or is about to get. */
@@ -68,7 +81,7 @@ public final class WorldHosts {
 
   /** Returns the hosts that have room for a rank or are reserved for one, by host rank. */
   public Stream<HostNode> withRoom() {
-    int max = world.request().orElseThrow().procsPerHost();
+    int max = world.procsPerHost();
     mayHaveRoom.removeIf(
         hostRank -> !byRank.containsKey(hostRank) || world.ranks().countOn(hostRank) >= max);
     return mayHaveRoom.stream().map(byRank::get);
@@ -90,18 +103,13 @@ public final class WorldHosts {
     Optional<Integer> next = Optional.of(target.hostRank());
     boolean moves = !slot.hostRank().equals(next);
     if (moves && !slot.hasProcess()) {
-      world
-          .ranks()
-          .put(
-              new ProcSlot(
-                  slot.proc(), next, slot.start(), slot.host(), slot.lostStart(), slot.state()));
+      world.ranks().put(slot.withHostRank(target.hostRank()));
       if (rank == 0) {
         world.group(world.group().withRendezvous(Optional.empty()));
       }
     }
-    world
-        .goal()
-        .edit(rank, goal -> goal.withHostRank(next.filter(its -> moves && slot.hasProcess())));
+    Optional<Integer> reserved = moves && slot.hasProcess() ? next : Optional.empty();
+    world.goal().edit(rank, goal -> goal.withHostRank(reserved));
   }
 
   public void add(int hostRank, HostNode host) {
@@ -112,7 +120,7 @@ public final class WorldHosts {
     byNode.put(host.node(), hostRank);
     mayHaveRoom.add(hostRank);
     mesh.hosts().used(host, world.id(), true);
-    mesh.changed(world);
+    world.changed();
     if (first().equals(Optional.of(host))) {
       world.group(world.group().withRendezvous(Optional.empty()));
     }
@@ -121,7 +129,7 @@ public final class WorldHosts {
   public void remove(HostNode host) {
     byRank.remove(byNode.remove(host.node()));
     mesh.hosts().used(host, world.id(), false);
-    mesh.changed(world);
+    world.changed();
   }
 
   /** Releases a host without ranks, unless it was started for this world. */
@@ -137,7 +145,7 @@ public final class WorldHosts {
       mayHaveRoom.add(before.get());
       world.queue().retryPlacement();
       at(before.get())
-          .filter(host -> !mesh.drains().containsKey(host))
+          .filter(host -> !mesh.hosts().isDraining(host))
           .ifPresent(this::removeIfEmpty);
     }
   }

@@ -73,6 +73,16 @@ public final class WorldShutdown {
     return ending.evictedFor().isPresent();
   }
 
+  /** Returns why a change that is in progress fails. */
+  public String interruption() {
+    if (world.equals(WorldId.SYSTEM)) {
+      return "mesh: it was stopped before the drain was complete";
+    }
+    String how = isEviction() ? "evicted" : "stopped";
+    String causes = ending.evictedFor().map(its -> ":\n  " + String.join("\n  ", its)).orElse("");
+    return "world " + world + ": it was " + how + " before the change was complete" + causes;
+  }
+
   /** Returns the event that subscribers receive when the stop is complete. */
   public WorldEvent.Change end() {
     return ending
@@ -124,14 +134,11 @@ public final class WorldShutdown {
 
   public void hostReplied(HostStopResult result) {
     awaitedHosts.remove(result.node());
-    result
-        .each()
-        .filter(end -> end.proc().world().equals(world))
-        .forEach(
-            end -> {
-              ended.put(end.proc(), end);
-              awaitedProcs.remove(end.proc());
-            });
+    for (ProcTermination end :
+        result.each().filter(its -> its.proc().world().equals(world)).toList()) {
+      ended.put(end.proc(), end);
+      awaitedProcs.remove(end.proc());
+    }
   }
 
   /** Stops waiting for a node that is gone, and for all procs on it. */

@@ -1,7 +1,9 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Recovery.Respawn;
@@ -13,7 +15,9 @@ import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Optional;
 
 /**
@@ -28,7 +32,7 @@ public final class WorldState {
   private final WorldGoal goal;
   private final RankTable ranks;
   private final WorldHosts hosts;
-  private final RestartBudget budget = new RestartBudget();
+  private final RestartBudget budget = new RestartBudget(this);
   private final FailureHistory failures = new FailureHistory();
   private Optional<WorldRequest> request = Optional.empty();
   private WorldRecord.Group group =
@@ -48,6 +52,24 @@ public final class WorldState {
 
   public WorldId id() {
     return id;
+  }
+
+  /** Marks the world's record to be stored. A world that is not created yet has none. */
+  public void changed() {
+    request.ifPresent(its -> mesh.changed(id));
+  }
+
+  public void publish(WorldEvent.Change event) {
+    mesh.emit(new Effect.Publish(event, labels()));
+  }
+
+  public boolean isStopping() {
+    return mesh.isStopping(id);
+  }
+
+  /** Returns whether the reconciler acts on the world: it was created and is not being stopped. */
+  public boolean isConverging() {
+    return request.isPresent() && !isStopping();
   }
 
   public WorldGoal goal() {
@@ -86,7 +108,7 @@ public final class WorldState {
   public void group(WorldRecord.Group next) {
     if (!next.equals(group)) {
       group = next;
-      mesh.changed(this);
+      changed();
       mesh.wake(this);
     }
   }
@@ -104,8 +126,19 @@ public final class WorldState {
     return evictionAt;
   }
 
-  public void evictionAt(Optional<Instant> at) {
-    evictionAt = at;
+  /** Starts the eviction deadline, or starts it again. */
+  public void evictAfter(Duration timeout, Instant now) {
+    evictionAt = Optional.of(now.plus(timeout));
+    changed();
+    mesh.emit(new Effect.StartDeadline(new Deadline.Eviction(id), timeout));
+  }
+
+  public void cancelEviction() {
+    if (evictionAt.isPresent()) {
+      evictionAt = Optional.empty();
+      changed();
+      mesh.emit(new Effect.CancelDeadline(new Deadline.Eviction(id)));
+    }
   }
 
   // The request
@@ -123,20 +156,24 @@ public final class WorldState {
     request = Optional.of(next);
     ranks.resize(next.shape().size());
     queue.retryPlacement();
-    mesh.changed(this);
+    changed();
   }
 
   public Shape shape() {
     return request.map(WorldRequest::shape).orElse(Shape.unknown());
   }
 
+  public int procsPerHost() {
+    return request.map(WorldRequest::procsPerHost).orElse(1);
+  }
+
   public Labels labels() {
     return request.map(WorldRequest::labels).orElse(Labels.none());
   }
 
-  /** Returns the subscriber that owns the world. The world is evicted when its owner is lost. */
-  public Optional<ProcAddress> owner() {
-    return request.flatMap(WorldRequest::owner);
+  /** Returns whether the world is evicted when this subscriber is lost. */
+  public boolean isOwnedBy(ProcAddress subscriber) {
+    return request.flatMap(WorldRequest::owner).equals(Optional.of(subscriber));
   }
 
   /** Returns whether the whole system stops with this world. */
@@ -170,6 +207,11 @@ public final class WorldState {
 
   public boolean restartsJointly() {
     return respawn().filter(Respawn::isJoint).isPresent();
+  }
+
+  /** Returns the ranks that restart if these do. */
+  public Collection<ProcSlot> restartingWith(Collection<ProcSlot> slots) {
+    return restartsJointly() ? ranks.inShape() : slots;
   }
 
   /** Returns whether the other ranks continue when one has exited for good. */
