@@ -60,7 +60,10 @@ final class Nodes implements AutoCloseable {
   Program command(String... arguments) {
     List<String> line = new ArrayList<>(List.of(arguments));
     seeds.forEach(seed -> line.addAll(List.of("--seed", seed)));
-    Program program = Installation.current().startWithTestTypes(line.toArray(String[]::new));
+    Program program =
+        Installation.current()
+            .with("mesh.log=INFO")
+            .startWithTestTypes(line.toArray(String[]::new));
     all.add(program);
     return program;
   }

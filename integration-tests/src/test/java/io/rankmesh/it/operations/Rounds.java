@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -81,6 +80,7 @@ final class Rounds {
   /** An operation of the current round. Its outcome is the reason if it has failed. */
   private record Request(Operation operation, CompletableFuture<Optional<Throwable>> outcome) {}
 
+  /** The first world has JVM procs. */
   Rounds(Nodes nodes, Client client, List<CountedTraffic> worlds, FactLog log, long seed) {
     this.nodes = nodes;
     this.client = client;
@@ -108,7 +108,7 @@ final class Rounds {
   private void play(Optional<Victim> victim) {
     SystemSnapshot before = client.snapshot();
     if (victim.equals(Optional.of(Victim.CLIENT))) {
-      killClientOf(choose(before), before);
+      killClientOf(chooseLasting(before), before);
     }
     int operations = random.nextInt(2, MAX_OPERATIONS + 1);
     int killAfter = random.nextInt(operations);
@@ -144,7 +144,21 @@ final class Rounds {
       case MOVE -> restart(world, true, Optional.empty());
       case MOVE_TO -> restart(world, true, Optional.of(any(nodes.hosts())));
       case DRAIN -> drain(any(nodes.hosts()));
-      case RESIZE -> resized.add(world.world()) ? resize(traffic) : choose(before);
+      case RESIZE -> resized.contains(world.world()) ? choose(before) : resize(traffic);
+    };
+  }
+
+  /** Returns an operation that starts a JVM, so that its client has to wait. */
+  private Operation chooseLasting(SystemSnapshot before) {
+    CountedTraffic jvm = worlds.get(0);
+    WorldSnapshot world = world(jvm.world(), before);
+    return switch (any(List.of(Kind.values()))) {
+      case RESTART -> restart(world, false, Optional.empty());
+      case MOVE, MOVE_TO -> restart(world, true, Optional.empty());
+      case DRAIN ->
+          drain(
+              any(world.hosts().stream().filter(host -> !host.ranks().isEmpty()).toList()).node());
+      case RESIZE -> resize(jvm);
     };
   }
 
@@ -161,7 +175,6 @@ final class Rounds {
         () -> moves ? mesh.admin().move(ranks, to) : mesh.admin().restart(ranks),
         () ->
             world(world.world(), client.snapshot()).procs().stream()
-                .filter(now -> !to.equals(Optional.of(now.node())))
                 .noneMatch(now -> old.stream().anyMatch(proc -> isSame(proc, now))));
   }
 
@@ -179,6 +192,7 @@ final class Rounds {
 
   private Operation resize(CountedTraffic traffic) {
     WorldId world = traffic.world();
+    resized.add(world);
     Shape before = traffic.shape();
     int rows =
         any(IntStream.rangeClosed(1, MAX_ROWS).filter(n -> n != rows(before)).boxed().toList());
@@ -229,8 +243,13 @@ final class Rounds {
   private void kill(Victim victim) {
     switch (victim) {
       case RANK -> {
-        List<ProcInfo> procs = world(worlds.get(0).world(), client.snapshot()).procs();
-        ProcInfo proc = any(procs);
+        ProcInfo proc =
+            any(
+                Waiting.present(
+                    "a proc",
+                    () ->
+                        Optional.of(world(worlds.get(0).world(), client.snapshot()).procs())
+                            .filter(procs -> !procs.isEmpty())));
         fault(victim, proc.proc().toString());
         ProcessHandle.current()
             .descendants()
@@ -273,7 +292,7 @@ final class Rounds {
         assertThat(failure.get())
             .as("the outcome of %s", operation)
             .isInstanceOf(MeshException.class)
-            .hasMessageNotContainingAny("no progress", "did not reply");
+            .hasMessageNotContainingAny("progress", "continues, but", "did not reply");
       }
     }
     requests.clear();
@@ -294,12 +313,9 @@ final class Rounds {
   }
 
   private boolean isAtRest(SystemSnapshot now) {
-    List<String> hosts =
-        now.nodes().orElseThrow().stream()
-            .filter(node -> !node.isControlPlane())
-            .map(NodeVersion::node)
-            .toList();
-    return Set.copyOf(hosts).equals(Set.copyOf(nodes.hosts()))
+    Set<String> hosts = new HashSet<>(now.idleHosts());
+    now.worlds().forEach(world -> world.hosts().forEach(host -> hosts.add(host.node())));
+    return hosts.equals(Set.copyOf(nodes.hosts()))
         && worlds.stream()
             .map(traffic -> world(traffic.world(), now))
             .allMatch(
