@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.pattern.Patterns;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
@@ -118,7 +119,7 @@ public final class Rollout {
   /**
    * Resizes a world.
    *
-   * @return the world after the change
+   * @return the world after the change, with a proc on each rank
    */
   public static CompletableFuture<WorldSnapshot> resize(
       ControlPlaneClient client, Change.Resize resize) {
@@ -128,8 +129,34 @@ public final class Rollout {
     return lookup
         .find(world)
         .thenCompose(
-            before -> start(client, resize, description, idleTimeout(client, List.of(before))))
-        .thenCompose(added -> lookup.find(world));
+            before -> {
+              Duration timeout = idleTimeout(client, List.of(before));
+              return start(client, resize, description, timeout)
+                  .thenCompose(added -> withAllProcs(client, world, timeout));
+            });
+  }
+
+  /** Waits for ranks that another change is restarting, because casts would skip them. */
+  private static CompletableFuture<WorldSnapshot> withAllProcs(
+      ControlPlaneClient client, WorldId world, Duration timeout) {
+    Duration interval = client.settings().retryInterval();
+    return new WorldLookup(client)
+        .find(world)
+        .thenCompose(
+            found -> {
+              if (found.pending().isEmpty()) {
+                return CompletableFuture.completedFuture(found);
+              }
+              if (timeout.isNegative()) {
+                throw new MeshException(
+                    "world %s: it was resized, but some of its ranks do not run; watch them with `mesh world show %s`%s"
+                        .formatted(world, world, TerminationCause.lines(Ranks.ALL.missing(found))));
+              }
+              return Patterns.after(
+                  interval,
+                  client.system(),
+                  () -> withAllProcs(client, world, timeout.minus(interval)));
+            });
   }
 
   /** Drains a host, and waits until it has shut down. */
