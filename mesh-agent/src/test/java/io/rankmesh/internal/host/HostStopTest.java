@@ -195,6 +195,7 @@ class HostStopTest extends HostTest {
             HostMessage.SpawnProc.class,
             HostMessage.FindPort.class,
             HostMessage.ProcReady.class,
+            HostMessage.HandingOver.class,
             HostMessage.SpareReady.class,
             HostMessage.ListLinks.class,
             HostMessage.StopProc.class,
