@@ -12,6 +12,11 @@ import java.util.Optional;
  * 10.0.0.1:25520}.
  */
 public sealed interface Change {
+  /** Returns the world whose goal is edited; {@code system} for the goals of hosts. */
+  default WorldId world() {
+    return WorldId.SYSTEM;
+  }
+
   /**
    * Restarts ranks on their hosts. A world that restarts jointly restarts all its ranks.
    *

@@ -101,6 +101,7 @@ final class EffectRunner {
           reply -> new HostMessage.FindPort(epoch, find.world(), reply),
           (worlds, reply, now) -> worlds.procs().portReplied(find, reply, now));
     } else if (effect instanceof Effect.RefuseHost refuse) {
+      context.getLog().error("{}", refuse.refusal());
       host(refuse.host().agent()).tell(new HostMessage.Refused(epoch, refuse.refusal()));
     } else if (effect instanceof Effect.TerminateProcs end) {
       // The reply says nothing: the host reports each exit.

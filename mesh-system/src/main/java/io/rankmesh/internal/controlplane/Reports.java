@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -48,10 +49,8 @@ record Reports(
     } else if (message instanceof SystemMessage.JoinLocal join) {
       return onJoinLocal(join);
     } else if (message instanceof SystemMessage.ReportSupervision report) {
-      worlds
-          .procs()
-          .reported(report.state(), setup.now())
-          .ifPresent(refusal -> context.getLog().warn("{}", refusal));
+      Optional<Refusal> ignored = worlds.procs().reported(report.state(), setup.now());
+      ignored.ifPresent(refusal -> context.getLog().warn("{}", refusal));
       return () -> report.replyTo().tell(new Ack());
     } else if (message instanceof SystemMessage.ReportUnreachable report) {
       worlds.procs().unreachableReported(report.proc());
@@ -172,13 +171,9 @@ record Reports(
 
   /** Ignores a repeated announcement, and that of a node that was removed in the meantime. */
   void onHost(HostNode host) {
-    if (!timers.isTimerActive(host.clusterNode())) {
-      return;
+    if (timers.isTimerActive(host.clusterNode())) {
+      timers.cancel(host.clusterNode());
+      worlds.hosts().arrived(host, setup.now());
     }
-    timers.cancel(host.clusterNode());
-    worlds
-        .hosts()
-        .arrived(host, setup.now())
-        .ifPresent(refusal -> context.getLog().error("{}", refusal));
   }
 }

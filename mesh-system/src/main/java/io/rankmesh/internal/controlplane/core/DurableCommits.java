@@ -64,7 +64,6 @@ public final class DurableCommits {
     if (records.isEmpty()) {
       batches.forEach(this::run);
     } else {
-
       saving.addAll(batches);
       store.accept(records);
     }

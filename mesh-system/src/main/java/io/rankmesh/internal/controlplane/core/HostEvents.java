@@ -12,7 +12,6 @@ import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
-import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
@@ -64,25 +63,23 @@ public record HostEvents(
   /**
    * Handles the announcement of a host. A repeated announcement changes nothing. A new incarnation
    * of the host on the same node replaces the old one.
-   *
-   * @return the reason why the host is not used, or empty if it is
    */
-  public Optional<Refusal> arrived(HostNode host, Instant now) {
+  public void arrived(HostNode host, Instant now) {
     Optional<HostNode> known = state.hosts().on(host.node());
     if (state.isRemoved(host.clusterNode())
         || known.filter(k -> !host.incarnation().isNewerThan(k.incarnation())).isPresent()) {
       if (takeover.confirm(host.clusterNode())) {
         repeatRequests(host);
       }
-      return Optional.empty();
+      return;
     }
     known.ifPresent(before -> removed(before.clusterNode(), now));
     if (state.isShuttingDown()) {
       state.hosts().add(host);
       shutdowns.stopWithSystem(host, Optional.empty());
-      return Optional.empty();
+    } else {
+      admission.hostArrived(host);
     }
-    return admission.hostArrived(host);
   }
 
   /** Handles a node that the failure detector reports as unreachable. */

@@ -144,7 +144,7 @@ public record Supervision(
       if (last.isPresent()) {
         gone.add(last.get());
         ClusterNode node = slot.joined().orElseThrow().member();
-        if (!state.hosts().isHost(node.address())) {
+        if (state.hosts().on(node.address()).isEmpty()) {
           state.emit(new Effect.DownNode(node));
         }
       }

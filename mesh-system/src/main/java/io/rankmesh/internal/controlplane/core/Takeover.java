@@ -51,26 +51,23 @@ final class Takeover {
     records.forEach(record -> new WorldRecords(state).load(record, now));
     state.hosts().all().forEach(host -> unconfirmed.add(host.clusterNode()));
     awaited.addAll(state.worlds());
-    for (WorldRecord record : records) {
-      if (record instanceof WorldRecord.Created created) {
-        resumeEviction(state.world(record.world()).orElseThrow(), created, now);
-      }
-    }
+    List<WorldRecord.Created> worlds =
+        records.stream()
+            .filter(WorldRecord.Created.class::isInstance)
+            .map(WorldRecord.Created.class::cast)
+            .toList();
+    worlds.forEach(record -> resumeEviction(record, now));
     state.takeChanged(); // nothing differs from the store yet
     Optional<WorldRecord.Ending> everything =
         records.stream()
             .flatMap(record -> ending(record).stream())
             .filter(WorldRecord.Ending::everything)
             .findFirst();
-    for (WorldRecord record : records) {
-      if (record instanceof WorldRecord.Created created) {
-        created.request().owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
-        created
-            .ending()
-            .or(() -> everything)
-            .ifPresent(ending -> shutdowns.restore(record.world(), ending));
-      }
+    for (WorldRecord.Created record : worlds) {
+      record.request().owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
+      record.ending().or(() -> everything).ifPresent(its -> shutdowns.restore(record.world(), its));
     }
+
     // Last, because its deadline depends on the worlds.
     everything.ifPresent(ending -> shutdowns.restore(WorldId.SYSTEM, ending));
   }
@@ -88,10 +85,11 @@ final class Takeover {
    * because lost ranks could not be replaced while there was no control plane. At most the whole
    * timeout remains, because the wall clock may have been set back.
    */
-  private void resumeEviction(WorldState world, WorldRecord.Created record, Instant now) {
+  private void resumeEviction(WorldRecord.Created record, Instant now) {
     if (record.evictionAt().isEmpty()) {
       return;
     }
+    WorldState world = state.world(record.world()).orElseThrow();
     boolean isRetained = record.status().isOver();
     Duration timeout =
         isRetained

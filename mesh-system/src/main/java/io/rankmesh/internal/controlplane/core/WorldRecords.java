@@ -106,7 +106,7 @@ record WorldRecords(MeshState state) {
   }
 
   private HostNode known(HostNode recorded) {
-    if (!state.hosts().isHost(recorded.node())) {
+    if (state.hosts().on(recorded.node()).isEmpty()) {
       state.hosts().add(recorded);
     }
     return state.hosts().on(recorded.node()).orElseThrow();

@@ -131,7 +131,10 @@ final class Scene {
   // Hosts
 
   Optional<Refusal> arrives(HostNode host) {
-    return keep(worlds.hosts().arrived(host, now));
+    int before = all(Effect.RefuseHost.class).size();
+    worlds.hosts().arrived(host, now);
+    keep();
+    return all(Effect.RefuseHost.class).stream().skip(before).map(its -> its.refusal()).findFirst();
   }
 
   void hasVersion(String node, String version) {

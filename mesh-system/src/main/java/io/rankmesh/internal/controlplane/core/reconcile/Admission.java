@@ -53,12 +53,12 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
 
   /** Applies a change, or returns the generation that an earlier request with this id has got. */
   public ChangeReply apply(String id, Change change, Instant now) {
-    WorldId subject = subject(change);
+    WorldId subject = change.world();
     Optional<ChangeRecord> earlier = state.changes(subject).flatMap(log -> log.withId(id));
     if (earlier.isPresent()) {
       return new ChangeReply.Accepted(new Generation(subject, earlier.get().generation()));
     }
-    Verdict verdict = admit(subject, change);
+    Verdict verdict = admit(change);
     if (!(verdict instanceof Applied applied)) {
       return new ChangeReply.Refused(((Refuse) verdict).refusal());
     }
@@ -90,22 +90,14 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
         .orElse(new Progress.Failed(unknown));
   }
 
-  private static WorldId subject(Change change) {
-    if (change instanceof Change.Restart restart) {
-      return restart.world();
-    } else if (change instanceof Change.Move move) {
-      return move.world();
-    }
-    return change instanceof Change.Resize resize ? resize.world() : WorldId.SYSTEM;
-  }
-
-  private Verdict admit(WorldId id, Change change) {
+  private Verdict admit(Change change) {
+    WorldId id = change.world();
     if (state.changes(id).filter(log -> log.open().size() >= ChangeLog.MAX_CHANGES).isPresent()) {
       return new Refuse(id, ChangeLog.MAX_CHANGES + " changes are in progress", "try again later");
     } else if (change instanceof Change.Drain drain) {
-      return drains.drain(drain);
+      return drains.check(drain.node(), host -> drains.drain(host, drain.isForced()));
     } else if (change instanceof Change.CancelDrain cancel) {
-      return drains.cancel(cancel);
+      return drains.check(cancel.node(), drains::cancel);
     }
     Optional<WorldState> world = state.world(id).filter(its -> its.request().isPresent());
     if (world.isEmpty()) {
@@ -133,11 +125,10 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
           world.id(), "there are no ranks " + selected, "choose from 0 to " + (size - 1));
     }
     RankSet ranks = selected.isEmpty() ? RankSet.range(0, size) : selected;
-    OptionalInt unplaced =
-        ranks.stream().filter(rank -> world.ranks().get(rank).isEmpty()).findFirst();
+    OptionalInt unplaced = ranks.stream().filter(world.ranks()::isUnplaced).findFirst();
     if (unplaced.isPresent()) {
-      return refuse(
-          world, List.of(world.id().proc(unplaced.getAsInt()) + " is waiting for a host"));
+      ProcId proc = world.id().proc(unplaced.getAsInt());
+      return refuse(world, List.of(proc + " is waiting for a host"));
     }
     List<ProcSlot> slots = world.ranks().get(ranks);
     Optional<ProcSlot> stray = slots.stream().filter(world.ranks()::mayStillRun).findFirst();

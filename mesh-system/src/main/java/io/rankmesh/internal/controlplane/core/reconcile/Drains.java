@@ -36,11 +36,7 @@ import java.util.stream.Stream;
 public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
   // Admission
 
-  Admission.Verdict drain(Change.Drain drain) {
-    return check(drain.node(), host -> drain(host, drain.isForced()));
-  }
-
-  private Admission.Verdict drain(HostNode host, boolean isForced) {
+  Admission.Verdict drain(HostNode host, boolean isForced) {
     List<String> obstacles =
         isForced || state.hosts().isDraining(host) ? List.of() : obstacles(host);
     if (!obstacles.isEmpty()) {
@@ -52,19 +48,16 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     return new Admission.Applied(new Change.Drain(host.node(), isForced), RankSet.none());
   }
 
-  Admission.Verdict cancel(Change.CancelDrain cancel) {
-    return check(
-        cancel.node(),
-        host -> {
-          if (shutdowns.isShuttingDown(host)) {
-            return refuse(host.node(), "it is drained and already shutting down", "restart it");
-          }
-          cancel(host, "");
-          return new Admission.Applied(cancel, RankSet.none());
-        });
+  Admission.Verdict cancel(HostNode host) {
+    if (shutdowns.isShuttingDown(host)) {
+      return refuse(host.node(), "it is drained and already shutting down", "restart it");
+    }
+    cancel(host, "");
+    return new Admission.Applied(new Change.CancelDrain(host.node()), RankSet.none());
   }
 
-  private Admission.Verdict check(String node, Function<HostNode, Admission.Verdict> next) {
+  /** Checks that the host exists and the mesh runs, before the checks of the particular change. */
+  Admission.Verdict check(String node, Function<HostNode, Admission.Verdict> next) {
     Optional<HostNode> host = state.hosts().named(node);
     if (host.isEmpty()) {
       return noSuchHost(node);

@@ -74,9 +74,7 @@ public record Reconciler(
       changes.observe(world, dirty, now);
       List<ProcSlot> toStop = new ArrayList<>();
       List<Integer> toPlace = new ArrayList<>();
-      dirty.stream()
-          .filter(rank -> world.hasRank(rank) && world.ranks().get(rank).isEmpty())
-          .forEach(toPlace::add);
+      dirty.stream().filter(world.ranks()::isUnplaced).forEach(toPlace::add);
       for (ProcSlot slot : world.ranks().get(dirty)) {
         switch (step(world, slot)) {
           case NONE -> {}

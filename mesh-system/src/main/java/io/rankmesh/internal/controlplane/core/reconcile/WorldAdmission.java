@@ -25,17 +25,11 @@ public record WorldAdmission(MeshState state) {
   // Worlds
 
   public UpsertWorldReply upsert(WorldRequest request, Instant now) {
-    Optional<WorldState> known = state.world(request.world());
-    boolean isStopping = state.isStopping(request.world());
-    if (!isStopping
-        && known
-            .flatMap(WorldState::request)
-            .filter(its -> its.id().equals(request.id()))
-            .isPresent()) {
+    Optional<WorldRequest> known = state.converging(request.world()).flatMap(WorldState::request);
+    if (known.filter(its -> its.id().equals(request.id())).isPresent()) {
       return new UpsertWorldReply.Accepted(request.world()); // the reply was lost
     }
-    Optional<Refusal> refusal =
-        isStopping ? Optional.of(stopping(request.world())) : refusal(request, known);
+    Optional<Refusal> refusal = refusal(request);
     if (refusal.isPresent()) {
       return new UpsertWorldReply.Refused(refusal.get());
     }
@@ -62,39 +56,37 @@ public record WorldAdmission(MeshState state) {
   }
 
   /** Returns why the world can't be created; empty if it can. */
-  private Optional<Refusal> refusal(WorldRequest request, Optional<WorldState> known) {
+  private Optional<Refusal> refusal(WorldRequest request) {
+    WorldId id = request.world();
     Shape shape = request.shape();
-    if (request.world().isReserved()) {
+    if (state.isStopping(id)) {
+      return stopping(id);
+    }
+    if (id.isReserved()) {
       return refuse(
-          request.world(),
+          id,
           "the name is reserved for hosts, the control plane and clients",
           "choose a name other than system or user that does not start with \"host\"");
     }
     if (!shape.isKnown()) {
-      return refuse(
-          request.world(), "its shape is unknown", "give it a shape such as host=2,slot=4");
+      return refuse(id, "its shape is unknown", "give it a shape such as host=2,slot=4");
     }
     if (request.procsPerHost() < 1) {
       return refuse(
-          request.world(),
-          "procs per host is " + request.procsPerHost(),
-          "give each host at least one proc");
+          id, "procs per host is " + request.procsPerHost(), "give each host at least one proc");
     }
     Optional<Refusal> tooMany = tooManyOnOneHost(request, state.limits());
     if (tooMany.isPresent()) {
       return tooMany;
     }
-    if (known.flatMap(WorldState::request).isPresent()) {
-      return refuse(request.world(), "it already exists", "stop it first, or choose another name");
+    if (state.converging(id).isPresent()) {
+      return refuse(id, "it already exists", "stop it first, or choose another name");
     }
-    return known
+    return state
+        .world(id)
         .flatMap(world -> world.ranks().from(shape.size()).findFirst())
-        .flatMap(
-            slot ->
-                refuse(
-                    request.world(),
-                    slot.proc() + " has joined and is outside the shape " + shape,
-                    "use a shape that holds every joined rank"));
+        .map(slot -> slot.proc() + " has joined and is outside the shape " + shape)
+        .flatMap(reason -> refuse(id, reason, "use a shape that holds every joined rank"));
   }
 
   /** Returns a refusal if a host would get more ranks than it may run. */
@@ -110,22 +102,18 @@ public record WorldAdmission(MeshState state) {
             "give each host at most " + max);
   }
 
-  static Optional<Refusal> refuse(WorldId world, String reason, String next) {
+  private static Optional<Refusal> refuse(WorldId world, String reason, String next) {
     return Optional.of(new Refusal("world " + world, reason, next));
   }
 
-  private static Refusal stopping(WorldId world) {
-    return new Refusal("world " + world, "it is being stopped", "try again when it has stopped");
+  private static Optional<Refusal> stopping(WorldId world) {
+    return refuse(world, "it is being stopped", "try again when it has stopped");
   }
 
   // Hosts
 
-  /**
-   * Adds a new host. A refused host is kept, but no world uses it.
-   *
-   * @return the reason why the host is refused, if it is
-   */
-  public Optional<Refusal> hostArrived(HostNode host) {
+  /** Adds a new host. A refused host is told why, and is kept, but no world uses it. */
+  public void hostArrived(HostNode host) {
     Optional<Refusal> refusal = host.dedicated().flatMap(id -> refusal(id, host));
     state.hosts().add(host);
     if (refusal.isPresent()) {
@@ -137,29 +125,21 @@ public record WorldAdmission(MeshState state) {
       offerOwnRanks(world, id.rank().value());
     }
     state.hostUsable();
-    return refusal;
   }
 
   private Optional<Refusal> refusal(HostId id, HostNode host) {
     String subject = "host " + id + " on " + host.node();
     if (id.serves().isReserved()) {
-      return Optional.of(
-          new Refusal(
-              subject,
-              "the world name " + id.serves() + " is reserved",
-              "start it as a host of another world"));
+      String reason = "the world name " + id.serves() + " is reserved";
+      return Optional.of(new Refusal(subject, reason, "start it as a host of another world"));
     }
     if (state.isStopping(id.serves())) {
-      return Optional.of(stopping(id.serves()));
+      return stopping(id.serves());
     }
     return state
         .world(id.serves())
         .flatMap(world -> world.hosts().at(id.rank().value()))
-        .map(
-            first ->
-                new Refusal(
-                    subject,
-                    "the host on " + first.node() + " already has this name",
-                    "start it with another host rank"));
+        .map(first -> "the host on " + first.node() + " already has this name")
+        .map(reason -> new Refusal(subject, reason, "start it with another host rank"));
   }
 }

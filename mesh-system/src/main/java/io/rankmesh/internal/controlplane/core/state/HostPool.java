@@ -62,11 +62,6 @@ public final class HostPool {
     return on(host.node()).filter(host::equals).isPresent();
   }
 
-  /** Returns whether the node belongs to a host. */
-  public boolean isHost(String node) {
-    return byNode.containsKey(node);
-  }
-
   public void add(HostNode host) {
     Entry entry = new Entry(host, new TreeSet<>());
     byNode.put(host.node(), entry);

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 
 /** Ranks grouped by a key, so that neither a query nor a record has to visit each rank. */
@@ -21,8 +20,8 @@ final class RankIndex<K> {
     }
   }
 
-  Set<K> keys() {
-    return groups.keySet();
+  boolean isEmpty() {
+    return groups.isEmpty();
   }
 
   int size() {

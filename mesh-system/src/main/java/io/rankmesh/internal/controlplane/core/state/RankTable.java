@@ -86,6 +86,10 @@ public final class RankTable {
         present.nextAbsent(0), rank -> rank < size, rank -> present.nextAbsent(rank + 1));
   }
 
+  public boolean isUnplaced(int rank) {
+    return rank < size && !slots.containsKey(rank);
+  }
+
   public int countUnplaced() {
     return size - byState.size();
   }

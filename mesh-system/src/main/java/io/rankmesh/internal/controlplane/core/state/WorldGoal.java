@@ -79,7 +79,7 @@ public final class WorldGoal {
 
   /** Returns whether a rank is on its way to another host. */
   public boolean isMoving() {
-    return byCause.count(Cause.MOVE) > 0 || !byHostRank.keys().isEmpty();
+    return byCause.count(Cause.MOVE) > 0 || !byHostRank.isEmpty();
   }
 
   /** Returns the ranks for which this host rank is reserved. */
