@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.ChangeReply;
+import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,39 @@ class HostDrainTest {
     endsAndJoins(LAST);
 
     assertThat(scene.spawned()).containsExactly("s: train[2]", "s: train[3]");
+  }
+
+  @Test
+  @DisplayName("SA-27: a drain completes if its host shuts down with the world it was started for")
+  void theHostStopsWithItsWorld() {
+    scene.arrives(Given.dedicatedHost("d", EVAL, 0));
+    scene.create(respawning(EVAL, 1, 1));
+    scene.join(EVAL, 1);
+    ChangeReply drain = scene.drain("d");
+
+    scene.stop(EVAL);
+    scene.exits(EVAL.proc(0), 0);
+    scene.hostAnswers("p", Optional.of(EVAL)); // reserved for the move
+    scene.hostAnswers("d", Optional.empty());
+    scene.removed("d");
+
+    assertThat(scene.progress(drain)).isEqualTo(Scene.reached());
+    assertThat(scene.worlds.drainingHosts()).isEmpty();
+    assertThat(endedHosts()).containsExactly("d");
+  }
+
+  @Test
+  @DisplayName("SA-27: a drain fails if the mesh is stopped, also if only a world's record says so")
+  void theMeshStops() {
+    scene.poolHosts("r");
+    ChangeReply drain = scene.drain("q");
+    List<WorldRecord> before = scene.records();
+    scene.stopEverything();
+    before.stream().filter(WorldRecord.Draining.class::isInstance).forEach(scene::losesWritesAfter);
+
+    scene.movesControlPlane();
+
+    assertThat(scene.failure(drain)).contains("it was stopped before the drain was complete");
   }
 
   @Test

@@ -42,10 +42,7 @@ public final class Shutdowns {
   private final Set<ClusterNode> hostsShuttingDown = new HashSet<>();
   private final List<Waiter> waiters = new ArrayList<>();
 
-  /**
-   * A caller that waits for the outcome. It gets one reply, when the last of its worlds has
-   * stopped.
-   */
+  /** A caller that gets one reply, when the last of its worlds has stopped. */
   private record Waiter(
       Consumer<ShutdownReport> caller, Set<WorldId> remaining, List<ShutdownReport> parts) {}
 
@@ -64,19 +61,15 @@ public final class Shutdowns {
       StopScope scope, Optional<Duration> gracePeriod, Optional<Consumer<ShutdownReport>> caller) {
     List<WorldId> worlds = worlds(scope);
     boolean everything = scope instanceof StopScope.Everything;
-    if (!everything
-        && worlds.stream()
-            .flatMap(id -> state.world(id).stream())
-            .anyMatch(WorldState::managesSystem)) {
+    List<WorldState> selected = worlds.stream().flatMap(id -> state.world(id).stream()).toList();
+    if (!everything && selected.stream().anyMatch(WorldState::managesSystem)) {
       return stop(new StopScope.Everything(), gracePeriod, caller);
     }
-    for (WorldId world : worlds) {
-      if (state.shutdown(world).isEmpty()) {
-        stop(
-            state.world(world).orElseThrow(),
-            new Ending(Optional.empty(), everything, gracePeriod));
+    for (WorldState world : selected) {
+      if (state.shutdown(world.id()).isEmpty()) {
+        stop(world, new Ending(Optional.empty(), everything, gracePeriod));
       } else {
-        gracePeriod.ifPresent(period -> shorten(state.world(world).orElseThrow(), period));
+        gracePeriod.ifPresent(period -> shorten(world, period));
       }
     }
     List<WorldId> stopping = new ArrayList<>(worlds);
@@ -355,12 +348,13 @@ public final class Shutdowns {
     }
   }
 
+  /** The hosts that have stopped with the world are forgotten, unless a drain still awaits them. */
   private void remove(WorldState world, WorldShutdown shutdown) {
     routing.worldRemoved(world);
     state.remove(world);
     if (!shutdown.isEviction()) {
       world.hosts().byRank().values().stream()
-          .filter(host -> host.dedicated().isPresent())
+          .filter(host -> host.dedicated().isPresent() && !state.hosts().isDraining(host))
           .forEach(host -> state.hosts().remove(host.node()));
     }
     world.publish(shutdown.end());
