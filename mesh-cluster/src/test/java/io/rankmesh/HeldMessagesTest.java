@@ -17,11 +17,17 @@ import io.rankmesh.Diary.Write;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.cast.Caster;
+import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
+import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -246,6 +252,47 @@ class HeldMessagesTest {
 
     assertThatThrownBy(() -> get(ofStopped)).hasMessageContaining(world.id() + "[1]");
     assertThat(returned).hasSize(2).allMatch(back -> back.reason().isCertain());
+  }
+
+  @Test
+  @DisplayName("AM-50: a view from a time when a rank had no proc holds the messages to it")
+  void holdsForARankWithoutAProc() {
+    spawn(spec());
+    WorldSnapshot all =
+        get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
+    WorldSnapshot incomplete =
+        new WorldSnapshot(
+            all.world(),
+            all.shape(),
+            all.status(),
+            all.labels(),
+            all.hosts(),
+            all.procs().subList(0, 3),
+            all.pending(),
+            all.problems(),
+            all.restartsLostRanks(),
+            all.gracePeriod());
+    WorldClient view = new WorldClient(world.client().controlPlaneClient(), incomplete);
+    Group members = view.members("diary", Slice.all(all.shape()), Optional.empty()).get();
+    Caster caster = Casts.get(local.system()).caster(returned::add);
+
+    caster.cast(members, new Write("cast"));
+    get(caster.deliverEach(members, rank -> new Write("scatter")).outcome());
+
+    Waiting.untilAsserted(
+        () -> assertThat(diary(3)).containsExactlyInAnyOrder(START, "cast", "scatter"));
+  }
+
+  @Test
+  @DisplayName("AM-52: an adopter that restarts no members ends the holds for a closed successor")
+  void anAdoptionReturnsHeldMessages() {
+    spawnWithInitializer();
+    restart(3);
+    var held = hold(3);
+
+    get(world.adoptOrSpawn("diary", Diary.TYPE, new Diary.Params(), Ownership.continueOnFailure()));
+
+    assertThatThrownBy(() -> get(held)).hasMessageContaining("does not exist");
   }
 
   /** Runs operations while the owner and a host of the world cast. */

@@ -43,7 +43,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -78,6 +77,10 @@ public final class CastHolds {
     ActorId id() {
       return world.proc(rank).actor(actor, 0);
     }
+  }
+
+  private interface FlightVisitor {
+    void visit(Flight flight, Member member, long incarnation);
   }
 
   /** The part of a cast that may be sent now. */
@@ -123,20 +126,23 @@ public final class CastHolds {
     return held;
   }
 
-  /** Keeps new messages from overtaking those that are in flight to an earlier incarnation. */
+  /**
+   * Keeps new messages from overtaking those that are in flight to an earlier incarnation. A hold
+   * uses the locator of such a message, because that of another handle may not know its rank.
+   */
   private void holdMoved(WorldId world, Locator locator) {
     forEachInFlight(
-        (member, incarnation) -> {
+        (flight, member, incarnation) -> {
           if (member.world().equals(world)
               && !(locator.locate(member.rank()) instanceof Running proc
                   && proc.incarnation() <= incarnation)) {
-            begin(member, locator);
+            begin(member, flight.locator());
           }
         });
   }
 
   /** Visits the members for which an envelope has no outcome, with the incarnation addressed. */
-  private void forEachInFlight(BiConsumer<Member, Long> action) {
+  private void forEachInFlight(FlightVisitor action) {
     Set<Branch> visited = Collections.newSetFromMap(new IdentityHashMap<>()); // casts share them
     for (CastHop.Source source : casts.sent.values()) {
       if (source instanceof Flight flight
@@ -146,7 +152,7 @@ public final class CastHolds {
             flight.to,
             (incarnation, rank) -> {
               if (!flight.returned.get(rank)) {
-                action.accept(Member.of(flight.cast.group, rank), incarnation);
+                action.visit(flight, Member.of(flight.cast.group, rank), incarnation);
               }
             });
       }
@@ -193,12 +199,12 @@ public final class CastHolds {
   private boolean holdAgain(Flight flight, int rank, UndeliverableReason why) {
     SentCast cast = flight.cast;
     Member member = Member.of(cast.group, rank);
-    if (!awaitsSuccessor(member, why)
+    if (!(awaitsSuccessor(member, why) || !isTerminated && flight.lacksProc(rank))
         || cast.group.tracking().isEmpty()
         || flight.initialization.isPresent()) {
       return false;
     }
-    begin(member, cast.group.tracking().get().locator());
+    begin(member, flight.locator());
     planned.add(member);
     holds.addRejected(member, cast.number, cast, cast.sizeBytes(rank), AwakeClock.nanos());
     cast.onHeld(rank);
@@ -310,7 +316,7 @@ public final class CastHolds {
 
   private synchronized Map<Member, Step<Held>> nextSteps() {
     Set<Member> inFlight = new HashSet<>();
-    forEachInFlight((member, incarnation) -> inFlight.add(member));
+    forEachInFlight((flight, member, incarnation) -> inFlight.add(member));
     Map<Member, Step<Held>> steps = new HashMap<>();
     long now = AwakeClock.nanos();
     for (Member member : holds.actors()) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -97,7 +98,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       parts.add(new Part(branch, List.of(message), List.of(payload)));
     }
     MessageBody body = body(message, payload);
-    Content content = new Content(rank -> body, payload.size(), true, Optional.empty());
+    Content content = new Content(rank -> body, rank -> {}, payload.size(), true, Optional.empty());
     return new SentCast(this, group, content, ask, isAwaited).send(parts);
   }
 
@@ -108,7 +109,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       Optional<BiFunction<Integer, String, ?>> onNode,
       Optional<CastAsk> ask,
       boolean isAwaited) {
-    Map<Integer, MessageBody> bodies = new HashMap<>();
+    Map<Integer, MessageBody> bodies = new ConcurrentHashMap<>();
     List<Part> parts = new ArrayList<>();
     long size = 0;
     Optional<Payload> previous = Optional.empty();
@@ -121,7 +122,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       }
       batches(all).forEach(batch -> parts.add(part(node.node(), batch)));
     }
-    Content content = new Content(bodies::get, size, false, onNode);
+    Content content = new Content(bodies::get, bodies::remove, size, false, onNode);
     return new SentCast(this, group, content, ask, isAwaited).send(parts);
   }
 
@@ -231,6 +232,12 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       List<Branch> nodes,
       List<Branch> tree,
       Optional<Tracking> tracking) {
+
+    /**
+     * The incarnation of a member whose proc is not known yet. It is listed on the sender's node,
+     * which rejects its messages at once, so that they are held.
+     */
+    public static final long NO_PROC = Long.MIN_VALUE;
 
     /** Creates a group whose messages are never held. */
     public Group(

@@ -15,7 +15,9 @@ final class Flight implements CastHop.Source {
   final Branch to;
   final Optional<Initialization> initialization;
 
-  /** The ranks for which the envelope has come back. Guarded by the {@link CastHolds}. */
+  /**
+   * The ranks for which the envelope has come back. Guarded by the {@link CastHolds} until it ends.
+   */
   final BitSet returned = new BitSet(0);
 
   private final Casts casts;
@@ -30,6 +32,16 @@ final class Flight implements CastHop.Source {
     this.initialization = initialization;
     cast.retain();
     casts.sent.put(id, this);
+  }
+
+  /** Returns the locator of a cast that is tracked. */
+  Locator locator() {
+    return cast.group.tracking().orElseThrow().locator();
+  }
+
+  /** Returns whether the sender knew no proc of this rank. */
+  boolean lacksProc(int rank) {
+    return to.members().get(rank).equals(Optional.of(Caster.Group.NO_PROC));
   }
 
   @Override
@@ -48,6 +60,7 @@ final class Flight implements CastHop.Source {
   public void hopDone() {
     if (openHops.decrementAndGet() == 0) {
       casts.sent.remove(id);
+      cast.discardDelivered(this);
       cast.release();
       initialization.ifPresent(Initialization::onOutcome);
     }

@@ -225,7 +225,7 @@ final class LocalFanout implements CastHop.Source {
   void sweep(long now) {
     Optional<UndeliverableReason> exit =
         casts.links.isClosing() ? Optional.of(new NodeRemoved(casts.self())) : Optional.empty();
-    fail(i -> members.isGone(i) ? Optional.of(members.missing(i)) : exit);
+    fail(i -> members.isGone(i) ? Optional.of(members.whyGone(i)) : exit);
     if (reports.wereReturned() && routes.stream().anyMatch(DeliveryRoute::isOpen)) {
       reports.resendTo(upstream);
     }

@@ -2,6 +2,8 @@ package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.link.LinkedProc;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.Links;
@@ -113,6 +115,17 @@ record Members(
         .local(world)
         .flatMap(proc -> proc.find(proc.id().actor(actor, 0).inbox()).stream())
         .anyMatch(port -> port instanceof LocalReceiver other && other.backlog().isEmpty());
+  }
+
+  /**
+   * Returns why a member that is gone has not begun a cast. What a failed actor has left in its
+   * mailbox must not be held, because its successor may already have handled later casts.
+   */
+  UndeliverableReason whyGone(int index) {
+    UndeliverableReason why = missing(index);
+    return why instanceof Restarting && receivers[index] != null
+        ? receivers[index].whyClosed().orElseGet(() -> new NoSuchName(id(index)))
+        : why;
   }
 
   UndeliverableReason missing(int index) {

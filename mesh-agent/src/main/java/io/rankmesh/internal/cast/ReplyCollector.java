@@ -284,7 +284,7 @@ final class ReplyCollector {
     for (int i = 0; i < positions.length; i++) {
       if (silent.get(positions[i])
           && members.isGone(i)
-          && (hasBegun[i] || !CastHolds.mayBeHeld(members.missing(i)))) {
+          && (hasBegun[i] || !CastHolds.mayBeHeld(members.whyGone(i)))) {
         if (gone.get(i)) {
           fail(i, members.failure(i));
         }

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 
 /**
@@ -56,11 +57,13 @@ public final class SentCast implements Held {
   /**
    * The messages of a cast.
    *
+   * @param discard frees the message of a rank, whose body is then null
    * @param isShared whether all members receive the same message, which takes the cast tree
    * @param onNode creates the message for a rank on a node, if it depends on the node
    */
   record Content(
       IntFunction<MessageBody> bodyOfRank,
+      IntConsumer discard,
       long sizeBytes,
       boolean isShared,
       Optional<BiFunction<Integer, String, ?>> onNode) {}
@@ -82,9 +85,10 @@ public final class SentCast implements Held {
     return content.sizeBytes();
   }
 
-  /** Returns the size of the serialized message for one member. */
+  /** Returns the size of the serialized message that is kept for one member. */
   long sizeBytes(int rank) {
-    return content.bodyOfRank().apply(rank).payload().orElseThrow().size();
+    MessageBody body = content.bodyOfRank().apply(rank);
+    return body == null ? 0 : body.payload().orElseThrow().size();
   }
 
   /** Returns the outcome of a cast whose sender waits, as {@link Caster#deliver} describes it. */
@@ -161,7 +165,6 @@ public final class SentCast implements Held {
 
   private void sendTo(int rank, Branch route, String node, Optional<Initialization> first) {
     Flight flight = new Flight(casts, this, route, first);
-    Part part;
     try {
       MessageBody body =
           content
@@ -169,16 +172,23 @@ public final class SentCast implements Held {
               .map(create -> caster.body(create.apply(rank, node)))
               .orElseGet(() -> content.bodyOfRank().apply(rank));
       List<?> messages = node.equals(casts.self()) ? List.of(body.message()) : List.of();
-      part = new Part(route, messages, List.of(body.payload().orElseThrow()));
-    } catch (RuntimeException | Error e) { // user code, whose errors must not stop other holds
+      transmit(flight, new Part(route, messages, List.of(body.payload().orElseThrow())));
+    } catch (Throwable e) { // user code, whose errors must not stop other holds
       flight.report(ValueOverlay.of(rank, new CannotDeserialize(e.toString())));
-      flight.hopDone();
-      return;
     }
-    post(flight, part);
+    flight.hopDone();
   }
 
+  /** A flight that never ended would keep the holds of its members from ending. */
   private void post(Flight flight, Part part) {
+    try {
+      transmit(flight, part);
+    } finally {
+      flight.hopDone();
+    }
+  }
+
+  private void transmit(Flight flight, Part part) {
     CastEnvelope envelope =
         new CastEnvelope(
             flight.id,
@@ -195,7 +205,18 @@ public final class SentCast implements Held {
             flight.initialization.flatMap(its -> its.owner),
             asked.map(Asked::ask));
     casts.send(part.to().node(), envelope, part.messages(), flight);
-    flight.hopDone();
+  }
+
+  /** Frees the delivered messages of a scatter, because a hold counts only its own member's. */
+  void discardDelivered(Flight flight) {
+    if (!content.isShared()) {
+      flight
+          .to
+          .members()
+          .ranks()
+          .filter(rank -> !flight.returned.get(rank))
+          .forEach(content.discard());
+    }
   }
 
   /** Returns the messages of these ranks to the sender. An ask fails for them instead. */

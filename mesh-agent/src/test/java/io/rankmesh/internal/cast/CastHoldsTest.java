@@ -5,19 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.actor.UndeliverableReason.SenderTerminated;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Caster.Tracking;
+import io.rankmesh.internal.link.core.Holds.Gone;
 import io.rankmesh.internal.link.core.Holds.Running;
+import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ValueOverlay;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -42,6 +47,7 @@ class CastHoldsTest implements Locator {
   void noCastOvertakes() {
     TestRank old = start(1);
     caster.cast(tracked(), "first");
+    old.refusal = Optional.of(new Restarting(MEMBER));
     casts.links.handOver(MEMBER.owner(), 1, Set.of(MEMBER.name()));
     TestRank successor = start(2);
 
@@ -80,6 +86,72 @@ class CastHoldsTest implements Locator {
     kit.shutdownTestKit();
 
     assertThat(returned).containsExactly(new SenderTerminated(), new SenderTerminated());
+  }
+
+  @Test
+  @DisplayName("AM-50: a cast in the mailbox of a failed actor does not follow later ones")
+  void returnsTheMailboxOfAFailedActor() {
+    TestRank failed = start(1);
+    caster.cast(tracked(), "first");
+    TestRank successor = start(1);
+    successor.missing = Optional.of(new Restarting(MEMBER)); // as a proc with a successor does
+
+    failed.end();
+    caster.cast(tracked(), "second");
+
+    Waiting.until("an outcome", () -> returned.size() + successor.waiting() == 2);
+    successor.handleAll();
+    assertThat(successor.handled).containsExactly("second");
+    assertThat(returned).containsExactly(new NoSuchName(MEMBER));
+  }
+
+  @Test
+  @DisplayName("AM-52: a held scatter keeps only the messages that are held")
+  void freesDeliveredMessages() {
+    start(1).refusal = Optional.of(new Restarting(MEMBER));
+    TestRank other = new TestRank(MEMBER.world().proc(1), MEMBER.name());
+    casts.links.add(other);
+    Branch both = new Branch(casts.self(), ValueOverlay.filled(IntStream.of(0, 1), 1L), List.of());
+    Group group =
+        new Group(
+            MEMBER.world(),
+            MEMBER.name(),
+            Optional.empty(),
+            List.of(both),
+            List.of(),
+            tracked().tracking());
+
+    SentCast scatter = caster.deliverEach(group, rank -> "for " + rank);
+    other.handleAll();
+
+    assertThat(scatter.sizeBytes(0)).isPositive();
+    assertThat(scatter.sizeBytes(1)).isZero();
+  }
+
+  @Test
+  @DisplayName("AM-50: a handle that does not know a rank ends no hold of it")
+  void ignoresTheLocatorOfAnotherHandle() {
+    TestRank member = start(1);
+    caster.cast(tracked(), "first");
+    Locator smaller =
+        new Locator() {
+          @Override
+          public Gone locate(int rank) {
+            return new Gone(new NoSuchName(MEMBER.owner()));
+          }
+
+          @Override
+          public Group member(String actor, int rank) {
+            return CastHoldsTest.this.member(actor, rank);
+          }
+        };
+    caster.cast(
+        member(MEMBER.name(), 0).with(new Tracking(smaller, 0, Optional.empty())), "second");
+
+    member.handleNext();
+
+    Waiting.until("an outcome", () -> returned.size() + member.waiting() == 1);
+    assertThat(returned).isEmpty();
   }
 
   private TestRank start(long incarnation) {

@@ -29,6 +29,7 @@ final class TestRank implements LinkedProc, LocalReceiver {
   private final long start;
   private volatile boolean ended;
   volatile Optional<UndeliverableReason> refusal = Optional.empty();
+  volatile Optional<UndeliverableReason> missing = Optional.empty();
 
   TestRank(ProcId id, String actor) {
     this(id, actor, 1);
@@ -82,7 +83,7 @@ final class TestRank implements LinkedProc, LocalReceiver {
 
   @Override
   public UndeliverableReason missing(PortId port) {
-    return new NoSuchName(port.owner());
+    return missing.orElseGet(() -> new NoSuchName(port.owner()));
   }
 
   @Override

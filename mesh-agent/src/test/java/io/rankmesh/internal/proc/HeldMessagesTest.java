@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
+import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
@@ -51,6 +54,13 @@ class HeldMessagesTest {
   private final NodeProc sender = here.proc(world.proc(1).toString());
   private final ProcClient client = sender.client();
 
+  record Unreadable(int number) implements MeshSerializable {
+    @JsonCreator
+    static Unreadable read(int number) {
+      throw new IllegalStateException("not to be read");
+    }
+  }
+
   @BeforeAll
   static void startNodes() {
     here = new TestNode();
@@ -88,6 +98,21 @@ class HeldMessagesTest {
 
     assertThat(heard.receiveSeveralMessages(2)).containsExactly("1", "2");
     Waiting.get(outcome);
+  }
+
+  @Test
+  @DisplayName("RT-14: a held message that can't be deserialized here holds up no others")
+  void returnsAnUnreadableMessage() {
+    client.send(worker, new Unreadable(1));
+    Resolve poll = reportTheStop();
+    client.send(worker, "2");
+
+    NodeProc successor = here.proc(rank.toString(), 2);
+    startWorker(successor);
+    poll.replyTo().tell(successor.address());
+
+    assertThat(sender.returned.receiveMessage().reason()).isInstanceOf(CannotDeserialize.class);
+    heard.expectMessage("2");
   }
 
   @Test

@@ -171,12 +171,12 @@ public final class Placement {
     }
   }
 
-  /** Returns the actors of the given name on a slice of the world. */
+  /** Returns the actors of the given name on a slice of the world, even on ranks without a proc. */
   public Group group(String actor, Slice slice) {
     return group(actor, Optional.of(slice), slice.baseRanks());
   }
 
-  /** Returns the actors of the given name on these ranks. */
+  /** Returns the actors of the given name on those of these ranks that have a proc. */
   public Group group(String actor, IntStream ranks) {
     return group(actor, Optional.empty(), ranks);
   }
@@ -190,6 +190,8 @@ public final class Placement {
         long incarnation = procs[rank].incarnation().start();
         append(
             runs.computeIfAbsent(procs[rank].node(), node -> new ArrayList<>()), rank, incarnation);
+      } else if (slice.isPresent()) {
+        append(runs.computeIfAbsent(self, node -> new ArrayList<>()), rank, Group.NO_PROC);
       }
     }
     List<Branch> members = new ArrayList<>();

@@ -29,7 +29,14 @@ record RankLocator(WorldClient world, WorldWatch.Handle watch) implements Locato
         .placement()
         .proc(rank)
         .<Location>map(info -> new Running(info.node(), info.incarnation().start()))
-        .orElseGet(() -> new Gone(new NoSuchName(proc)));
+        .orElseGet(() -> unplaced(proc));
+  }
+
+  /** A rank that was restarting when the view was created may still join. */
+  private Location unplaced(ProcId proc) {
+    return world.shape().contains(proc.rank())
+        ? new Absent(new NoSuchName(proc))
+        : new Gone(new NoSuchName(proc));
   }
 
   /** A proc that has not rejoined since a takeover may still do so. */

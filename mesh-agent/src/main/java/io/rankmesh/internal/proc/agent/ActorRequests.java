@@ -14,6 +14,7 @@ import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.StartRefusedException;
 import io.rankmesh.protocol.proc.GspawnResult;
+import io.rankmesh.protocol.proc.MemberState;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Claim;
 import io.rankmesh.protocol.proc.MeshAgentMessage.GetMember;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
@@ -130,11 +131,17 @@ record ActorRequests(
 
   private void grant(Claim claim, ActorId actor) {
     boolean isNew = claim.newRanks().contains(actor.owner().rank().value());
-    if (owners.claim(
-        actor, claim.owner(), claim.members(), isNew, claim.expiresAfter(), setup.awakeTime())) {
+    boolean isGranted =
+        owners.claim(
+            actor, claim.owner(), claim.members(), isNew, claim.expiresAfter(), setup.awakeTime());
+    MemberState state = owners.state(actor);
+    if (isGranted) {
       ledger.adopted(actor, claim.isRestartable());
+      if (state.stage() == MemberState.Stage.RESTARTING && !claim.isRestartable()) {
+        stop(actor, "it was not initialized, and its new owner restarts no members");
+      }
     }
-    claim.replyTo().tell(owners.state(actor));
+    claim.replyTo().tell(state);
   }
 
   /** Returns the actor of a name from a request; empty if the name is invalid. */

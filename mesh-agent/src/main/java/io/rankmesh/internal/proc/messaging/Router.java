@@ -239,9 +239,16 @@ public final class Router {
     if (port == null) {
       message.onRejected(
           here == null ? links.missing(destination, incarnation) : here.missing(destination));
-    } else {
-      new LocalDelivery(message, message.envelope().body().message(), port).enqueue();
+      return;
     }
+    Object content;
+    try {
+      content = message.envelope().body().message(); // serialized if it has waited for the proc
+    } catch (IllegalArgumentException e) {
+      message.returnToSender(new CannotDeserialize(e.getMessage()));
+      return;
+    }
+    new LocalDelivery(message, content, port).enqueue();
   }
 
   /**
