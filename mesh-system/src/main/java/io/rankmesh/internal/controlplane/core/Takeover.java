@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Resumes the deadlines of the previous control plane, and waits until its hosts and procs have
@@ -45,10 +47,27 @@ final class Takeover {
     this.shutdowns = shutdowns;
   }
 
-  void restore(List<WorldRecord> records, Instant now) {
+  /**
+   * @param replaced removes a host that a newer record knows to have been replaced. Records are
+   *     stored one by one, so an older one may still name it.
+   */
+  void restore(List<WorldRecord> records, Consumer<ClusterNode> replaced, Instant now) {
     isOver = records.isEmpty();
     isClusterKnown = isOver;
-    records.forEach(record -> new WorldRecords(state).load(record, now));
+    boolean areConsistent = true;
+    for (WorldRecord record :
+        records.stream().sorted(Comparator.comparing(WorldRecord::version)).toList()) {
+      List<ClusterNode> stale =
+          WorldRecords.hosts(record)
+              .flatMap(
+                  host ->
+                      state.hosts().on(host.node()).filter(known -> !known.equals(host)).stream())
+              .map(HostNode::clusterNode)
+              .toList();
+      stale.forEach(replaced);
+      areConsistent &= stale.isEmpty();
+      new WorldRecords(state).load(record, now);
+    }
     state.hosts().all().forEach(host -> unconfirmed.add(host.clusterNode()));
     awaited.addAll(state.worlds());
     List<WorldRecord.Created> worlds =
@@ -57,7 +76,9 @@ final class Takeover {
             .map(WorldRecord.Created.class::cast)
             .toList();
     worlds.forEach(record -> resumeEviction(record, now));
-    state.takeChanged(); // nothing differs from the store yet
+    if (areConsistent) {
+      state.takeChanged(); // nothing differs from the store yet
+    }
     Optional<WorldRecord.Ending> everything =
         records.stream()
             .flatMap(record -> ending(record).stream())

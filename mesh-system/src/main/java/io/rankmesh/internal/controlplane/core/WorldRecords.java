@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Converts the state of the control plane to records and back. */
 record WorldRecords(MeshState state) {
@@ -65,6 +66,16 @@ record WorldRecords(MeshState state) {
         world.failures().ended(),
         world.evictionAt(),
         ending);
+  }
+
+  /** Returns the hosts that a record names. */
+  static Stream<HostNode> hosts(WorldRecord record) {
+    if (record instanceof WorldRecord.Created created) {
+      return created.hosts().stream().map(WorldRecord.Host::host);
+    }
+    return record instanceof WorldRecord.Draining draining
+        ? draining.hosts().stream().map(WorldRecord.DrainedHost::host)
+        : Stream.empty();
   }
 
   /** Loads a record, except for its deadlines and stops. */

@@ -127,7 +127,7 @@ public final class Worlds {
 
   /** Restores the state that the previous control plane has stored. Must be the first call. */
   public void restore(List<WorldRecord> records, Instant now) {
-    takeover.restore(records, now);
+    takeover.restore(records, node -> hosts.removed(node, now), now);
     drains.restartDeadline();
     for (WorldState world : state.worlds()) {
       if (world.group().isHeld()) {

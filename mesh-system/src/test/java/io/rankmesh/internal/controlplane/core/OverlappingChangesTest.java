@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
+import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -107,6 +109,52 @@ class OverlappingChangesTest {
     scene.movesControlPlane();
 
     assertThat(scene.progress(restart)).isNotInstanceOf(Progress.Reached.class);
+  }
+
+  @Test
+  @DisplayName("SA-26: a move fails if the new host is lost before the rank has joined")
+  void aMoveFailsWithItsNewHost() {
+    twoRanksOnTwoHosts();
+    scene.poolHosts(R);
+    ChangeReply move = scene.move(TRAIN, 1);
+    scene.end(TRAIN, 1);
+
+    scene.removed(R);
+    join(1);
+
+    assertThat(scene.spawned()).endsWith(Q + ": train[1]");
+    assertThat(scene.failure(move)).contains("the new host of train[1] was lost");
+  }
+
+  @Test
+  @DisplayName("SA-28: a removed rank that was recovering does not evict its world while it stops")
+  void aRemovedRankDoesNotRecover() {
+    twoRanksOnTwoHosts();
+    scene.exits(TRAIN.proc(1), 1);
+
+    scene.resize(TRAIN, 1);
+
+    assertThat(scene.deadlines()).doesNotContain(new Deadline.Eviction(TRAIN));
+  }
+
+  @Test
+  @DisplayName("SA-19: a record that names a replaced host does not mistake its successor for it")
+  void recordsNameTwoIncarnationsOfAHost() {
+    twoRanksOnTwoHosts();
+    WorldRecord before = scene.recordOf(TRAIN);
+    long lostStart = scene.startOf(TRAIN.proc(1));
+    HostNode successor = Given.anotherLife(Given.poolHost(Q));
+    scene.arrives(successor);
+    scene.create(respawning(new WorldId("other"), 2, 1));
+    scene.losesWritesAfter(before);
+
+    scene.movesControlPlane();
+    scene.arrives(successor);
+
+    assertThat(scene.startOf(TRAIN.proc(1))).isGreaterThan(lostStart);
+    assertThat(scene.recordOf(TRAIN).hosts())
+        .extracting(WorldRecord.Host::host)
+        .contains(successor);
   }
 
   @Test

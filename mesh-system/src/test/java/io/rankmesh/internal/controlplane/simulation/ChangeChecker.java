@@ -273,9 +273,6 @@ final class ChangeChecker {
 
   /** Returns whether a change is the reason why the process is stopped. */
   boolean explainStop(SimulatedProc proc) {
-    if (!proc.world.respawns() && isForced(proc.host)) {
-      proc.world.failed(proc); // a forced drain gives up ranks that cannot move
-    }
     return all.stream().anyMatch(change -> change.displaces(proc))
         || all.stream().anyMatch(change -> change.restarts(proc));
   }
@@ -320,6 +317,13 @@ final class ChangeChecker {
 
   /** Checks that the host is drained, and that only a forced drain stops ranks with it. */
   void stopping(SimulatedHost host) {
+    if (isForced(host)) {
+      mesh.checker.worlds.histories().stream()
+          .filter(world -> !world.respawns())
+          .filter(
+              world -> all.stream().anyMatch(drain -> drain.drains(host) && drain.concerns(world)))
+          .forEach(WorldHistory::losesHost);
+    }
     if (!mesh.checker.worlds.isEverythingStopWanted()) {
       check(
           all.stream()
@@ -370,6 +374,7 @@ final class ChangeChecker {
                 world ->
                     !world.isGivenUp()
                         && world.isWholeSince(mesh.clock.now())
+                        && world.procs().noneMatch(proc -> proc.isAlive() && proc.isStopping())
                         && open.stream().noneMatch(other -> other.world.equals(Optional.of(world)))
                         && (isForced(host) || hasRoomWithout(host, world)));
   }

@@ -126,7 +126,8 @@ final class ChangeHistory {
   /** Returns whether it changes the world, or drains one of its hosts. */
   boolean concerns(WorldHistory some) {
     return world.equals(Optional.of(some))
-        || change instanceof Change.Drain && usingHost.contains(some);
+        || change instanceof Change.Drain && usingHost.contains(some)
+        || some.procs().anyMatch(proc -> drains(proc.host) && !proc.endedBefore(acceptedAt));
   }
 
   /** Returns the ranks that the user has asked to restart or move. */

@@ -241,7 +241,7 @@ final class WorldChecker {
     long now = mesh.clock.now();
     long presentFor = mesh.singleton.presentMillis();
     for (WorldHistory history : newest.values()) {
-      if (history.isGivenUp() || history.hasIndependentRanks()) {
+      if (history.isGivenUp() || history.hasIndependentRanks() || history.isOver()) {
         continue;
       }
       if (presentFor >= CALM && mesh.network.isWhole() && history.isWholeSince(now - 2 * CALM)) {

@@ -46,6 +46,8 @@ final class WorldHistory {
   /** The ranks that have failed and have not joined since, and when that became known. */
   private final Map<Integer, Long> missingSince = new HashMap<>();
 
+  private int lostHosts;
+
   WorldHistory(Mesh mesh, WorldRequest spec) {
     this.mesh = mesh;
     this.spec = spec;
@@ -71,6 +73,11 @@ final class WorldHistory {
   /** Returns whether a user has stopped it or it was evicted. Its procs may still be running. */
   boolean isGivenUp() {
     return isStopWanted || isEnded || isShuttingDown();
+  }
+
+  /** Returns whether all its programs have exited for good. */
+  boolean isOver() {
+    return kept.isPresent() && kept.get().status().isOver();
   }
 
   boolean respawns() {
@@ -121,6 +128,12 @@ final class WorldHistory {
     }
   }
 
+  /** A forced drain gives up the ranks that can't move, even those that have not begun. */
+  void losesHost() {
+    lostHosts++;
+    mayBeEvicted = true;
+  }
+
   /** A control plane has seen the rank join. */
   void joined(int rank) {
     missingSince.remove(rank);
@@ -140,12 +153,12 @@ final class WorldHistory {
   }
 
   int failures() {
-    return failed.size();
+    return failed.size() + lostHosts;
   }
 
   /** Returns the failures that count against the restart limit of the rank. */
   long failures(int rank) {
-    return failed.stream().filter(proc -> isJoint() || proc.rank() == rank).count();
+    return failed.stream().filter(proc -> isJoint() || proc.rank() == rank).count() + lostHosts;
   }
 
   /** Returns whether a failure explains one more stop of this rank, and counts that stop. */

@@ -126,7 +126,6 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
         fail(world, change, "the restart of " + slot.proc() + " failed: it " + failed.health());
       }
     } else if (move.isPresent()
-        && isOutdated
         && world.hosts().at(world.hosts().nextHostRank(slot.rank())).isEmpty()) {
       String next = "the rank restarts on any host with room";
       fail(world, change, "the new host of " + slot.proc() + " was lost; " + next);

@@ -114,6 +114,7 @@ public final class WorldGoal {
     if (world.ranks().from(shape.size()).anyMatch(slot -> slot.start() != ProcSlot.NEVER)) {
       world.group(world.group().withSize(0)); // the others miss these ranks, whatever the size
     }
+    world.ranks().from(shape.size()).map(ProcSlot::rank).toList().forEach(this::clear);
     rollback = rollbackShape;
     world.request(world.request().orElseThrow().withShape(shape));
     world.publish(new WorldEvent.Resized(world.id(), shape));
