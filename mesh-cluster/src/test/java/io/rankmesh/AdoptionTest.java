@@ -154,7 +154,7 @@ class AdoptionTest {
         get(local.mesh().createWorld(WorldSpec.named("slow").gracePeriod(Duration.ofHours(1))));
     ActorMesh<Command> old = get(slow.spawn("echo", Echo.TYPE, PARAMS, restartOnFailure()));
     ActorMesh<Command> busy = get(slow.spawn("busy", Echo.TYPE, PARAMS, restartOnFailure()));
-    busy.ask(Heard.class, Echo.StaySilent::new).within(Duration.ofMinutes(10)).gather();
+    busy.ask(Heard.class, Echo.StaySilent::new).within(Duration.ofMinutes(4)).gather();
     heard(busy);
     slow.restart();
     await(old, Status.Stopped.class);
