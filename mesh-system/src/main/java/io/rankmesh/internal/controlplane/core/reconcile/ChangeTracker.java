@@ -162,7 +162,7 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     if (world.isDebugged()) {
       return;
     }
-    String reason = "no progress for " + timeout(world).toMillis() + " ms";
+    String reason = "no progress for " + timeout(world).toMillis() + " ms (mesh.system.change-timeout)";
     for (ChangeLog.Open change : world.changes().open()) {
       List<String> lines = remaining(world, change);
       if (!isResize(change.record())) {

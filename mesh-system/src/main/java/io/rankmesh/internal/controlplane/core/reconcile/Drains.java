@@ -208,7 +208,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
       if (!isForced(host) && !shutdowns.isShuttingDown(host)) {
         List<String> obstacles = new ArrayList<>(obstacles(host));
         for (WorldState world : state.worldsOn(host)) {
-          if (!world.isStopping() && world.goal().isMoving() && Reconciler.lacksHosts(world)) {
+          if (!world.isStopping() && isMoveBlocked(world)) {
             obstacles.add("world " + world.id() + " lacks a host");
           }
         }
@@ -219,6 +219,14 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
       }
     }
     restartDeadline();
+  }
+
+  /** New ranks that wait for a host hold up only a joint restart. */
+  private static boolean isMoveBlocked(WorldState world) {
+    return world.goal().isMoving()
+        && (world.restartsJointly()
+            ? Reconciler.lacksHosts(world)
+            : world.goal().restarting().stream().map(ProcSlot::rank).anyMatch(world.queue().needHost()::contains));
   }
 
   public void restartDeadline() {
