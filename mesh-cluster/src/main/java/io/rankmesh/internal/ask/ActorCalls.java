@@ -288,6 +288,12 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
             ReplySink.gather(agents.size())));
   }
 
+  private static boolean isProcStopping(Reply<GspawnResult> reply) {
+    return reply.fold(
+        result -> result instanceof GspawnResult.Error error && error.isProcStopping(),
+        failure -> false);
+  }
+
   private CompletableFuture<List<GspawnResult.Success>> allOrNone(Gathered<GspawnResult> results) {
     List<String> errors = new ArrayList<>(results.failures());
     List<GspawnResult.Success> started = new ArrayList<>();
@@ -302,10 +308,12 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
     if (errors.isEmpty()) {
       return CompletableFuture.completedFuture(started);
     }
+    String text =
+        "world %s: cannot spawn %s:%s".formatted(world.id(), name, TerminationCause.lines(errors));
     MeshException failure =
-        new MeshException(
-            "world %s: cannot spawn %s:%s"
-                .formatted(world.id(), name, TerminationCause.lines(errors)));
+        results.replies().values().stream().anyMatch(ActorCalls::isProcStopping)
+            ? new MeshException(text, new ProcStoppingException())
+            : new MeshException(text);
     IntStream ranks = started.stream().mapToInt(actor -> actor.actorId().owner().rank().value());
     return stop(ranks, world.settings().stopTimeout())
         .handle((stopped, error) -> null)

@@ -5,7 +5,7 @@ import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshException;
 import io.rankmesh.MeshFailure;
-import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.ask.ProcStoppingException;
 import io.rankmesh.internal.supervision.MeshSupervisor.Command;
 import io.rankmesh.internal.supervision.MeshSupervisor.Settings;
 import io.rankmesh.internal.supervision.MeshSupervisor.Step;
@@ -162,7 +162,8 @@ final class MemberRestarts {
     timers.startSingleTimer(
         proc, new Step(() -> mesh.update(proc, SupervisedRank::backoffElapsed)), settings.retry());
     String why = failure instanceof MeshException ? failure.getMessage() : failure.toString();
-    Optional<String> error = Optional.of(why).filter(any -> !why.contains(ActorLedger.STOPPING));
+    Optional<String> error =
+        failure.getCause() instanceof ProcStoppingException ? Optional.empty() : Optional.of(why);
     return mesh.update(proc, rank -> rank.restartFailed(error));
   }
 

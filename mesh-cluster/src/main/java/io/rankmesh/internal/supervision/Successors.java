@@ -6,7 +6,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.cast.Initialization;
-import io.rankmesh.internal.proc.core.ActorLedger;
+import io.rankmesh.internal.ask.ProcStoppingException;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -107,7 +107,7 @@ public final class Successors {
     initialization.end();
     Optional<UndeliverableReason> returned = initialization.failure();
     if (returned.filter(Restarting.class::isInstance).isPresent()) {
-      throw new MeshException(ActorLedger.STOPPING);
+      throw new MeshException("its initialization was returned", new ProcStoppingException());
     }
     Optional<String> why =
         returned.map(reason -> "a message was returned: " + reason).or(() -> error);

@@ -19,6 +19,11 @@ public sealed interface GspawnResult extends MeshSerializable {
   record Success(Rank rank, ActorId actorId, ActorRef<?> reference, Instant startedAt)
       implements GspawnResult {}
 
-  /** No actor was started. The text begins with the name of the actor and the reason. */
-  record Error(Rank rank, String text) implements GspawnResult {}
+  /**
+   * No actor was started.
+   *
+   * @param text begins with the name of the actor and the reason
+   * @param isProcStopping whether the proc had begun to stop, and so starts no actor at all
+   */
+  record Error(Rank rank, String text, boolean isProcStopping) implements GspawnResult {}
 }

@@ -123,7 +123,7 @@ class ProcSpawnTest {
             new GspawnResult.Error(
                 new Rank(3),
                 "train[3].vincent: no actor type is named painter; the registered types are"
-                    + " [broken, broken-setup, headers, nothing, reader, same, short, slow, worker]"));
+                    + " [broken, broken-setup, headers, nothing, reader, same, short, slow, worker]", false));
     assertGoesOn("vincent");
   }
 
@@ -291,8 +291,8 @@ class ProcSpawnTest {
     proc.wedgedWorker("wedged");
     proc.stop(Duration.ofSeconds(5));
 
-    assertThat(TestProc.error(proc.spawn("worker", "trainer")))
-        .isEqualTo("train[3].trainer: the proc is stopping");
+    assertThat(proc.spawn("worker", "trainer").receiveMessage())
+        .isEqualTo(new GspawnResult.Error(new Rank(3), "train[3].trainer: the proc is stopping", true));
     assertThat(proc.actors()).containsExactly(TestProc.actor("wedged"));
   }
 

@@ -53,6 +53,7 @@ record ActorRequests(
   /** Starts an actor, and replies when the actor has started or has failed to start. */
   void onGspawn(Gspawn spawn) {
     Instant startedAt = setup.now();
+    boolean isStopping = ledger.isStopping();
     CurrentHeaders.with(spawn.headers(), () -> start(spawn))
         .whenComplete(
             (reference, failure) ->
@@ -61,7 +62,7 @@ record ActorRequests(
                     .tell(
                         failure == null
                             ? began(spawn, reference, startedAt)
-                            : new GspawnResult.Error(configuration.rank(), failure.getMessage())));
+                            : new GspawnResult.Error(configuration.rank(), failure.getMessage(), isStopping)));
   }
 
   private CompletableFuture<ActorRef<Object>> start(Gspawn spawn) {

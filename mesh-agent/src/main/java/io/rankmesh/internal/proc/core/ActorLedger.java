@@ -38,9 +38,6 @@ public final class ActorLedger {
   /** Name of a proc's agent. The name is reserved, so no other actor can use it. */
   public static final String AGENT = "proc_agent";
 
-  /** Why a proc that is stopping starts no actor. */
-  public static final String STOPPING = "the proc is stopping";
-
   private static final String CLIENT = "client";
 
   private final ProcId proc;
@@ -125,7 +122,7 @@ public final class ActorLedger {
       return Optional.of("actor names must match [A-Za-z_][A-Za-z0-9_-]*; choose another");
     }
     if (stopping) {
-      return Optional.of(STOPPING);
+      return Optional.of("the proc is stopping");
     }
     if (name.equals(AGENT) || isInUse(name)) {
       return Optional.of("the name is in use; choose another");
