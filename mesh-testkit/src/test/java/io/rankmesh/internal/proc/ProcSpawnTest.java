@@ -123,7 +123,8 @@ class ProcSpawnTest {
             new GspawnResult.Error(
                 new Rank(3),
                 "train[3].vincent: no actor type is named painter; the registered types are"
-                    + " [broken, broken-setup, headers, nothing, reader, same, short, slow, worker]", false));
+                    + " [broken, broken-setup, headers, nothing, reader, same, short, slow, worker]",
+                false));
     assertGoesOn("vincent");
   }
 
@@ -292,7 +293,8 @@ class ProcSpawnTest {
     proc.stop(Duration.ofSeconds(5));
 
     assertThat(proc.spawn("worker", "trainer").receiveMessage())
-        .isEqualTo(new GspawnResult.Error(new Rank(3), "train[3].trainer: the proc is stopping", true));
+        .isEqualTo(
+            new GspawnResult.Error(new Rank(3), "train[3].trainer: the proc is stopping", true));
     assertThat(proc.actors()).containsExactly(TestProc.actor("wedged"));
   }
 

@@ -62,7 +62,8 @@ record ActorRequests(
                     .tell(
                         failure == null
                             ? began(spawn, reference, startedAt)
-                            : new GspawnResult.Error(configuration.rank(), failure.getMessage(), isStopping)));
+                            : new GspawnResult.Error(
+                                configuration.rank(), failure.getMessage(), isStopping)));
   }
 
   private CompletableFuture<ActorRef<Object>> start(Gspawn spawn) {

@@ -400,7 +400,8 @@ class WorldResizeTest {
 
     assertThat(scene.snapshot(TRAIN).shape()).isEqualTo(Shape.of(4));
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
-    assertThat(scene.failure(resize)).contains("no progress for 55000 ms (mesh.system.change-timeout)\n  1 more host is needed");
+    assertThat(scene.failure(resize))
+        .contains("no progress for 55000 ms (mesh.system.change-timeout)\n  1 more host is needed");
   }
 
   @Test

@@ -162,7 +162,8 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     if (world.isDebugged()) {
       return;
     }
-    String reason = "no progress for " + timeout(world).toMillis() + " ms (mesh.system.change-timeout)";
+    String reason =
+        "no progress for " + timeout(world).toMillis() + " ms (mesh.system.change-timeout)";
     for (ChangeLog.Open change : world.changes().open()) {
       List<String> lines = remaining(world, change);
       if (!isResize(change.record())) {
@@ -212,7 +213,7 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   List<String> remaining(WorldState world, ChangeLog.Open change) {
     List<String> lines = new ArrayList<>();
     int unplaced = world.ranks().countUnplaced();
-    long homeless = (long) unplaced + world.queue().needHost().size();
+    long homeless = (long) unplaced + world.ranks().get(world.queue().needHost().toSet()).size();
     long hosts = (homeless + world.procsPerHost() - 1) / world.procsPerHost();
     if (hosts > 0) {
       lines.add(hosts == 1 ? "1 more host is needed" : hosts + " more hosts are needed");

@@ -226,7 +226,9 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     return world.goal().isMoving()
         && (world.restartsJointly()
             ? Reconciler.lacksHosts(world)
-            : world.goal().restarting().stream().map(ProcSlot::rank).anyMatch(world.queue().needHost()::contains));
+            : world.goal().restarting().stream()
+                .map(ProcSlot::rank)
+                .anyMatch(world.queue().needHost()::contains));
   }
 
   public void restartDeadline() {
