@@ -22,6 +22,8 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -90,6 +92,16 @@ class ProcMessagesTest {
         new MeshAgentMessage.Configure(
             new Rank(3), address, Optional.empty(), Map.of(), true, anyone()),
         new MeshAgentMessage.Status(anyone()),
+        new MeshAgentMessage.OpenActor(TestProc.ID.actor("trainer", 0), Optional.empty(), anyone()),
+        new MeshAgentMessage.GetMember("trainer", anyone()),
+        new MeshAgentMessage.Claim(
+            "trainer",
+            Owner.first("a test"),
+            Slice.all(TestProc.SHAPE),
+            RankSet.none(),
+            true,
+            Duration.ofMinutes(1),
+            anyone()),
         new ResourceMessage.CreateOrUpdate(name, Optional.of(new Rank(0)), spec, anyone()),
         new ResourceMessage.Stop(name, "a test"),
         new ResourceMessage.GetRankStatus(name, anyone()),
