@@ -136,7 +136,7 @@ public final class Rollout {
             });
   }
 
-  /** Waits for ranks that another change is restarting, because casts would skip them. */
+  /** Waits for ranks that another change is restarting, so that actors can be spawned on all. */
   private static CompletableFuture<WorldSnapshot> withAllProcs(
       ControlPlaneClient client, WorldId world, Duration timeout) {
     Duration interval = client.settings().retryInterval();

@@ -41,12 +41,18 @@ public record SystemSettings(
             in.positiveDuration("advanced.retry-interval"),
             in.integer("max-processes-per-host", 1, 100_000),
             in.positiveDuration("completed-world-retention"),
-            in.positiveDuration("change-timeout")),
+            in.positiveDurationOrAuto("change-timeout", derivedChangeTimeout(root))),
         in.positiveDuration("advanced.greeting-interval"),
         in.positiveDuration("advanced.spawn-retry-interval"),
         in.positiveDuration("subscription-lease"),
         in.duration("silent-creator-timeout"),
         in.positiveDuration("advanced.restore-time"),
         in.integer("advanced.max-waiting-requests", 1, Integer.MAX_VALUE));
+  }
+
+  /** Outlasts a host's wait for a proc, so that the error contains the cause that it reports. */
+  private static Duration derivedChangeTimeout(Config root) {
+    Duration start = Settings.at(root, "mesh.host").duration("proc-start-timeout");
+    return Duration.ofSeconds(Math.max(55, start.toSeconds() + 10));
   }
 }

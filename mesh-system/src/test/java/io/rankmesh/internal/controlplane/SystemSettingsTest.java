@@ -37,6 +37,15 @@ class SystemSettingsTest {
                 100_000));
   }
 
+  @Test
+  @DisplayName("SY-4: a change may take as long as the start of a proc")
+  void theChangeTimeoutFollowsTheStartTimeout() {
+    Config slow = ConfigFactory.parseString("mesh.host.proc-start-timeout = 3m");
+
+    assertThat(SystemSettings.from(slow.withFallback(REFERENCE)).limits().changeTimeout())
+        .isEqualTo(Duration.ofSeconds(190));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "advanced.stop-margin, 0s",
