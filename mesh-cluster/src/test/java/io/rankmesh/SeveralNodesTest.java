@@ -107,6 +107,7 @@ class SeveralNodesTest {
     }
 
     ValueMesh<Heard> heard = get(echo.ask(Heard.class, Echo.Recall::new).gather()).valuesOrThrow();
+    get(echo.stop()); // its relayed keepalives would count as messages between the hosts
     assertThat(returned).isEmpty();
     for (int rank = 0; rank < RANKS; rank++) {
       int step = even.slice().contains(rank) ? 1 : 2;
