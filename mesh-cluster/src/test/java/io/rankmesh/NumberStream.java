@@ -12,6 +12,7 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class NumberStream {
   private final Ports ports;
   private final Queue<Report> reports = new ConcurrentLinkedQueue<>();
   private final Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
+  private final BitSet casts = new BitSet();
   private int sent;
 
   record Numbered(int number, ActorId source) implements MeshSerializable {}
@@ -77,6 +79,7 @@ final class NumberStream {
     for (int i = 0; i < 5 && sent - reports.size() < WINDOW; i++) {
       Numbered message = new Numbered(sent++, ports.id());
       if (mesh.isPresent() && sent % 3 == 0) {
+        casts.set(message.number());
         mesh.get().cast(message);
       } else {
         ports.send(sink, message);
@@ -90,16 +93,25 @@ final class NumberStream {
         || reports.stream().anyMatch(report -> report.incarnation() == incarnation);
   }
 
-  /** Reports of different incarnations may overtake each other. */
+  /**
+   * Reports of different incarnations may overtake each other, and a cast may overtake messages by
+   * name that wait for the address of the successor.
+   */
   void assertComplete() {
     Waiting.until("all reports", () -> reports.size() >= sent || !returned.isEmpty());
     assertThat(returned).isEmpty();
     List<Report> all =
         reports.stream().sorted(Comparator.comparingLong(Report::incarnation)).toList();
+    int lastByName = -1;
+    int last = -1;
     for (int i = 0; i < all.size(); i++) {
-      assertThat(all.get(i).number())
+      int number = all.get(i).number();
+      boolean isCast = casts.get(number);
+      assertThat(number)
           .as("%s: %s", ports, all.subList(Math.max(0, i - 3), Math.min(all.size(), i + 8)))
-          .isEqualTo(i);
+          .isGreaterThan(isCast ? last : lastByName);
+      lastByName = isCast ? lastByName : number;
+      last = Math.max(last, number);
     }
     assertThat(all).hasSize(sent);
   }

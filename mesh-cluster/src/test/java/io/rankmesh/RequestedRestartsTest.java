@@ -120,7 +120,7 @@ class RequestedRestartsTest {
   }
 
   @Test
-  @DisplayName("RT-14: messages by name follow a rank to each host, in order with casts")
+  @DisplayName("RT-14: messages by name follow a rank to each host, and overtake no cast")
   void messagesByNameFollowALocalRank() {
     assertMessagesFollow(WorldSpec.named("followed").shape("slot=1").local(), 3);
   }
@@ -150,7 +150,6 @@ class RequestedRestartsTest {
     var state = get(local.mesh().snapshot(SnapshotFilter.world(world.id()))).worlds().get(0);
     int first = hosts.indexOf(state.hosts().get(0).node());
 
-    // A cast may overtake the first messages by name, which wait for the address.
     streams(senders).forEach(stream -> stream.sendTo(name, Optional.empty()));
     streams(senders).forEach(NumberStream::assertComplete);
     for (int step = 0; step <= moves; step++) {
