@@ -76,9 +76,14 @@ public final class ControlPlaneMembers {
                     && !member.uniqueAddress().equals(cluster.selfMember().uniqueAddress()));
   }
 
-  /** Records an attempt that found no majority. */
-  public void missed() {
-    if (AwakeClock.nanos() - nextWarningNanos >= 0) {
+  /**
+   * Records an attempt that found no majority. A short wait is not logged, because it is normal on
+   * a busy node and on one that is shutting down.
+   *
+   * @param waited time since the first attempt of the same read or write
+   */
+  public void missed(Duration waited) {
+    if (waited.compareTo(interval) >= 0 && AwakeClock.nanos() - nextWarningNanos >= 0) {
       nextWarningNanos = AwakeClock.nanos() + interval.toNanos();
       Set<Member> unreachable = cluster.state().getUnreachable();
       List<Member> all = controlPlane();

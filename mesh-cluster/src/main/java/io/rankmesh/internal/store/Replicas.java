@@ -10,6 +10,7 @@ import akka.pattern.Patterns;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.internal.membership.ControlPlaneMembers;
 import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.protocol.time.AwakeClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -224,6 +225,7 @@ public final class Replicas {
    * nodes may just have exited, so the first attempt is short.
    */
   private <T> CompletionStage<T> untilMajority(Function<Duration, CompletionStage<T>> attempt) {
+    long startedAt = AwakeClock.nanos();
     AtomicReference<Duration> timeout =
         new AtomicReference<>(replyTimeout.dividedBy(FIRST_ATTEMPT));
     return Patterns.retry(
@@ -232,15 +234,15 @@ public final class Replicas {
         SOON,
         SOON,
         0,
-        this::isTemporary,
+        (Throwable failure) -> isTemporary(failure, AwakeClock.since(startedAt)),
         system);
   }
 
   /** After a timeout the replicator was too busy, or has terminated with its node. */
-  private boolean isTemporary(Throwable failure) {
+  private boolean isTemporary(Throwable failure, Duration waited) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof NoMajority) {
-      members.missed();
+      members.missed(waited);
     }
     return (cause instanceof NoMajority || cause instanceof TimeoutException)
         && !system.getWhenTerminated().toCompletableFuture().isDone();

@@ -3,6 +3,7 @@ package io.rankmesh.internal.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
@@ -116,6 +117,23 @@ class MembershipFeedTest {
     Waiting.until("the removal", () -> Cluster.get(first).state().members().size() == 1);
 
     assertThat(new ControlPlaneMembers(first, Duration.ofDays(1)).quorum()).isEqualTo(2);
+  }
+
+  @Test
+  void onlyALongWaitForAMajorityIsLogged() {
+    ActorSystem<Void> node = node(MeshRoles.SYSTEM, "");
+    ControlPlaneMembers members = new ControlPlaneMembers(node, Duration.ofDays(1));
+
+    members.missed(Duration.ofSeconds(1)); // a warning would suppress the next one
+
+    LoggingTestKit.warn("waiting until a majority")
+        .withCheckExcess(false)
+        .expect(
+            node,
+            () -> {
+              members.missed(Duration.ofDays(1));
+              return members;
+            });
   }
 
   private ActorSystem<Void> node(String role, String settings) {
