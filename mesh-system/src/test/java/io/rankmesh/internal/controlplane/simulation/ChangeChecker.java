@@ -277,6 +277,15 @@ final class ChangeChecker {
         || all.stream().anyMatch(change -> change.restarts(proc));
   }
 
+  /**
+   * A forced drain takes a rank that can't move as soon as it stops it, before it stops the host.
+   */
+  void stopping(SimulatedProc proc) {
+    if (isForced(proc.host) && !proc.world.respawns()) {
+      proc.world.losesHost();
+    }
+  }
+
   private boolean isForced(SimulatedHost host) {
     return all.stream()
         .anyMatch(change -> change.drains(host) && ((Change.Drain) change.change).isForced());

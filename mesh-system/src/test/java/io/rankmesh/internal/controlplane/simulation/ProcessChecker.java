@@ -61,6 +61,7 @@ final class ProcessChecker {
         "nobody asked for the %s of %s",
         by,
         proc);
+    mesh.checker.changes.stopping(proc);
   }
 
   private boolean mayBeConsideredLost(SimulatedProc proc) {
