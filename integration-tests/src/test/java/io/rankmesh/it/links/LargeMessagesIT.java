@@ -161,7 +161,8 @@ class LargeMessagesIT {
 
     assertReceived(stores.at(0), sent);
     long payload = (long) count * bytes * stores.size();
-    assertThat(bytesSent() - before).isBetween(payload, payload * 11 / 10);
+    long window = Links.get(client.system()).settings().window(); // resent if the lease has expired
+    assertThat(bytesSent() - before).isBetween(payload, payload * 11 / 10 + window);
   }
 
   private static ActorMesh<Message> spawn(Blob first) {
