@@ -1,0 +1,26 @@
+package io.rankmesh.admin;
+
+import io.rankmesh.topology.RankSet;
+
+/**
+ * Ranks whose resource usage explains why a world is slow, or why it may fail.
+ *
+ * @param measure the measure whose chart shows it
+ * @param text completes a sentence that begins with the ranks, and compares them with the others
+ */
+public record UsageOutlier(RankSet ranks, Kind kind, Measure measure, String text) {
+
+  /** What stands out, the most important first. */
+  public enum Kind {
+    /** The other ranks wait for it in collectives. */
+    STRAGGLER,
+    /** Its memory or heap grows steadily. */
+    MEMORY_GROWTH,
+    /** It spends much of its time in garbage collection. */
+    HIGH_GC,
+    /** It is busy while most ranks are not. */
+    HIGH_CPU,
+    /** It is idle while most ranks are busy. */
+    LOW_CPU
+  }
+}
