@@ -62,6 +62,8 @@ final class Samples {
           Map.entry(int.class, List.of(0, 42, Integer.MAX_VALUE)),
           Map.entry(Integer.class, List.of(0, 42, Integer.MAX_VALUE)),
           Map.entry(long.class, List.of(0L, 42L, Long.MAX_VALUE)),
+          Map.entry(double.class, List.of(0.0, 0.25, 1.5e12)),
+          Map.entry(Double.class, List.of(0.0, 0.25, 1.5e12)),
           Map.entry(Long.class, List.of(Long.MIN_VALUE, 42L, Long.MAX_VALUE)),
           Map.entry(Duration.class, List.of(Duration.ZERO, Duration.parse("P1DT1.000000001S"))),
           Map.entry(
