@@ -354,7 +354,8 @@ final class Endpoint {
               matching.waits().stream()
                   .filter(wait -> wait.peers().length == 1)
                   .map(this::describe)
-                  .toList());
+                  .toList(),
+              Optional.empty());
         });
   }
 

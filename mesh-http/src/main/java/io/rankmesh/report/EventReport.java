@@ -88,6 +88,10 @@ public final class EventReport {
       addProc(json, warning.proc()).with("warning", warning.warning());
       return warning.proc() + " " + warning.warning();
     }
+    if (change instanceof WorldEvent.Checkpointed event) {
+      addProc(json, event.proc()).with("checkpoint", event.checkpoint());
+      return event.proc() + ": " + event.checkpoint();
+    }
     if (change instanceof WorldEvent.ActorFailed event) {
       FailedActor failed = event.failed();
       addProc(json.with("actor", failed.actor()), failed.actor().owner())

@@ -60,14 +60,14 @@ class PeerWaitsReportTest {
     add(
         rank,
         actor("job", State.BUSY, "a.B.load(B.java:2)"),
-        new PeerProgress(Map.of(group, entered), List.of()));
+        new PeerProgress(Map.of(group, entered), List.of(), Optional.empty()));
   }
 
   private void waiting(int rank, Map<String, Long> entered, PeerWait wait) {
     add(
         rank,
         actor("job", State.WAITING, "a.B.run(B.java:9)"),
-        new PeerProgress(entered, List.of(wait)));
+        new PeerProgress(entered, List.of(wait), Optional.empty()));
   }
 
   private void reducing(int rank, String group, long number, RankSet members) {

@@ -97,6 +97,24 @@ public sealed interface WorldEvent extends MeshSerializable {
   }
 
   /**
+   * An actor has reported a checkpoint with {@link io.rankmesh.actor.ActorRuntime}. Snapshots do
+   * not contain checkpoints, so only current subscribers see them.
+   *
+   * @param checkpoint names the checkpoint, for example by its path
+   */
+  record Checkpointed(ProcId proc, String checkpoint) implements Change {
+    @Override
+    public WorldId world() {
+      return proc.world();
+    }
+
+    @Override
+    public String toString() {
+      return "proc " + proc + " has committed checkpoint " + checkpoint;
+    }
+  }
+
+  /**
    * An actor has failed. Sent once per failure, regardless of the state of the world.
    *
    * @param incarnation the incarnation of the proc in which the actor failed

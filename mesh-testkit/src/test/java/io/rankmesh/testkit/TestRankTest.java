@@ -12,6 +12,7 @@ import io.rankmesh.topology.ActorId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -76,7 +77,7 @@ class TestRankTest {
 
   @Test
   void showsProgressUntilItIsWithdrawn() {
-    PeerProgress progress = new PeerProgress(Map.of("all", 3L), List.of());
+    PeerProgress progress = new PeerProgress(Map.of("all", 3L), List.of(), Optional.empty());
 
     Runnable withdraw = context.runtime().reportProgress(() -> progress);
     assertThat(rank.progress()).containsExactly(progress);

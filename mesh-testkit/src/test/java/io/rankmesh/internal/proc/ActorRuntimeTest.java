@@ -289,7 +289,8 @@ class ActorRuntimeTest {
   void reportsProgress() {
     Duration age = Duration.ofSeconds(61);
     PeerProgress waiting =
-        new PeerProgress(Map.of(), List.of(new PeerWait.Message("receive", 5, age)));
+        new PeerProgress(
+            Map.of(), List.of(new PeerWait.Message("receive", 5, age)), Optional.of(age));
     runtime.reportProgress(
         () -> {
           throw new IllegalStateException("a defect");
