@@ -205,6 +205,7 @@ class HostStopTest extends HostTest {
             HostMessage.ReadOutput.class,
             HostMessage.AbandonOutput.class,
             HostMessage.ReadStacks.class,
+            HostMessage.ReadUsage.class,
             HostMessage.WriteInput.class,
             HostMessage.SignalProcs.class,
             HostMessage.StopWorld.class,

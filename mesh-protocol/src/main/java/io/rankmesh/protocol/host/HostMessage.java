@@ -176,6 +176,14 @@ public sealed interface HostMessage extends MeshSerializable {
       implements HostMessage {}
 
   /**
+   * Requests the resource usage of all procs on this host. Each control plane node sends this
+   * message at intervals; the reply is {@link HostUsage}. If it is lost, a sample is missing.
+   *
+   * @param maxAge the host takes a new sample only if its latest one is older
+   */
+  record ReadUsage(Duration maxAge, ActorRef<HostUsage> replyTo) implements HostMessage {}
+
+  /**
    * Requests the next output of the host's procs, and acknowledges all earlier batches. A client
    * sends this message, and repeats it until it receives the {@link OutputBatch}. A repetition gets
    * the same batch; an older request is ignored.
