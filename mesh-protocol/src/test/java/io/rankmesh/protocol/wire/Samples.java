@@ -65,7 +65,6 @@ final class Samples {
           Map.entry(double.class, List.of(0.0, 0.25, 1.5e12)),
           Map.entry(Double.class, List.of(0.0, 0.25, 1.5e12)),
           Map.entry(Long.class, List.of(Long.MIN_VALUE, 42L, Long.MAX_VALUE)),
-          Map.entry(Double.class, List.of(0.0, 0.1, 1e12)),
           Map.entry(Duration.class, List.of(Duration.ZERO, Duration.parse("P1DT1.000000001S"))),
           Map.entry(
               Instant.class,
