@@ -13,7 +13,6 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -80,12 +79,28 @@ public final class OverviewReport {
    */
   public record WorldLines(WorldSnapshot world, boolean isHealthy, List<String> lines) {}
 
-  /** Returns the worlds, first those that need attention, each group by name. */
+  /** Returns the worlds, the worst first, and those of equal {@link Severity} by name. */
   public List<WorldLines> worlds() {
-    return system.worlds().stream()
-        .map(this::lines)
-        .sorted(Comparator.comparing(WorldLines::isHealthy))
-        .toList();
+    return worstFirst().stream().map(this::lines).toList();
+  }
+
+  private List<WorldSnapshot> worstFirst() {
+    Map<Severity, List<WorldSnapshot>> bySeverity = new EnumMap<>(Severity.class);
+    for (WorldSnapshot world : system.worlds()) {
+      bySeverity.computeIfAbsent(severity(world), severity -> new ArrayList<>()).add(world);
+    }
+    return bySeverity.values().stream().flatMap(List::stream).toList();
+  }
+
+  private Severity severity(WorldSnapshot world) {
+    boolean hasOutliers =
+        !outliers(world).isEmpty() || stacks(world).flatMap(StackAnalysis::slowest).isPresent();
+    return Severity.of(world, hasOutliers, now);
+  }
+
+  /** Returns the status with what it does not tell, such as {@code LIVE but has outliers}. */
+  private String headline(WorldSnapshot world) {
+    return (world.status() + " " + severity(world).remark(world.status())).strip();
   }
 
   /** Returns the time of the snapshot. */
@@ -226,13 +241,12 @@ public final class OverviewReport {
   private WorldLines lines(WorldSnapshot world) {
     List<String> lines = new ArrayList<>();
     lines.add(
-        "%s  %s%s  %s".formatted(world.world(), world.status(), since(world), rankCounts(world)));
+        "%s  %s%s  %s".formatted(world.world(), headline(world), since(world), rankCounts(world)));
     boolean isUp = world.status().isUp();
     WorldReport.problems(world)
         .lines()
         .limit(isUp ? RECOVERED_LINES : Long.MAX_VALUE)
         .forEach(lines::add);
-    int routineLines = isUp ? lines.size() : 1;
     world.pending().stream()
         .limit(MAX_HOSTS)
         .map(
@@ -243,10 +257,9 @@ public final class OverviewReport {
     for (StacksReport.Outlier outlier : outliers(world)) {
       lines.add("SLOW  " + outlier);
     }
-    boolean isHealthy =
-        lines.size() == routineLines && !(world.status() instanceof WorldStatus.Failed);
     stacks(world).flatMap(StacksReport::slowest).ifPresent(lines::add);
-    return new WorldLines(world, isHealthy, lines.stream().map(Words::printable).toList());
+    return new WorldLines(
+        world, severity(world).isHealthy(), lines.stream().map(Words::printable).toList());
   }
 
   /** Returns the number of ranks in each state, such as {@code 997 of 1000 ranks alive, 3 lost}. */
@@ -324,13 +337,15 @@ public final class OverviewReport {
                 .with("count", hosts().size())
                 .with("idle", system.idleHosts().size())
                 .with("draining", system.drainingHosts().size()))
-        .with("worlds", system.worlds().stream().map(this::json).toList());
+        .with("worlds", worstFirst().stream().map(this::json).toList());
   }
 
   private Json json(WorldSnapshot world) {
     Json ranks = new Json();
     counts(world).forEach((state, count) -> ranks.with(state.name(), count));
     return WorldReport.head(world)
+        .with("healthy", severity(world).isHealthy())
+        .with("headline", headline(world))
         .with("ranks", ranks)
         .with("hosts", rows(world).stream().map(OverviewReport::json).toList())
         .with("pending", world.pending().stream().map(WorldReport::json).toList())
