@@ -257,7 +257,9 @@ public final class Mesh implements Extension, AutoCloseable {
 
   /**
    * Looks up an existing world, whichever application created it. All of its procs must be alive:
-   * the world is LIVE, or UNHEALTHY only because actors have failed.
+   * the world is LIVE, or UNHEALTHY only because actors have failed. While it is UPDATING, this
+   * waits for the ranks that are restarting, up to {@code mesh.client.create-world-timeout} plus
+   * the grace period.
    *
    * @return the world; fails with {@link MeshException} if the world does not exist or a proc is
    *     not alive. The message lists the existing worlds, or the state of each missing rank.

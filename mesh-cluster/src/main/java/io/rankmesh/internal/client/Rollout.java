@@ -4,7 +4,6 @@ import akka.Done;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.pattern.Patterns;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
@@ -132,30 +131,22 @@ public final class Rollout {
             before -> {
               Duration timeout = idleTimeout(client, List.of(before));
               return start(client, resize, description, timeout)
-                  .thenCompose(added -> withAllProcs(client, world, timeout));
+                  .thenCompose(added -> withAllProcs(lookup, world));
             });
   }
 
   /** Waits for ranks that another change is restarting, so that actors can be spawned on all. */
-  private static CompletableFuture<WorldSnapshot> withAllProcs(
-      ControlPlaneClient client, WorldId world, Duration timeout) {
-    Duration interval = client.settings().retryInterval();
-    return new WorldLookup(client)
-        .find(world)
-        .thenCompose(
+  private static CompletableFuture<WorldSnapshot> withAllProcs(WorldLookup lookup, WorldId world) {
+    return lookup
+        .await(world, found -> found.pending().isEmpty(), Duration.ZERO)
+        .thenApply(
             found -> {
-              if (found.pending().isEmpty()) {
-                return CompletableFuture.completedFuture(found);
-              }
-              if (timeout.isNegative()) {
+              if (!found.pending().isEmpty()) {
                 throw new MeshException(
                     "world %s: it was resized, but some of its ranks do not run; watch them with `mesh world show %s`%s"
                         .formatted(world, world, TerminationCause.lines(Ranks.ALL.missing(found))));
               }
-              return Patterns.after(
-                  interval,
-                  client.system(),
-                  () -> withAllProcs(client, world, timeout.minus(interval)));
+              return found;
             });
   }
 
@@ -176,7 +167,7 @@ public final class Rollout {
   }
 
   /** By default, this outlasts the timeout of the control plane, whose error says more. */
-  private static Duration idleTimeout(ControlPlaneClient client, List<WorldSnapshot> worlds) {
+  static Duration idleTimeout(ControlPlaneClient client, List<WorldSnapshot> worlds) {
     return worlds.stream()
         .map(WorldSnapshot::gracePeriod)
         .max(Comparator.naturalOrder())

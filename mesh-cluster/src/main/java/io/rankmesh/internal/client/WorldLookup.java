@@ -1,28 +1,56 @@
 package io.rankmesh.internal.client;
 
+import akka.pattern.Patterns;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Finds an existing world. */
 public record WorldLookup(ControlPlaneClient client) {
   /**
-   * Returns the world. Fails with {@link MeshException} if it does not exist or a proc is not
-   * running.
+   * Returns the world, after waiting for ranks that a planned change is restarting. Fails with
+   * {@link MeshException} if it does not exist or a proc is not running.
    */
   public CompletableFuture<WorldSnapshot> live(WorldId world) {
-    return find(world)
+    return await(world, found -> !isRestartingAsPlanned(found), Duration.ZERO)
         .thenApply(
             found -> {
               requireRunning(found, Ranks.ALL);
               return found;
             });
+  }
+
+  private static boolean isRestartingAsPlanned(WorldSnapshot world) {
+    return world.status() instanceof WorldStatus.Updating && !Ranks.ALL.missing(world).isEmpty();
+  }
+
+  /**
+   * Returns the world once it meets a condition, or as it is when the time that a planned change
+   * may take has passed.
+   *
+   * @param waited the time so far
+   */
+  CompletableFuture<WorldSnapshot> await(
+      WorldId world, Predicate<WorldSnapshot> condition, Duration waited) {
+    Duration interval = client.settings().retryInterval();
+    return find(world)
+        .thenCompose(
+            found ->
+                condition.test(found)
+                        || waited.compareTo(Rollout.idleTimeout(client, List.of(found))) > 0
+                    ? CompletableFuture.completedFuture(found)
+                    : Patterns.after(
+                        interval,
+                        client.system(),
+                        () -> await(world, condition, waited.plus(interval))));
   }
 
   /** Returns the world's snapshot. Fails with {@link MeshException} if the world does not exist. */
@@ -59,9 +87,13 @@ public record WorldLookup(ControlPlaneClient client) {
   public static void requireRunning(WorldSnapshot world, Ranks ranks) {
     List<String> missing = ranks.missing(world);
     if (world.status() instanceof WorldStatus.AwaitingCreation || !missing.isEmpty()) {
+      String remedy =
+          world.status() instanceof WorldStatus.Updating
+              ? "try again when its ranks have restarted"
+              : "wait for it, or stop it and create it again";
       throw new MeshException(
-          "world %s: it is %s, not LIVE; wait for it, or stop it and create it again%s"
-              .formatted(world.world(), world.status(), TerminationCause.lines(missing)));
+          "world %s: it is %s, not LIVE; %s%s"
+              .formatted(world.world(), world.status(), remedy, TerminationCause.lines(missing)));
     }
   }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.ProcHealth;
@@ -80,16 +81,36 @@ class WorldLookupTest {
         .hasMessage("world train: there is no rank 8; its ranks are 0 to 7");
   }
 
+  @Test
+  @DisplayName("SA-29: a lookup waits for the ranks that a planned change is restarting")
+  void waitsForAPlannedRestart() {
+    WorldSnapshot updating =
+        train(new WorldStatus.Updating(), List.of(new PendingRanks(rank(1), 1, "starting")), ALIVE);
+
+    CompletableFuture<WorldSnapshot> world = lookUp(updating);
+    ManualTime.get(KIT.system())
+        .timePasses(ClientSettings.from(KIT.system().settings().config()).retryInterval());
+    reply(train(new WorldStatus.Live(), List.of(), ALIVE, ALIVE));
+
+    assertThat(get(world).procs()).hasSize(2);
+    assertThatThrownBy(() -> WorldLookup.requireRunning(updating, Ranks.ALL))
+        .hasMessageStartingWith("world train: it is UPDATING, not LIVE; try again when");
+  }
+
   private CompletableFuture<WorldSnapshot> lookUp(WorldSnapshot answer) {
     CompletableFuture<WorldSnapshot> world =
         new WorldLookup(new ControlPlaneClient(KIT.system(), system.ref()))
             .live(TRAIN)
             .toCompletableFuture();
+    reply(answer);
+    return world;
+  }
+
+  private void reply(WorldSnapshot answer) {
     system
         .expectMessageClass(SystemMessage.Snapshot.class)
         .replyTo()
         .tell(new SystemSnapshot(List.of(answer), List.of(), "run", 1));
-    return world;
   }
 
   private static WorldSnapshot train(
