@@ -1,5 +1,6 @@
 package io.rankmesh.report;
 
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
@@ -36,11 +37,15 @@ public final class OverviewReport {
 
   private static final int MAX_OUTLIERS = 5;
 
+  /** Number of ranks whose usage is listed for a world. */
+  private static final int TOP_RANKS = 5;
+
   /** Number of lines about the failure from which a live world has recovered. */
   private static final int RECOVERED_LINES = 2;
 
   private final SystemSnapshot system;
   private final Map<WorldId, WorldStacks> stacks;
+  private final Map<WorldId, UsageReport> usage;
   private final Instant now;
 
   /**
@@ -50,15 +55,35 @@ public final class OverviewReport {
    * @param now time of the snapshot
    */
   public OverviewReport(SystemSnapshot system, Map<WorldId, WorldStacks> stacks, Instant now) {
+    this(system, stacks, Map.of(), now);
+  }
+
+  /**
+   * Creates the overview of a snapshot, with the resource usage of the worlds that have samples.
+   */
+  public OverviewReport(
+      SystemSnapshot system,
+      Map<WorldId, WorldStacks> stacks,
+      Map<WorldId, UsageReport> usage,
+      Instant now) {
+    this.usage = usage;
     this.system = system;
     this.stacks = stacks;
     this.now = now;
   }
 
-  /** Returns the overview as text and JSON. */
+  /** Returns the overview as text and JSON, with the ranks that use the most CPU. */
   public Report report() {
+    return report(Measure.CPU);
+  }
+
+  /** Returns the overview as text and JSON, with the top ranks by this measure. */
+  public Report report(Measure order) {
     List<String> blocks = new ArrayList<>();
-    worlds().forEach(world -> blocks.add(String.join("\n", world.lines())));
+    for (WorldLines world : worlds()) {
+      blocks.add(String.join("\n", world.lines()));
+      blocks.add(String.join("\n", usage(world.world()).table(order, TOP_RANKS + 2)));
+    }
     blocks.add(summary());
     blocks.add(
         system.drainingHosts().stream()
@@ -68,7 +93,7 @@ public final class OverviewReport {
     if (!versions.isEmpty()) {
       blocks.add("VERSION  " + String.join("\nVERSION  ", versions));
     }
-    return new Report(Words.blocks(blocks), json());
+    return new Report(Words.blocks(blocks), json(order));
   }
 
   /**
@@ -101,6 +126,11 @@ public final class OverviewReport {
   /** Returns the status with what it does not tell, such as {@code LIVE but has outliers}. */
   private String headline(WorldSnapshot world) {
     return (world.status() + " " + severity(world).remark(world.status())).strip();
+  }
+
+  /** Returns the resource usage of a world. */
+  public UsageReport usage(WorldSnapshot world) {
+    return usage.getOrDefault(world.world(), UsageReport.unknown(world.world()));
   }
 
   /** Returns the time of the snapshot. */
@@ -241,7 +271,14 @@ public final class OverviewReport {
   private WorldLines lines(WorldSnapshot world) {
     List<String> lines = new ArrayList<>();
     lines.add(
-        "%s  %s%s  %s".formatted(world.world(), headline(world), since(world), rankCounts(world)));
+        "%s  %s%s  %s  %s"
+            .formatted(
+                world.world(),
+                headline(world),
+                since(world),
+                rankCounts(world),
+                usage(world).totals())
+            .strip());
     boolean isUp = world.status().isUp();
     WorldReport.problems(world)
         .lines()
@@ -254,9 +291,7 @@ public final class OverviewReport {
                 "STARTING  " + WorldReport.text(ranks) + ": " + Words.firstLine(ranks.activity()))
         .forEach(lines::add);
     lines.addAll(hosts(world));
-    for (StacksReport.Outlier outlier : outliers(world)) {
-      lines.add("SLOW  " + outlier);
-    }
+    outliers(world).forEach(outlier -> lines.add(outlier.line()));
     stacks(world).flatMap(StacksReport::slowest).ifPresent(lines::add);
     return new WorldLines(
         world, severity(world).isHealthy(), lines.stream().map(Words::printable).toList());
@@ -281,11 +316,17 @@ public final class OverviewReport {
     return Optional.ofNullable(stacks.get(world.world()));
   }
 
+  private List<Outlier> outliers(WorldSnapshot world) {
+    return Outlier.merge(world.world(), usage(world).outliers(), stackOutliers(world)).stream()
+        .limit(MAX_OUTLIERS)
+        .toList();
+  }
+
   /**
    * Returns what may hold up others. Ranks that have exited are listed as failures instead, and
    * ranks that have not joined as pending.
    */
-  private List<StacksReport.Outlier> outliers(WorldSnapshot world) {
+  private List<StacksReport.Outlier> stackOutliers(WorldSnapshot world) {
     Map<Integer, RankState> states = states(world);
     Set<String> pending =
         world.pending().stream().map(PendingRanks::activity).collect(Collectors.toSet());
@@ -294,7 +335,6 @@ public final class OverviewReport {
             outlier ->
                 !outlier.ranks().stream().mapToObj(states::get).allMatch(RankState.LOST::equals))
         .filter(outlier -> !pending.contains(outlier.text()))
-        .limit(MAX_OUTLIERS)
         .toList();
   }
 
@@ -327,7 +367,7 @@ public final class OverviewReport {
 
   // JSON
 
-  private Json json() {
+  private Json json(Measure order) {
     return new Json()
         .with("at", now.toString())
         .with("epoch", system.epoch())
@@ -337,10 +377,10 @@ public final class OverviewReport {
                 .with("count", hosts().size())
                 .with("idle", system.idleHosts().size())
                 .with("draining", system.drainingHosts().size()))
-        .with("worlds", worstFirst().stream().map(this::json).toList());
+        .with("worlds", worstFirst().stream().map(world -> json(world, order)).toList());
   }
 
-  private Json json(WorldSnapshot world) {
+  private Json json(WorldSnapshot world, Measure order) {
     Json ranks = new Json();
     counts(world).forEach((state, count) -> ranks.with(state.name(), count));
     return WorldReport.head(world)
@@ -350,7 +390,9 @@ public final class OverviewReport {
         .with("hosts", rows(world).stream().map(OverviewReport::json).toList())
         .with("pending", world.pending().stream().map(WorldReport::json).toList())
         .with("problems", ProblemsReport.json(world))
-        .with("outliers", outliers(world).stream().map(StacksReport.Outlier::json).toList())
+        .with("outliers", outliers(world).stream().map(Outlier::json).toList())
+        .with("usage", usage(world).json())
+        .with("topRanks", usage(world).topRanks(order, TOP_RANKS))
         .with("slowest", stacks(world).flatMap(StackAnalysis::slowest).map(StacksReport::json));
   }
 

@@ -10,7 +10,6 @@ import io.rankmesh.stacks.ActorWaits;
 import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -163,16 +162,7 @@ public final class StacksReport {
   }
 
   /** A few ranks that differ from the rest and may hold them up, described in one line. */
-  record Outlier(WorldId world, RankSet ranks, boolean isActor, String text) {
-    @Override
-    public String toString() {
-      return "%s[%s]%s%s".formatted(world, ranks, isActor ? "." : ": ", text);
-    }
-
-    Json json() {
-      return new Json().with("ranks", ranks.toString()).with("text", text);
-    }
-  }
+  record Outlier(RankSet ranks, boolean isActor, String text) {}
 
   static List<Outlier> outliers(WorldStacks stacks) {
     StacksReport report = new StacksReport(stacks, false);
@@ -181,7 +171,7 @@ public final class StacksReport {
 
   private Outlier outlier(RankActivity group) {
     boolean isActor = group.activity() instanceof Activity.Actor;
-    return new Outlier(stacks.world(), group.ranks(), isActor, line(group));
+    return new Outlier(group.ranks(), isActor, line(group));
   }
 
   private String line(RankActivity group) {

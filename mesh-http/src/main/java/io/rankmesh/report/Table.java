@@ -10,6 +10,14 @@ public final class Table {
   private final int[] widths;
   private final boolean[] numeric;
 
+  /** A number with its unit, which is aligned like a number. */
+  record Quantity(String text) {
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
   public Table(String... headers) {
     widths = new int[headers.length];
     numeric = new boolean[headers.length];
@@ -20,7 +28,8 @@ public final class Table {
   public Table row(Object... cells) {
     List<String> line = new ArrayList<>();
     for (int column = 0; column < numeric.length; column++) {
-      numeric[column] |= lines.size() == 1 && cells[column] instanceof Number;
+      boolean isNumber = cells[column] instanceof Number || cells[column] instanceof Quantity;
+      numeric[column] |= lines.size() == 1 && isNumber;
       line.add(Words.printable(cells[column].toString()).replaceAll("[\n\t]", " "));
       widths[column] = Math.max(widths[column], line.get(column).length());
     }

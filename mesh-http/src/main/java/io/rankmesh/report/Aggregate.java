@@ -1,0 +1,54 @@
+package io.rankmesh.report;
+
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.WorldUsage;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The latest values of one measure over the ranks of a world, in the unit of the measure. A JVM
+ * that ranks share counts once.
+ *
+ * @param maxRank a rank that has the highest value
+ */
+public record Aggregate(double total, double min, double median, double max, int maxRank) {
+
+  /** Returns the aggregate of each measure that has samples. */
+  public static Map<Measure, Aggregate> of(WorldUsage usage) {
+    Map<Measure, Aggregate> aggregates = new EnumMap<>(Measure.class);
+    for (Measure measure : Measure.values()) {
+      List<Usage> ascending =
+          usage.ranks().stream()
+              .filter(sample -> sample.values().containsKey(measure))
+              .sorted(Comparator.comparing(sample -> sample.values().get(measure)))
+              .toList();
+      if (!ascending.isEmpty()) {
+        aggregates.put(measure, of(measure, ascending));
+      }
+    }
+    return aggregates;
+  }
+
+  private static Aggregate of(Measure measure, List<Usage> ascending) {
+    List<Double> values = ascending.stream().map(sample -> sample.values().get(measure)).toList();
+    int last = values.size() - 1;
+    return new Aggregate(
+        values.stream().mapToDouble(Double::doubleValue).sum(),
+        values.get(0),
+        (values.get(last / 2) + values.get((last + 1) / 2)) / 2,
+        values.get(last),
+        ascending.get(last).ranks().stream().findFirst().orElseThrow());
+  }
+
+  Json json(Measure measure) {
+    return new Json()
+        .with("total", Measures.rounded(measure, total))
+        .with("min", Measures.rounded(measure, min))
+        .with("median", Measures.rounded(measure, median))
+        .with("max", Measures.rounded(measure, max))
+        .with("maxRank", maxRank);
+  }
+}

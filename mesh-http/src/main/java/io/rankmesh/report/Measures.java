@@ -1,0 +1,49 @@
+package io.rankmesh.report;
+
+import io.rankmesh.admin.Measure;
+import java.util.Locale;
+
+/** The names and values of measures, as text and in JSON. */
+public final class Measures {
+  private static final String[] BYTE_UNITS = {"KiB", "MiB", "GiB", "TiB", "PiB"};
+
+  private Measures() {}
+
+  /** Returns the name of a measure in JSON and on the command line, such as {@code cpu}. */
+  public static String key(Measure measure) {
+    return measure.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Rounds a value for JSON: bytes to integers, all others to three decimal places. */
+  static Number rounded(Measure measure, double value) {
+    double rounded =
+        switch (measure) {
+          case CPU, GC, WAIT -> Math.round(value * 1000) / 1000.0;
+          case MEMORY, HEAP, TRAFFIC -> Math.rint(value);
+        };
+    if (rounded == Math.rint(rounded)) {
+      return (long) rounded;
+    }
+    return rounded;
+  }
+
+  /** Formats a value with its unit. As in {@code top}, 100% of CPU is one busy core. */
+  static String text(Measure measure, double value) {
+    return switch (measure) {
+      case CPU, GC, WAIT -> Math.round(value * 100) + "%";
+      case MEMORY, HEAP -> bytes(value);
+      case TRAFFIC -> bytes(value) + "/s";
+    };
+  }
+
+  private static String bytes(double bytes) {
+    double value = bytes;
+    String unit = "B";
+    for (int i = 0; i < BYTE_UNITS.length && value >= 1000; i++) {
+      value /= 1024;
+      unit = BYTE_UNITS[i];
+    }
+    boolean hasFraction = value < 100 && !unit.equals("B");
+    return String.format(Locale.ROOT, hasFraction ? "%.1f %s" : "%.0f %s", value, unit);
+  }
+}

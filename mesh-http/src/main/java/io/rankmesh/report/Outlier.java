@@ -1,0 +1,79 @@
+package io.rankmesh.report;
+
+import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Everything that stands out about some ranks, in one line: first what their usage shows over time,
+ * then what they are doing now.
+ */
+record Outlier(
+    WorldId world, RankSet ranks, List<UsageOutlier> usage, List<StacksReport.Outlier> stacks) {
+
+  /**
+   * Combines the findings about the same ranks. Stragglers, memory growth and garbage collection
+   * come first, because they last; then stacks; then CPU usage, which is only a symptom.
+   *
+   * @param usage the most important first
+   * @param stacks the most important first
+   */
+  static List<Outlier> merge(
+      WorldId world, List<UsageOutlier> usage, List<StacksReport.Outlier> stacks) {
+    return Stream.of(
+            usage.stream().filter(one -> !isSymptom(one)).map(UsageOutlier::ranks),
+            stacks.stream().map(StacksReport.Outlier::ranks),
+            usage.stream().map(UsageOutlier::ranks))
+        .flatMap(ranks -> ranks)
+        .distinct()
+        .map(ranks -> of(world, ranks, usage, stacks))
+        .toList();
+  }
+
+  private static Outlier of(
+      WorldId world, RankSet ranks, List<UsageOutlier> usage, List<StacksReport.Outlier> stacks) {
+    return new Outlier(
+        world,
+        ranks,
+        usage.stream().filter(one -> one.ranks().equals(ranks)).toList(),
+        stacks.stream().filter(one -> one.ranks().equals(ranks)).toList());
+  }
+
+  private static boolean isSymptom(UsageOutlier outlier) {
+    return switch (outlier.kind()) {
+      case STRAGGLER, MEMORY_GROWTH, HIGH_GC -> false;
+      case HIGH_CPU, LOW_CPU -> true;
+    };
+  }
+
+  private String text() {
+    return Stream.concat(
+            usage.stream().map(UsageOutlier::text), stacks.stream().map(StacksReport.Outlier::text))
+        .collect(Collectors.joining("; "));
+  }
+
+  private Optional<UsageOutlier> first() {
+    return usage.stream().findFirst();
+  }
+
+  /** Returns the line of the overview, such as {@code SLOW train[3].trainer: busy for 61 s}. */
+  String line() {
+    boolean isGrowing =
+        first().filter(one -> one.kind() == UsageOutlier.Kind.MEMORY_GROWTH).isPresent();
+    String separator = !usage.isEmpty() ? " " : stacks.get(0).isActor() ? "." : ": ";
+    return "%s  %s[%s]%s%s"
+        .formatted(isGrowing ? "MEMORY" : "SLOW", world, ranks, separator, text());
+  }
+
+  Json json() {
+    return new Json()
+        .with("ranks", ranks.toString())
+        .with("text", text())
+        .with("kind", first().map(UsageOutlier::kind))
+        .with("measure", first().map(one -> Measures.key(one.measure())));
+  }
+}
