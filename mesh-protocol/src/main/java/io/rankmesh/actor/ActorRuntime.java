@@ -29,7 +29,8 @@ public interface ActorRuntime {
    * Reports which collectives the actor has entered and which peers it waits for, until the actor
    * terminates. An actor may have several reports.
    *
-   * @param progress called on any thread, and only when stacks are requested. Must not block.
+   * @param progress called on any thread: for stacks, for each sample of resource usage, and when
+   *     the report is withdrawn. Must not block.
    * @return withdraws the report
    */
   Runnable reportProgress(Supplier<PeerProgress> progress);

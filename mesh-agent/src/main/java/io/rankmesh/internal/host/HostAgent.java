@@ -64,6 +64,7 @@ public final class HostAgent {
   private final ChildSupervisor children;
   private final HostStops stops;
   private final HostStacks stacks;
+  private final HostUsageReader usage;
   private final ProcSignals signals;
   private final RendezvousPorts ports;
   private final RejoinCoordinator rejoins;
@@ -153,6 +154,7 @@ public final class HostAgent {
     this.stops = new HostStops(context, setup, table, lifecycle, children, output, batcher);
     ActorSystem<?> system = context.getSystem();
     this.stacks = new HostStacks(table, children, rejoins, system, context.getExecutionContext());
+    this.usage = new HostUsageReader(table, rejoins, system);
     this.signals =
         new ProcSignals(
             table, children, system.dispatchers().lookup(DispatcherSelector.blocking()));
@@ -348,6 +350,8 @@ public final class HostAgent {
       output.read(read);
     } else if (message instanceof HostMessage.ReadStacks read) {
       stacks.read(read);
+    } else if (message instanceof HostMessage.ReadUsage read) {
+      usage.read(read, setup.now());
     } else if (message instanceof HostMessage.WriteInput write) {
       children.writeInput(write);
     } else if (message instanceof HostMessage.SignalProcs signal) {
@@ -384,6 +388,7 @@ public final class HostAgent {
     children.close();
     stops.close();
     ports.close();
+    usage.close();
     return Behaviors.same();
   }
 }

@@ -268,10 +268,12 @@ public final class Link {
     }
 
     private Behavior<Command> flush(long now) {
+      long sentBefore = sender.sentBytes();
       for (Frame frame = sender.frame(now); frame != null; frame = sender.frame(now)) {
         boolean mayBeFirst = frame.number() == 1 || frame.parcels().isEmpty();
         endpoint.tell(new FrameMessage(frame, mayBeFirst ? self : ""));
       }
+      links.sentBytes.add(sender.sentBytes() - sentBefore);
       if (!drains.isEmpty() && link.posted.isEmpty()) {
         drains.stream()
             .filter(drain -> sender.isDrained(drain.patienceNanos(), now))

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.link;
 
+import java.util.concurrent.atomic.LongAdder;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
@@ -75,6 +76,7 @@ public final class Links implements Extension {
 
   final SendMemory sendMemory;
   private final ActorSystem<?> system;
+  final LongAdder sentBytes = new LongAdder();
   private final LinkSettings settings;
   private final long uid;
   private final String self;
@@ -400,6 +402,11 @@ public final class Links implements Extension {
     if (link != null) {
       link.report((sender, now) -> sender.onKnown(node));
     }
+  }
+
+  /** Returns the total size of the payloads that all links have sent, also discarded links. */
+  public long sentBytes() {
+    return sentBytes.sum();
   }
 
   /** Returns the statistics of all links since this node started. */

@@ -47,9 +47,14 @@ public record ProcessState(long pid, String command, char state, long ticks) {
   }
 
   private static String field(long pid, int position) {
+    return fields(pid).map(fields -> fields[position]).orElse("");
+  }
+
+  /** Returns the fields of /proc/PID/stat after the name; empty if the process has exited. */
+  static Optional<String[]> fields(long pid) {
     String stat = read(pid, "stat");
     int nameEnd = stat.lastIndexOf(')');
-    return nameEnd < 0 ? "" : stat.substring(nameEnd + 2).split(" ")[position];
+    return nameEnd < 0 ? Optional.empty() : Optional.of(stat.substring(nameEnd + 2).split(" "));
   }
 
   private static Optional<ProcessState> of(long pid, int depth) {

@@ -24,4 +24,10 @@ public sealed interface IntrospectMessage extends ProcMessage {
    * actors are blocked.
    */
   record Stacks(ActorRef<WorldStacks> replyTo) implements IntrospectMessage {}
+
+  /**
+   * Requests the resource usage of a JVM proc since the previous request. Sent by its host; the
+   * reply is {@link ProcUsage} even if actors are blocked.
+   */
+  record ReadUsage(ActorRef<ProcUsage> replyTo) implements IntrospectMessage {}
 }

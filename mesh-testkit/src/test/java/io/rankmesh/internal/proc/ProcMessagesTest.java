@@ -73,6 +73,7 @@ class ProcMessagesTest {
         new IntrospectMessage.Query(TestProc.ID, anyone()),
         new IntrospectMessage.Links(anyone()),
         new IntrospectMessage.Stacks(anyone()),
+        new IntrospectMessage.ReadUsage(anyone()),
         new MeshAgentMessage.Gspawn(
             "unknown type",
             "trainer",

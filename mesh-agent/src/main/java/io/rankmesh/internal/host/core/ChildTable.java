@@ -213,6 +213,11 @@ public final class ChildTable {
     return children.values().stream().map(Child::proc).toList();
   }
 
+  /** Returns the children that have not exited, in order. */
+  public List<Child> running() {
+    return List.copyOf(children.values());
+  }
+
   /** Returns the given procs of a world that have not exited, in order. */
   public List<Child> select(WorldId world, RankSet ranks) {
     return children.values().stream()

@@ -305,6 +305,11 @@ public final class Sender {
     outcomes.countReturned(why, count);
   }
 
+  /** Returns the total size of the payloads that were sent, including retransmissions. */
+  public long sentBytes() {
+    return outcomes.bytes;
+  }
+
   /**
    * Returns the statistics of the link.
    *

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.proc.agent;
 
+import io.rankmesh.internal.proc.inspection.ProcMeter;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
@@ -218,6 +219,9 @@ public final class ProcAgent {
       onLinks(request);
     } else if (message instanceof IntrospectMessage.Stacks request) {
       onStacks(request);
+    } else if (message instanceof IntrospectMessage.ReadUsage request) {
+      ProcMeter.sample(context.getSystem(), handle, context.getExecutionContext())
+          .thenAccept(request.replyTo()::tell);
     } else if (message instanceof MailboxAdminMessage update && isObeyed(update)) {
       messaging.on(update);
     } else if (message instanceof ProcMessage.JoinAgain request && isObeyed(request)) {

@@ -1,5 +1,9 @@
 package io.rankmesh.internal.proc.lifecycle;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.BiConsumer;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,8 +21,14 @@ public final class ActorThread {
   private static final Thread INTERRUPTING = new Thread();
   private static final Thread INTERRUPTED = new Thread();
 
-  /** What a thread entered most recently, for {@link #currentActor}. */
-  private static final ThreadLocal<Entered> ENTERED = ThreadLocal.withInitial(Entered::new);
+  /** What each thread entered most recently, for {@link #forEachThread}. */
+  private static final Map<Thread, Entered> THREADS =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** The calling thread's entry in {@link #THREADS}. */
+  private static final ThreadLocal<Entered> ENTERED =
+      ThreadLocal.withInitial(
+          () -> THREADS.computeIfAbsent(Thread.currentThread(), thread -> new Entered()));
 
   private final ActorId actor;
   private final AtomicReference<Thread> inside = new AtomicReference<>();
@@ -64,6 +74,17 @@ public final class ActorThread {
         : Optional.empty();
   }
 
+  /** Visits each thread that has run code of an actor, with what it entered most recently. */
+  public static void forEachThread(BiConsumer<Thread, ActorThread> visitor) {
+    THREADS.forEach(
+        (thread, entered) -> {
+          ActorThread last = entered.last;
+          if (last != null) {
+            visitor.accept(thread, last);
+          }
+        });
+  }
+
   public ActorId actor() {
     return actor;
   }
@@ -99,7 +120,7 @@ public final class ActorThread {
   }
 
   /** Returns true if the thread is running the actor's code. */
-  boolean isInside(Thread thread) {
+  public boolean isInside(Thread thread) {
     return inside.get() == thread;
   }
 

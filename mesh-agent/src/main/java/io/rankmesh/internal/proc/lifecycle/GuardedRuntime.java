@@ -1,5 +1,9 @@
 package io.rankmesh.internal.proc.lifecycle;
 
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.actor.ActorRuntime;
 import io.rankmesh.actor.PeerProgress;
@@ -28,7 +32,12 @@ public final class GuardedRuntime implements ActorRuntime {
   private final ActorSystem<?> system;
   private final BlockingTasks pool;
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
-  private final List<Supplier<PeerProgress>> reports = new CopyOnWriteArrayList<>();
+  private final List<Report> reports = new CopyOnWriteArrayList<>();
+
+  /** The waits of withdrawn reports that {@link #takeWaited} has not returned yet. */
+  private final AtomicReference<Optional<Duration>> withdrawn =
+      new AtomicReference<>(Optional.empty());
+
   private volatile boolean hasEnded;
 
   public GuardedRuntime(ActorId actor, BooleanSupplier mayRun, ActorSystem<?> system) {
@@ -85,21 +94,68 @@ public final class GuardedRuntime implements ActorRuntime {
 
   @Override
   public Runnable reportProgress(Supplier<PeerProgress> progress) {
-    Supplier<PeerProgress> report = progress::get; // distinct, even if a supplier is added twice
+    Report report = new Report(Objects.requireNonNull(progress, "progress"));
     reports.add(report);
-    return () -> reports.remove(report);
+    return () -> {
+      if (reports.remove(report)) {
+        report.takeWaited().ifPresent(rest -> withdrawn.updateAndGet(sum -> plus(sum, rest)));
+      }
+    };
   }
 
-  /** Calls the suppliers of the actor. One that throws is logged and skipped. */
+  /** Calls the suppliers of the actor. One that throws is skipped, and logged once. */
   public List<PeerProgress> progress() {
-    return reports.stream().<PeerProgress>mapMulti(this::read).toList();
+    return reports.stream().flatMap(report -> report.read().stream()).toList();
   }
 
-  private void read(Supplier<PeerProgress> report, Consumer<PeerProgress> all) {
-    try {
-      all.accept(Objects.requireNonNull(report.get(), "progress"));
-    } catch (RuntimeException | Error e) {
-      LOG.warn("{}: can't report its progress", actor, e);
+  /**
+   * Returns how long the actor has waited for peers since the previous call; empty if no report
+   * tells. Current reports overlap in time, so the longest wait counts. Calls the suppliers.
+   */
+  public Optional<Duration> takeWaited() {
+    Optional<Duration> ended = withdrawn.getAndSet(Optional.empty());
+    if (reports.isEmpty()) {
+      return ended;
+    }
+    return reports.stream()
+        .flatMap(report -> report.takeWaited().stream())
+        .max(Duration::compareTo)
+        .map(longest -> plus(ended, longest))
+        .orElse(ended);
+  }
+
+  private static Optional<Duration> plus(Optional<Duration> sum, Duration more) {
+    return Optional.of(sum.orElse(Duration.ZERO).plus(more));
+  }
+
+  /** A call of {@link #reportProgress}. */
+  private final class Report {
+    private final Supplier<PeerProgress> supplier;
+    private final AtomicLong takenNanos = new AtomicLong();
+    private volatile boolean hasFailed;
+
+    Report(Supplier<PeerProgress> supplier) {
+      this.supplier = supplier;
+    }
+
+    Optional<PeerProgress> read() {
+      try {
+        return Optional.of(Objects.requireNonNull(supplier.get(), "progress"));
+      } catch (RuntimeException | Error e) {
+        if (!hasFailed) {
+          hasFailed = true;
+          LOG.warn("{}: can't report its progress", actor, e);
+        }
+        return Optional.empty();
+      }
+    }
+
+    Optional<Duration> takeWaited() {
+      return read()
+          .flatMap(PeerProgress::waited)
+          .map(TimeUnit.NANOSECONDS::convert)
+          .map(total -> total - takenNanos.getAndAccumulate(total, Math::max))
+          .map(nanos -> Duration.ofNanos(Math.max(0, nanos)));
     }
   }
 

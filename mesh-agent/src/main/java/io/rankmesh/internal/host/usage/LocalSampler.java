@@ -1,0 +1,109 @@
+package io.rankmesh.internal.host.usage;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.stream.Collectors.groupingBy;
+
+import akka.actor.typed.ActorSystem;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.internal.os.ProcessTable;
+import io.rankmesh.internal.proc.inspection.ActorCpuMeter;
+import io.rankmesh.internal.proc.inspection.JvmMeter;
+import io.rankmesh.internal.proc.inspection.WaitMeter;
+import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.internal.proc.lifecycle.LocalProcs;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * Samples the local procs of a host. Ranks with equal values after rounding share an entry, so the
+ * result stays small. Accessed only by the sampler's thread.
+ */
+final class LocalSampler implements AutoCloseable {
+  private final LocalProcs localProcs;
+  private final ScheduledExecutorService thread;
+  private final JvmMeter jvm;
+  private final ProcessTable table = new ProcessTable();
+  private final ActorCpuMeter cpu = new ActorCpuMeter();
+  private final WaitMeter waits = new WaitMeter();
+  private final Future<?> observations;
+
+  /** The values of one rank. */
+  private record Own(Optional<Double> cores, Optional<Double> waiting) {
+    Usage of(List<ProcId> procs) {
+      Map<Measure, Double> values = new EnumMap<>(Measure.class);
+      cores.ifPresent(value -> values.put(Measure.CPU, value));
+      waiting.ifPresent(value -> values.put(Measure.WAIT, value));
+      return new Usage(ranks(procs), false, values);
+    }
+  }
+
+  LocalSampler(ActorSystem<?> system, ScheduledExecutorService thread) {
+    this.localProcs = LocalProcs.get(system);
+    this.thread = thread;
+    this.jvm = new JvmMeter(system);
+    long period = ActorCpuMeter.PERIOD.toNanos();
+    this.observations = thread.scheduleWithFixedDelay(cpu::observe, period, period, NANOSECONDS);
+  }
+
+  CompletableFuture<Map<WorldId, List<Usage>>> sample(List<ProcId> procs) {
+    Map<Measure, Double> shared = new EnumMap<>(jvm.sample());
+    table
+        .read(ProcessHandle.current().pid())
+        .ifPresent(self -> shared.put(Measure.MEMORY, (double) self.residentBytes()));
+    Optional<Map<ProcId, Double>> cores = cpu.sample();
+    List<LocalProc> running = new ArrayList<>();
+    procs.forEach(proc -> localProcs.find(proc).ifPresent(running::add));
+    return waits
+        .sample(running)
+        .thenApplyAsync(
+            waiting -> {
+              Map<WorldId, List<Usage>> worlds = new HashMap<>();
+              procs.stream()
+                  .collect(groupingBy(ProcId::world))
+                  .forEach((world, its) -> worlds.put(world, usage(its, shared, cores, waiting)));
+              return worlds;
+            },
+            thread);
+  }
+
+  private static List<Usage> usage(
+      List<ProcId> procs,
+      Map<Measure, Double> shared,
+      Optional<Map<ProcId, Double>> cores,
+      Map<ProcId, Double> waiting) {
+    List<Usage> all = new ArrayList<>(List.of(new Usage(ranks(procs), true, shared)));
+    procs.stream()
+        .collect(
+            groupingBy(
+                proc ->
+                    new Own(
+                        cores.map(used -> round(used.getOrDefault(proc, 0.0), 1000)),
+                        Optional.ofNullable(waiting.get(proc)).map(value -> round(value, 100)))))
+        .forEach((own, equal) -> all.add(own.of(equal)));
+    return all;
+  }
+
+  private static double round(double value, double steps) {
+    return Math.round(value * steps) / steps;
+  }
+
+  private static RankSet ranks(List<ProcId> procs) {
+    return RankSet.of(procs.stream().mapToInt(proc -> proc.rank().value()));
+  }
+
+  @Override
+  public void close() {
+    observations.cancel(false);
+  }
+}

@@ -1,0 +1,112 @@
+package io.rankmesh.internal.host.usage;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.stream.Collectors.toSet;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.internal.host.usage.UsageSampler.ProcProcess;
+import io.rankmesh.internal.os.ProcessTable;
+import io.rankmesh.internal.os.ProcessTreeMeter;
+import io.rankmesh.internal.os.ProcessTreeMeter.TreeUsage;
+import io.rankmesh.protocol.proc.IntrospectMessage;
+import io.rankmesh.protocol.proc.ProcMessage;
+import io.rankmesh.protocol.proc.ProcUsage;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Samples programs and JVM procs. CPU and memory come from one scan of the process table; JVM procs
+ * are asked for the rest. Accessed only by the sampler's thread.
+ */
+final class ProcessSampler {
+  /** How long a sample waits for JVMs. Constant, because the next sample takes a late reply. */
+  private static final Duration PATIENCE = Duration.ofMillis(250);
+
+  /** Time after which a request counts as lost. Exceeds the pauses that a proc survives. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** A JVM that is thrashing replies rarely, so these values last until its next reply. */
+  private static final Set<Measure> LASTING = Set.of(Measure.HEAP, Measure.GC);
+
+  private final ActorSystem<?> system;
+  private final Executor thread;
+  private final ProcessTable table = new ProcessTable();
+  private final ProcessTreeMeter trees = new ProcessTreeMeter();
+  private final Map<ProcStart, Jvm> jvms = new HashMap<>();
+
+  /** A JVM proc. It has at most one request, so none pile up while it is paused. */
+  private static final class Jvm {
+    private final Map<Measure, Double> values = new EnumMap<>(Measure.class);
+    private boolean isAsked;
+
+    void onReply(ProcUsage reply, Throwable timeout) {
+      isAsked = false;
+      values.clear();
+      if (timeout == null) {
+        values.putAll(reply.values());
+      }
+    }
+  }
+
+  ProcessSampler(ActorSystem<?> system, Executor thread) {
+    this.system = system;
+    this.thread = thread;
+  }
+
+  CompletableFuture<Map<WorldId, List<Usage>>> sample(List<ProcProcess> procs) {
+    Map<Long, TreeUsage> byPid =
+        trees.update(table.scan(), procs.stream().map(ProcProcess::pid).collect(toSet()));
+    jvms.keySet().retainAll(procs.stream().map(ProcProcess::proc).collect(toSet()));
+    List<CompletableFuture<?>> replies = new ArrayList<>();
+    for (ProcProcess proc : procs) {
+      Jvm jvm = jvms.computeIfAbsent(proc.proc(), none -> new Jvm());
+      proc.agent().filter(any -> !jvm.isAsked).ifPresent(agent -> replies.add(ask(jvm, agent)));
+    }
+    return CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0]))
+        .orTimeout(PATIENCE.toMillis(), MILLISECONDS)
+        .handleAsync((all, timeout) -> collect(procs, byPid), thread);
+  }
+
+  private CompletableFuture<?> ask(Jvm jvm, ActorRef<ProcMessage> agent) {
+    jvm.isAsked = true;
+    return AskPattern.<ProcMessage, ProcUsage>ask(
+            agent, IntrospectMessage.ReadUsage::new, TIMEOUT, system.scheduler())
+        .toCompletableFuture()
+        .whenCompleteAsync(jvm::onReply, thread);
+  }
+
+  private Map<WorldId, List<Usage>> collect(List<ProcProcess> procs, Map<Long, TreeUsage> byPid) {
+    Map<WorldId, List<Usage>> worlds = new HashMap<>();
+    for (ProcProcess process : procs) {
+      Map<Measure, Double> replied = jvms.get(process.proc()).values;
+      Map<Measure, Double> values = new EnumMap<>(replied);
+      replied.keySet().retainAll(LASTING);
+      TreeUsage tree = byPid.get(process.pid());
+      if (tree != null) {
+        tree.cores().ifPresent(cores -> values.put(Measure.CPU, cores));
+        values.put(Measure.MEMORY, (double) tree.residentBytes());
+      }
+      ProcId proc = process.proc().proc();
+      int rank = proc.rank().value();
+      worlds
+          .computeIfAbsent(proc.world(), none -> new ArrayList<>())
+          .add(new Usage(RankSet.range(rank, rank + 1), false, values));
+    }
+    return worlds;
+  }
+}

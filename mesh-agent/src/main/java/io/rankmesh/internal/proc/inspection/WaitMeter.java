@@ -1,0 +1,83 @@
+package io.rankmesh.internal.proc.inspection;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.lifecycle.LocalProc;
+import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.ProcId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures how long procs in this JVM wait for their peers. Their progress reports are user code,
+ * so they run on a thread of their own: one that blocks affects no other measure. Not thread-safe.
+ */
+public final class WaitMeter {
+  private static final Logger LOG = LoggerFactory.getLogger(WaitMeter.class);
+
+  /** Constant, because it only delays the sample in which a report blocks. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private final Executor reader =
+      new ThreadPoolExecutor(0, 1, 1, MINUTES, new LinkedBlockingQueue<>(), WaitMeter::thread);
+  private CompletableFuture<Map<ProcId, Double>> latest = completedFuture(Map.of());
+  private int skipped;
+  private Optional<Long> readAt = Optional.empty(); // accessed only by the reader
+  private volatile Optional<ActorId> reading = Optional.empty();
+
+  /**
+   * Returns the fraction of the time since the previous call in which each proc waited. The result
+   * is empty for the first call, and while a report blocks.
+   */
+  public CompletableFuture<Map<ProcId, Double>> sample(List<LocalProc> procs) {
+    if (!latest.isDone()) {
+      if (++skipped == 2) {
+        reading.ifPresent(
+            actor -> LOG.warn("{}: its progress report blocks, so waits are not measured", actor));
+      }
+      return completedFuture(Map.of());
+    }
+    skipped = 0;
+    latest = CompletableFuture.supplyAsync(() -> read(procs), reader);
+    return latest
+        .exceptionally(failure -> Map.of())
+        .completeOnTimeout(Map.of(), TIMEOUT.toMillis(), MILLISECONDS);
+  }
+
+  private Map<ProcId, Double> read(List<LocalProc> procs) {
+    long now = System.nanoTime();
+    Optional<Long> interval = readAt.map(before -> Math.max(1, now - before));
+    readAt = Optional.of(now);
+    Map<ProcId, Double> fractions = new HashMap<>();
+    for (LocalProc proc : procs) {
+      for (GuardedActor actor : proc.actors()) {
+        reading = Optional.of(actor.id());
+        actor
+            .runtime()
+            .takeWaited()
+            .flatMap(waited -> interval.map(nanos -> Math.min(1, (double) waited.toNanos() / nanos)))
+            .ifPresent(fraction -> fractions.merge(proc.id(), fraction, Math::max));
+      }
+    }
+    reading = Optional.empty();
+    return fractions;
+  }
+
+  private static Thread thread(Runnable worker) {
+    Thread thread = new Thread(worker, "mesh-wait-meter");
+    thread.setDaemon(true);
+    return thread;
+  }
+}
