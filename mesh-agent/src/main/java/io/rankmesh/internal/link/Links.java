@@ -1,6 +1,5 @@
 package io.rankmesh.internal.link;
 
-import java.util.concurrent.atomic.LongAdder;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.ExtendedActorSystem;
@@ -50,6 +49,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 

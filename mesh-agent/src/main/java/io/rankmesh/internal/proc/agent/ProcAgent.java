@@ -1,6 +1,5 @@
 package io.rankmesh.internal.proc.agent;
 
-import io.rankmesh.internal.proc.inspection.ProcMeter;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
@@ -25,6 +24,7 @@ import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.internal.proc.core.Introspection;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
+import io.rankmesh.internal.proc.inspection.ProcMeter;
 import io.rankmesh.internal.proc.inspection.StackReader;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;

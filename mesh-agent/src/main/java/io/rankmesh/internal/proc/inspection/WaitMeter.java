@@ -67,7 +67,8 @@ public final class WaitMeter {
         actor
             .runtime()
             .takeWaited()
-            .flatMap(waited -> interval.map(nanos -> Math.min(1, (double) waited.toNanos() / nanos)))
+            .flatMap(
+                waited -> interval.map(nanos -> Math.min(1, (double) waited.toNanos() / nanos)))
             .ifPresent(fraction -> fractions.merge(proc.id(), fraction, Math::max));
       }
     }

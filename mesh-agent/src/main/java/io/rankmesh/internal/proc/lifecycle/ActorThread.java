@@ -1,13 +1,13 @@
 package io.rankmesh.internal.proc.lifecycle;
 
-import java.util.Collections;
-import java.util.Map;
-import java.util.WeakHashMap;
-import java.util.function.BiConsumer;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 
 /**
  * Records which thread runs code of an actor, and since when, so that the code can be reported and
