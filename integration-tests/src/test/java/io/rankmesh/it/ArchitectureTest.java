@@ -114,6 +114,7 @@ class ArchitectureTest {
   @ValueSource(
       strings = {
         "io.rankmesh.internal.controlplane.core..",
+        "io.rankmesh.internal.history",
         "io.rankmesh.rootcause",
         "io.rankmesh.stacks",
         "io.rankmesh.internal.host.core",

@@ -8,9 +8,12 @@ import java.util.List;
  * The latest resource usage of a world's ranks, and what stands out in its history.
  *
  * @param at time of the latest sample
- * @param ranks the samples, by lowest rank. A rank has each measure in at most one of them. Ranks
- *     that are not running, or whose host does not reply, are missing.
- * @param outliers the most important first
+ * @param ranks the samples, by lowest rank. A rank has each measure in at most one of them. A rank
+ *     that has failed keeps its last memory and heap until it starts again; other ranks without a
+ *     current sample are missing. Once the world has finished, each rank has its last sample.
+ * @param outliers the most important first. A failed rank remains an outlier until it starts again.
+ *     A finished world has those of its ranks' last samples, and the straggler of the longest
+ *     period.
  */
 public record WorldUsage(
     WorldId world, Instant at, List<Usage> ranks, List<UsageOutlier> outliers) {

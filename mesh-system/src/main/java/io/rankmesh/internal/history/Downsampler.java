@@ -1,0 +1,59 @@
+package io.rankmesh.internal.history;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A sequence of bounded length that covers all points ever added. The newest third is kept as it
+ * is. Older points are merged into buckets of equal width, which doubles when they run out.
+ */
+final class Downsampler<T extends Downsampler.Point<T>> {
+  static final int MIN_CAPACITY = 3;
+
+  interface Point<T> {
+    /** Merges with the next point, which has the given share of the samples of both. */
+    T merge(T next, double share);
+  }
+
+  private record Bucket<T extends Point<T>>(T point, long samples) {
+    Bucket<T> merge(Bucket<T> next) {
+      long both = samples + next.samples;
+      return new Bucket<>(point.merge(next.point, (double) next.samples / both), both);
+    }
+  }
+
+  private final Deque<T> recent = new ArrayDeque<>();
+  private List<Bucket<T>> older = new ArrayList<>();
+  private long width = 1;
+
+  /** Adds a point, and merges until at most {@code capacity} are left. */
+  void add(T point, int capacity) {
+    recent.add(point);
+    while (recent.size() > capacity / 3) {
+      append(new Bucket<>(recent.remove(), 1));
+    }
+    while (older.size() > capacity - capacity / 3) {
+      List<Bucket<T>> narrow = older;
+      older = new ArrayList<>();
+      width *= 2;
+      narrow.forEach(this::append);
+    }
+  }
+
+  private void append(Bucket<T> bucket) {
+    int last = older.size() - 1;
+    if (last >= 0 && older.get(last).samples + bucket.samples <= width) {
+      older.set(last, older.get(last).merge(bucket));
+    } else {
+      older.add(bucket);
+    }
+  }
+
+  /** Returns the points, oldest first. */
+  Stream<T> points() {
+    return Stream.concat(older.stream().map(Bucket::point), recent.stream());
+  }
+}

@@ -1,0 +1,182 @@
+package io.rankmesh.internal.history;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.admin.WorldTimeline;
+import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The history of one life of one world. Its size does not grow with the world's age. Not
+ * thread-safe.
+ *
+ * <p>Times are those of a wall clock. If it is set back, all earlier times move back with it, so
+ * their order and their age stay right.
+ */
+public final class WorldHistory {
+  /** Times that are out of order by less than this are not taken for a change of the clock. */
+  private static final long DISORDER_MILLIS = 10_000;
+
+  private final WorldId world;
+  private final Timeline timeline = new Timeline();
+  private final UsageSeries series = new UsageSeries();
+  private final Trends trends = new Trends();
+  private Optional<Outliers.Period> longestStraggler = Optional.empty();
+  private Optional<WorldUsage> usage = Optional.empty();
+  private boolean isKnown;
+  private boolean isOver;
+  private long now;
+  private long setBackMillis;
+  private long sampledAt;
+
+  public WorldHistory(WorldId world) {
+    this.world = world;
+  }
+
+  /** Records an event of this world. */
+  public void record(Instant at, WorldEvent.Change event) {
+    advance(at);
+    isKnown = true;
+    timeline.record(now, at, event);
+    if (event instanceof WorldEvent.ProcJoined joined) {
+      int rank = joined.proc().rank().value();
+      if (timeline.joined(now, rank, joined.incarnation(), joined.node())) {
+        trends.reset(rank);
+      }
+    } else if (event instanceof WorldEvent.ProcLost lost) {
+      changed(lost.proc().rank().value(), lost.health());
+    } else if (event instanceof WorldEvent.ProcCompleted completed) {
+      trends.completed(completed.proc().rank().value());
+    }
+    isOver |=
+        event instanceof WorldEvent.Completed
+            || event instanceof WorldEvent.Failed
+            || event instanceof WorldEvent.Stopped
+            || event instanceof WorldEvent.Evicted;
+  }
+
+  /** Records what a state reveals, at first sight or after a gap in the events. Idempotent. */
+  public void observe(Instant at, WorldSnapshot state) {
+    advance(at);
+    if (!isKnown) {
+      timeline.world(now, "found", "recording began; earlier events may be missing");
+    }
+    timeline.failures(now, at, state.problems().groups());
+    for (WorldSnapshot.ProcInfo proc : state.procs()) {
+      int rank = proc.proc().rank().value();
+      if (!isKnown) {
+        timeline.running(rank, proc.incarnation(), proc.node());
+      } else if (timeline.joined(now, rank, proc.incarnation(), proc.node())) {
+        trends.reset(rank);
+      }
+      changed(rank, proc.health());
+    }
+    isKnown = true;
+    if (state.status() instanceof WorldStatus.Live) {
+      record(at, new WorldEvent.Live(world));
+    } else if (state.status() instanceof WorldStatus.Completed && !isOver) {
+      record(at, new WorldEvent.Completed(world));
+    } else if (state.status() instanceof WorldStatus.Failed && !isOver) {
+      record(at, new WorldEvent.Failed(world, List.of()));
+    }
+  }
+
+  private void changed(int rank, ProcHealth health) {
+    if (health.isStoppedOnRequest()) {
+      trends.reset(rank);
+    } else if (health instanceof ProcHealth.Completed) {
+      trends.completed(rank);
+    } else if (!(health instanceof ProcHealth.Alive)) {
+      trends.failed(rank);
+    }
+  }
+
+  /** Records one round of samples from all hosts. Ignored once the world has finished. */
+  public void sample(Instant at, List<Usage> ranks) {
+    if (isOver) {
+      return;
+    }
+    advance(at);
+    now = Math.max(now, sampledAt + 1);
+    sampledAt = now;
+    List<Usage> samples = new ArrayList<>(ranks.size());
+    ranks.stream().filter(WorldHistory::isValid).forEach(usage -> split(usage, samples));
+    series.add(now, samples);
+    trends.add(now, samples).ifPresent(this::straggler);
+  }
+
+  private static boolean isValid(Usage usage) {
+    return !usage.ranks().isEmpty() && usage.values().values().stream().allMatch(Double::isFinite);
+  }
+
+  /** Adds one sample per rank, unless the ranks share it. */
+  private static void split(Usage usage, List<Usage> samples) {
+    if (usage.isShared() || Ranks.end(usage.ranks()) - Ranks.first(usage.ranks()) == 1) {
+      samples.add(usage);
+    } else {
+      usage.ranks().stream()
+          .forEach(
+              rank -> samples.add(new Usage(RankSet.range(rank, rank + 1), false, usage.values())));
+    }
+  }
+
+  private void straggler(Outliers.Period period) {
+    timeline.straggler(period);
+    if (longestStraggler.filter(p -> p.to() - p.from() > period.to() - period.from()).isEmpty()) {
+      longestStraggler = Optional.of(period);
+    }
+  }
+
+  /** Returns the latest usage; without ranks, at the epoch, before the first sample. */
+  public WorldUsage usage() {
+    if (usage.isEmpty()) {
+      List<UsageOutlier> outliers = new ArrayList<>(trends.outliers(isOver));
+      if (isOver && longestStraggler.isPresent()) {
+        outliers.removeIf(outlier -> outlier.kind() == UsageOutlier.Kind.STRAGGLER);
+        outliers.add(0, longestStraggler.get().outlier());
+      }
+      Instant at = sampledAt == 0 ? Instant.EPOCH : instant(sampledAt);
+      usage = Optional.of(new WorldUsage(world, at, trends.usage(isOver), outliers));
+    }
+    return usage.get();
+  }
+
+  /**
+   * Returns the timeline.
+   *
+   * @param ranks empty for all ranks, at the full resolution; else the series of these ranks, and
+   *     the entries about them or the whole world
+   */
+  public WorldTimeline timeline(Optional<RankSet> ranks) {
+    return new WorldTimeline(
+        world,
+        timeline.entries(ranks, this::instant),
+        timeline.omitted(),
+        series.of(ranks, this::instant));
+  }
+
+  /** Returns an estimate of the memory that this history retains. */
+  public long bytes() {
+    return timeline.bytes() + series.bytes() + trends.bytes();
+  }
+
+  private void advance(Instant at) {
+    long behind = now - (at.toEpochMilli() + setBackMillis);
+    setBackMillis += behind > DISORDER_MILLIS ? behind : 0;
+    now -= Math.min(0, behind);
+    usage = Optional.empty();
+  }
+
+  private Instant instant(long time) {
+    return Instant.ofEpochMilli(time - setBackMillis);
+  }
+}

@@ -1,0 +1,5 @@
+/**
+ * The history of a world: its timeline, its resource usage over time, and the outliers in it. Plain
+ * Java without Akka. Times of type {@code long} are milliseconds that never decrease.
+ */
+package io.rankmesh.internal.history;
