@@ -28,6 +28,7 @@ import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
 import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.internal.recorder.Recorder;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -407,6 +408,7 @@ public final class Mesh implements Extension, AutoCloseable {
       node.whenTerminated().thenAccept(ended::complete);
       if (node.isControlPlaneNode()) {
         EventJournal.start(client);
+        Recorder.start(client);
       }
       return new Mesh(client, ended, () -> {});
     }

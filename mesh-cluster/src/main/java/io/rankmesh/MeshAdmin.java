@@ -2,14 +2,18 @@ package io.rankmesh;
 
 import akka.Done;
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.admin.WorldTimeline;
+import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.client.Attachment;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.ControlPlaneClient;
@@ -21,7 +25,10 @@ import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.membership.ManualDowning;
 import io.rankmesh.internal.output.OutputFeed;
 import io.rankmesh.protocol.system.Change;
+import io.rankmesh.protocol.system.HistoryQuery;
+import io.rankmesh.protocol.system.HistoryReply;
 import io.rankmesh.protocol.system.StopScope;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -81,6 +88,74 @@ public final class MeshAdmin {
    */
   public CompletableFuture<WorldStacks> stacks(SliceName where) {
     return new Inspector(client).stacks(where);
+  }
+
+  /**
+   * Returns the worlds that were stopped or evicted, newest first, each as its {@linkplain
+   * FinishedWorld#summary summary}. The history is limited by {@code mesh.history}, and ends with
+   * the last control plane node that has recorded it.
+   */
+  public CompletableFuture<List<FinishedWorld>> finishedWorlds() {
+    return client
+        .history(new HistoryQuery.AllFinished(), HistoryReply.Finished.class)
+        .thenApply(HistoryReply.Finished::worlds);
+  }
+
+  /**
+   * Returns a finished world with its procs and hosts; empty if it is not in the history.
+   *
+   * @param id its {@link FinishedWorld#id}; empty for the newest one of this name
+   */
+  public CompletableFuture<Optional<FinishedWorld>> finishedWorld(
+      WorldId world, Optional<String> id) {
+    return client
+        .history(new HistoryQuery.OneFinished(world, id), HistoryReply.Finished.class)
+        .thenApply(found -> found.worlds().stream().findFirst());
+  }
+
+  /**
+   * Returns the latest resource usage of the existing worlds that match, by name. No host or rank
+   * is asked. The labels of procs are ignored.
+   */
+  public CompletableFuture<List<WorldUsage>> usage(SnapshotFilter filter) {
+    if (filter.worldLabels().equals(Labels.none())) {
+      return client
+          .history(new HistoryQuery.AllUsage(filter.worlds()), HistoryReply.Usages.class)
+          .thenApply(HistoryReply.Usages::worlds);
+    }
+    return client
+        .snapshot(filter)
+        .thenApply(system -> system.worlds().stream().map(WorldSnapshot::world).toList())
+        .thenCompose(
+            names ->
+                names.isEmpty()
+                    ? CompletableFuture.completedFuture(List.of())
+                    : usage(new SnapshotFilter(names, Labels.none(), Labels.none())));
+  }
+
+  /**
+   * Returns the latest resource usage of a world.
+   *
+   * @param finishedId the {@link FinishedWorld#id} of a finished world; empty for the existing
+   *     world, or else the newest finished one of this name
+   * @return fails with {@link MeshException} if there is no such world
+   */
+  public CompletableFuture<WorldUsage> usage(WorldId world, Optional<String> finishedId) {
+    return client
+        .history(new HistoryQuery.OneUsage(world, finishedId), HistoryReply.Usages.class)
+        .thenApply(found -> found.worlds().get(0));
+  }
+
+  /**
+   * Returns what has happened to ranks, and the resources that they have used over time.
+   *
+   * @param finishedId as for {@link #usage(WorldId, Optional)}
+   * @return fails with {@link MeshException} if the world or the ranks do not exist
+   */
+  public CompletableFuture<WorldTimeline> timeline(SliceName where, Optional<String> finishedId) {
+    return client
+        .history(new HistoryQuery.Timeline(where, finishedId), HistoryReply.Timeline.class)
+        .thenApply(HistoryReply.Timeline::timeline);
   }
 
   /**

@@ -83,6 +83,7 @@ class ArchitectureTest {
             ROOT + "internal.supervision..",
             ROOT + "internal.diagnosis..",
             ROOT + "internal.output",
+            ROOT + "internal.recorder",
             ROOT + "internal.launch..",
             ROOT + "internal.membership..",
             ROOT + "internal.store..",

@@ -1,5 +1,7 @@
 package io.rankmesh.admin;
 
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
 
@@ -9,18 +11,55 @@ import java.util.List;
  * @param id identifies it among finished worlds, which may have the same name. Consists of letters,
  *     digits and hyphens.
  * @param last its last state before the remaining ranks were stopped, with its failures and exits
- * @param causes why it was evicted; empty otherwise
+ * @param exits how its ranks have ended, by lowest rank. Ranks that had not joined are missing.
+ * @param causes why it has failed or was evicted, the probable cause first; empty otherwise
+ * @param finishedAt when its programs had all exited, or else when it was removed
  */
 public record FinishedWorld(
     String id,
     WorldSnapshot last,
     Outcome outcome,
+    List<Exit> exits,
     List<String> causes,
     Instant createdAt,
     Instant finishedAt) {
 
   public FinishedWorld {
+    exits = List.copyOf(exits);
     causes = List.copyOf(causes);
+  }
+
+  public WorldId world() {
+    return last.world();
+  }
+
+  /** Returns whether it has failed or was evicted. */
+  public boolean hasFailed() {
+    return outcome == Outcome.FAILED || outcome == Outcome.EVICTED;
+  }
+
+  /** Returns the same world without its procs and hosts, which grow with the number of ranks. */
+  public FinishedWorld summary() {
+    WorldSnapshot small = last.with(List.of(), List.of(), last.pending()).with(last.problems());
+    return new FinishedWorld(id, small, outcome, exits, causes, createdAt, finishedAt);
+  }
+
+  /**
+   * Ranks that have ended in the same way.
+   *
+   * @param health without output; alive if the ranks ran until their world was stopped
+   */
+  public record Exit(RankSet ranks, ProcHealth health) {
+
+    /** Returns text that follows the name of a rank, such as {@code exited with code 1}. */
+    public String text() {
+      if (health instanceof ProcHealth.Completed) {
+        return "exited with code 0";
+      }
+      return health instanceof ProcHealth.Alive || health.isStoppedOnRequest()
+          ? "was stopped"
+          : health.summary();
+    }
   }
 
   /** How a world has ended. */

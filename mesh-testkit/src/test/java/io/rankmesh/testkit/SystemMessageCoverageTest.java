@@ -12,6 +12,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.Generation;
+import io.rankmesh.protocol.system.HistoryQuery;
 import io.rankmesh.protocol.system.HostReport;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -55,6 +56,7 @@ class SystemMessageCoverageTest {
         new SystemMessage.GetProgress(new Generation(TRAIN, 1), anyone()),
         new SystemMessage.Subscribe(SnapshotFilter.all(), anyone()),
         new SystemMessage.Unsubscribe(anyone()),
+        new SystemMessage.ReadHistory(new HistoryQuery.AllFinished(), anyone()),
         new SystemMessage.JoinLocal(
             ONE,
             1,

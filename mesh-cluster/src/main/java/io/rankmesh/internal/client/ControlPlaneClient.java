@@ -20,6 +20,8 @@ import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Generation;
+import io.rankmesh.protocol.system.HistoryQuery;
+import io.rankmesh.protocol.system.HistoryReply;
 import io.rankmesh.protocol.system.ProcLifecycle;
 import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.Recovery;
@@ -328,6 +330,23 @@ public final class ControlPlaneClient {
             Progress.class,
             settings.controlPlaneTimeout(),
             replyTo -> new SystemMessage.GetProgress(generation, replyTo)));
+  }
+
+  /** Asks the recorder. Fails with {@link MeshException} if it does not know the world. */
+  public <T extends HistoryReply> CompletableFuture<T> history(HistoryQuery query, Class<T> type) {
+    return request(
+            new Request<>(
+                "the request for the history",
+                HistoryReply.class,
+                settings.controlPlaneTimeout(),
+                replyTo -> new SystemMessage.ReadHistory(query, replyTo)))
+        .thenApply(
+            reply -> {
+              if (reply instanceof HistoryReply.NotFound none) {
+                throw new MeshException(none.message());
+              }
+              return type.cast(reply);
+            });
   }
 
   private <T> CompletableFuture<T> request(Request<T> request) {

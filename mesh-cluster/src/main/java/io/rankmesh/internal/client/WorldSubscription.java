@@ -33,7 +33,7 @@ import java.util.function.Function;
  *
  * @param <C> messages of the actor, which passes each {@link Message} to {@link #on}
  */
-final class WorldSubscription<C> {
+public final class WorldSubscription<C> {
   private final Timers<C> timers;
   private final ActorRef<SystemMessage> controlPlane;
   private final ClientSettings settings;
@@ -46,7 +46,7 @@ final class WorldSubscription<C> {
   private boolean isAwaitingReply;
 
   /** A message for the subscription. */
-  sealed interface Message {}
+  public sealed interface Message {}
 
   private record Happened(WorldEvent event) implements Message {}
 
@@ -65,7 +65,7 @@ final class WorldSubscription<C> {
    * @param isNewRun whether {@code state} is the first one of this run of the system
    * @param changes the event itself, or the changes between the known state and {@code state}
    */
-  record Update(
+  public record Update(
       Optional<SystemSnapshot> state, boolean isNewRun, List<WorldEvent.Change> changes) {}
 
   /** Subscribes. The control plane replies with its state. */
@@ -75,6 +75,25 @@ final class WorldSubscription<C> {
       ControlPlaneClient client,
       SnapshotFilter filter,
       Function<Message, C> wrap) {
+    this(context, timers, client, filter, false, wrap);
+  }
+
+  /** Subscribes to all worlds as a {@linkplain SystemMessage.Subscribe#isRecorder recorder}. */
+  public static <C> WorldSubscription<C> ofRecorder(
+      ActorContext<C> context,
+      Timers<C> timers,
+      ControlPlaneClient client,
+      Function<Message, C> wrap) {
+    return new WorldSubscription<>(context, timers, client, SnapshotFilter.all(), true, wrap);
+  }
+
+  private WorldSubscription(
+      ActorContext<C> context,
+      Timers<C> timers,
+      ControlPlaneClient client,
+      SnapshotFilter filter,
+      boolean isRecorder,
+      Function<Message, C> wrap) {
     this.timers = timers;
     this.controlPlane = client.controlPlane();
     this.settings = client.settings();
@@ -82,6 +101,7 @@ final class WorldSubscription<C> {
     this.subscribe =
         new SystemMessage.Subscribe(
             filter,
+            isRecorder,
             context.messageAdapter(WorldEvent.class, event -> wrap.apply(new Happened(event))));
     this.isAlive =
         new SystemMessage.Snapshot(
@@ -106,7 +126,7 @@ final class WorldSubscription<C> {
   }
 
   /** Handles a message. Returns an update if worlds have changed or the state has arrived. */
-  Optional<Update> on(Message message) {
+  public Optional<Update> on(Message message) {
     if (message instanceof Renew) {
       controlPlane.tell(isAlive);
       controlPlane.tell(subscribe);

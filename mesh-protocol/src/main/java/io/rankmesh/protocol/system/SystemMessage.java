@@ -23,8 +23,8 @@ import java.util.Optional;
 
 /**
  * All messages that SystemActor, {@code system[0].root}, handles. A repeated {@link Snapshot},
- * {@link Stop} or {@link QuerySupervision} may get a {@link ReplyInTransit} or a {@link
- * ReplyReturned}.
+ * {@link Stop}, {@link ReadHistory} or {@link QuerySupervision} may get a {@link ReplyInTransit} or
+ * a {@link ReplyReturned}.
  */
 public sealed interface SystemMessage extends MeshSerializable
     permits SystemMessage.Request,
@@ -169,8 +169,25 @@ public sealed interface SystemMessage extends MeshSerializable
    *
    * <p>An event that can't be delivered ends the subscription. The next repetition then starts a
    * new one, whose state includes everything that the subscriber has missed.
+   *
+   * @param isRecorder whether the subscriber keeps the history of worlds. It then also receives
+   *     each {@link LastState} and, on the node of the control plane, each {@link ReadHistory}.
    */
-  record Subscribe(SnapshotFilter filter, ActorRef<WorldEvent> subscriber) implements Request {}
+  record Subscribe(SnapshotFilter filter, boolean isRecorder, ActorRef<WorldEvent> subscriber)
+      implements Request {
+
+    /** Subscribes to events only. */
+    public Subscribe(SnapshotFilter filter, ActorRef<WorldEvent> subscriber) {
+      this(filter, false, subscriber);
+    }
+  }
+
+  /**
+   * Reads the history of worlds. A client sends this message and repeats it until it receives a
+   * {@link HistoryReply}. The control plane passes it on to the recorder of its node, behind all
+   * earlier events, and the recorder replies. It is dropped until that recorder has subscribed.
+   */
+  record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo) implements Request {}
 
   /**
    * Ends the events of a subscription. A client sends this message once, when the subscriber has

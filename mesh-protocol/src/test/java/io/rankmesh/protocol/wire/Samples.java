@@ -28,6 +28,7 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
+import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.ValueMesh;
 import io.rankmesh.topology.ValueOverlay;
 import io.rankmesh.topology.WorldId;
@@ -83,6 +84,8 @@ final class Samples {
           Map.entry(
               RankSet.class,
               List.of(RankSet.none(), RankSet.range(0, 5), RankSet.of(IntStream.of(1, 2, 5)))),
+          Map.entry(
+              SliceName.class, List.of(SliceName.parse("train"), SliceName.parse("train[1]"))),
           Map.entry(Shape.class, List.of(SHAPE, Shape.unknown())),
           Map.entry(Slice.class, List.of(Slice.all(SHAPE), Slice.all(SHAPE).at("host", 1))),
           Map.entry(ResourceName.class, List.of(new ResourceName("loader"))),

@@ -145,6 +145,8 @@ final class EffectRunner {
     } else if (effect instanceof Effect.Publish publish) {
       log(publish.event());
       subscriptions.publish(publish);
+    } else if (effect instanceof Effect.Archive archive) {
+      subscriptions.archive(archive.last());
     } else if (effect instanceof Effect.NotifyProcs notify) {
       notify.recipients().forEach(to -> setup.transport().send(proc(to), notify.message()));
     } else if (effect instanceof Effect.DownNode down) {

@@ -10,8 +10,6 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.Command.CreatorProbed;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.Worlds;
-import io.rankmesh.protocol.system.ReplyInTransit;
-import io.rankmesh.protocol.system.ReplyReturned;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.topology.ProcAddress;
@@ -29,6 +27,7 @@ final class Requests {
   private final Worlds worlds;
   private final EffectRunner effects;
   private final Subscriptions subscriptions;
+  private final LargeReplies replies;
 
   /** The stops whose callers wait for the outcome, with their worlds. */
   private final Map<SystemMessage.Stop, List<WorldId>> awaitedStops = new HashMap<>();
@@ -44,6 +43,7 @@ final class Requests {
     this.worlds = worlds;
     this.effects = effects;
     this.subscriptions = subscriptions;
+    this.replies = new LargeReplies(setup.transport());
   }
 
   /** Handles a request. Returns the reply, which is sent once all that it shows is stored. */
@@ -64,11 +64,13 @@ final class Requests {
       return onSubscribe(subscribe);
     } else if (request instanceof SystemMessage.Unsubscribe unsubscribe) {
       return () -> subscriptions.remove(unsubscribe.subscriber());
+    } else if (request instanceof SystemMessage.ReadHistory read) {
+      return () -> subscriptions.forward(read);
     } else if (request instanceof SystemMessage.Resolve resolve) {
       worlds.resolve(resolve.asker(), resolve.proc(), effects.addressOf(resolve.replyTo()));
       return NO_REPLY;
     } else if (request instanceof SystemMessage.QuerySupervision query) {
-      reply(query.replyTo(), worlds.supervision(query.world()));
+      replies.send(query.replyTo(), worlds.supervision(query.world()));
       return NO_REPLY;
     }
     throw new IllegalArgumentException("no handler for " + request);
@@ -93,19 +95,18 @@ final class Requests {
     Consumer<ShutdownReport> caller =
         report -> {
           awaitedStops.remove(stop);
-          reply(stop.replyTo(), new StopReply.Stopped(report));
+          replies.send(stop.replyTo(), new StopReply.Stopped(report));
         };
     awaitedStops.put(stop, worlds.stop(stop.scope(), stop.gracePeriod(), Optional.of(caller)));
     return NO_REPLY;
   }
 
   private Runnable onSnapshot(SystemMessage.Snapshot request) {
-    if (setup.transport().isSendingTo(request.replyTo())) { // saves taking the snapshot
-      replyInTransit(request.replyTo());
+    if (replies.confirmIfInTransit(request.replyTo())) { // saves taking the snapshot
       return NO_REPLY;
     }
     SystemSnapshot snapshot = snapshot(request.filter());
-    return () -> reply(request.replyTo(), snapshot);
+    return () -> replies.send(request.replyTo(), snapshot);
   }
 
   private Runnable onSubscribe(SystemMessage.Subscribe request) {
@@ -136,28 +137,5 @@ final class Requests {
   void onCreatorProbed(CreatorProbed probed) {
     ProcAddress creator = effects.addressOf(probed.creator());
     subscriptions.onProbed(probed).ifPresent(how -> worlds.ownerLost(creator, how));
-  }
-
-  /** Sends a reply that grows with the size of a world, unless an earlier one is in transit. */
-  private <T> void reply(ActorRef<T> replyTo, T reply) {
-    if (setup.transport().isSendingTo(replyTo)) {
-      replyInTransit(replyTo);
-    } else {
-      setup
-          .transport()
-          .send(replyTo, reply)
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  replyTo
-                      .unsafeUpcast()
-                      .tell(new ReplyReturned(String.valueOf(failure.getMessage())));
-                }
-              });
-    }
-  }
-
-  private static void replyInTransit(ActorRef<?> replyTo) {
-    replyTo.unsafeUpcast().tell(new ReplyInTransit());
   }
 }

@@ -1,6 +1,7 @@
 package io.rankmesh.internal.controlplane;
 
 import akka.actor.typed.ActorRef;
+import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldEvent;
@@ -9,14 +10,18 @@ import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.ControlTransport;
+import io.rankmesh.protocol.system.LastState;
+import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
 import io.rankmesh.protocol.time.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +45,7 @@ final class Subscriptions {
   private final Duration lease;
   private final Map<ActorRef<WorldEvent>, SnapshotFilter> filters = new LinkedHashMap<>();
   private final Map<ActorRef<WorldEvent>, Interrupted> interrupted = new LinkedHashMap<>();
+  private final Set<ActorRef<WorldEvent>> recorders = new LinkedHashSet<>();
   private final SilentCreators creators;
 
   /** A subscription that may resume, and the evictions that it has missed: no state shows them. */
@@ -63,6 +69,9 @@ final class Subscriptions {
     renew(request.subscriber());
     if (!contains(request)) {
       filters.put(request.subscriber(), request.filter());
+      if (request.isRecorder()) {
+        recorders.add(request.subscriber());
+      }
       Optional.ofNullable(interrupted.remove(request.subscriber()))
           .ifPresent(
               before -> before.missed().forEach(event -> deliver(request.subscriber(), event)));
@@ -89,6 +98,7 @@ final class Subscriptions {
   /** Ends the events to a subscriber at its request. */
   void remove(ActorRef<WorldEvent> subscriber) {
     filters.remove(subscriber);
+    recorders.remove(subscriber);
     interrupted.remove(subscriber);
   }
 
@@ -104,6 +114,7 @@ final class Subscriptions {
 
   /** Ends the events until the subscriber renews. Returns false if they had already ended. */
   private boolean interrupt(ActorRef<WorldEvent> subscriber) {
+    recorders.remove(subscriber);
     SnapshotFilter filter = filters.remove(subscriber);
     if (filter == null) {
       return false;
@@ -146,9 +157,20 @@ final class Subscriptions {
     }
   }
 
-  private void deliver(ActorRef<WorldEvent> subscriber, WorldEvent event) {
+  void archive(LastState last) {
+    recorders.forEach(recorder -> deliver(recorder, last));
+  }
+
+  /** Passes a query to the recorder of this node, which is the oldest and has seen the most. */
+  void forward(ReadHistory query) {
+    recorders.stream()
+        .filter(recorder -> recorder.path().address().hasLocalScope())
+        .forEach(recorder -> recorder.unsafeUpcast().tell(query));
+  }
+
+  private void deliver(ActorRef<WorldEvent> subscriber, MeshSerializable message) {
     transport
-        .deliver(subscriber, event)
+        .deliver(subscriber.unsafeUpcast(), message)
         .whenComplete(
             (delivered, why) -> {
               if (why != null) {

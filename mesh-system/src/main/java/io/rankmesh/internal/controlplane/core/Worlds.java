@@ -81,7 +81,7 @@ public final class Worlds {
     this.state = new MeshState(epoch, limits, onTransition);
     this.snapshots = new Snapshots(state);
     this.routing = new Routing(state);
-    this.shutdowns = new Shutdowns(state, routing);
+    this.shutdowns = new Shutdowns(state, routing, snapshots::of);
     this.evictions = new Evictions(state, shutdowns);
     this.launcher = new Launcher(state);
     this.changes = new ChangeTracker(state, evictions);

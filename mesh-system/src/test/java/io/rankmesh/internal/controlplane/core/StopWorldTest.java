@@ -90,6 +90,7 @@ class StopWorldTest {
     assertThat(scene.effects())
         .containsExactly(
             new Effect.CancelDeadline(new Deadline.StopTimeout(TRAIN)),
+            scene.all(Effect.Archive.class).get(0),
             new Effect.Publish(new WorldEvent.Stopped(TRAIN), Labels.none()));
     assertThat(scene.snapshots()).isEmpty();
     assertThat(scene.worlds.lookup(FIRST)).isEmpty();

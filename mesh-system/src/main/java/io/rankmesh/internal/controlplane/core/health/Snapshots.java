@@ -34,6 +34,10 @@ public record Snapshots(MeshState state) {
         .toList();
   }
 
+  public WorldSnapshot of(WorldState world) {
+    return snapshot(world, SnapshotFilter.all());
+  }
+
   private WorldSnapshot snapshot(WorldState world, SnapshotFilter filter) {
     List<HostInfo> hosts = new ArrayList<>();
     world.hosts().byRank().forEach((hostRank, host) -> hosts.add(info(world, hostRank, host)));

@@ -2,6 +2,7 @@ package io.rankmesh.internal.controlplane.core.shutdown;
 
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
@@ -15,6 +16,7 @@ import io.rankmesh.protocol.host.HostMessage.Extent;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcStopResult;
+import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.WorldRecord.Ending;
 import io.rankmesh.topology.ProcId;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +42,7 @@ import java.util.stream.Stream;
 public final class Shutdowns {
   private final MeshState state;
   private final Routing routing;
+  private final Function<WorldState, WorldSnapshot> snapshots;
   private final Set<ClusterNode> hostsShuttingDown = new HashSet<>();
   private final List<Waiter> waiters = new ArrayList<>();
 
@@ -46,7 +50,9 @@ public final class Shutdowns {
   private record Waiter(
       Consumer<ShutdownReport> caller, Set<WorldId> remaining, List<ShutdownReport> parts) {}
 
-  public Shutdowns(MeshState state, Routing routing) {
+  public Shutdowns(
+      MeshState state, Routing routing, Function<WorldState, WorldSnapshot> snapshots) {
+    this.snapshots = snapshots;
     this.state = state;
     this.routing = routing;
   }
@@ -109,7 +115,9 @@ public final class Shutdowns {
   }
 
   private void stop(WorldState world, Ending ending) {
-    stopProcs(world, begin(world.id(), ending, false));
+    WorldShutdown shutdown = begin(world.id(), ending, false);
+    shutdown.before(snapshots.apply(world));
+    stopProcs(world, shutdown);
     world.hosts().byRank().values().forEach(host -> stopOnHost(host, world.id(), ending));
   }
 
@@ -350,6 +358,7 @@ public final class Shutdowns {
 
   /** The hosts that have stopped with the world are forgotten, unless a drain still awaits them. */
   private void remove(WorldState world, WorldShutdown shutdown) {
+    world.request().ifPresent(request -> archive(request.id(), world, shutdown));
     routing.worldRemoved(world);
     state.remove(world);
     if (!shutdown.isEviction()) {
@@ -358,6 +367,17 @@ public final class Shutdowns {
           .forEach(host -> state.hosts().remove(host.node()));
     }
     world.publish(shutdown.end());
+  }
+
+  /**
+   * The exits of stopped ranks look like failures, so the ranks are those from before the stop.
+   * They are unknown if another control plane has begun it.
+   */
+  private void archive(String id, WorldState world, WorldShutdown shutdown) {
+    WorldSnapshot now = snapshots.apply(world);
+    WorldSnapshot before =
+        shutdown.before().orElseGet(() -> now.with(now.hosts(), List.of(), List.of()));
+    state.emit(new Effect.Archive(new LastState(id, before.with(now.problems()))));
   }
 
   private void replyToWaiters() {

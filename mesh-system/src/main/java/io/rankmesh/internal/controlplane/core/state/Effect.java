@@ -10,6 +10,7 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.host.ProcessGroup;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
+import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
@@ -111,6 +112,9 @@ public sealed interface Effect {
 
   /** Sends the event to the subscribers whose filter matches the labels of its world. */
   record Publish(WorldEvent.Change event, Labels worldLabels) implements Effect {}
+
+  /** Sends the state in which a world has ended to the recorders. */
+  record Archive(LastState last) implements Effect {}
 
   /** Sends a change of the address book to procs. */
   record NotifyProcs(List<ProcAddress> recipients, MailboxAdminMessage message) implements Effect {}

@@ -4,6 +4,7 @@ import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcStopResult;
@@ -36,6 +37,7 @@ public final class WorldShutdown {
   private final List<ActorId> actorsAborted = new ArrayList<>();
   private final Map<ProcId, ProcTermination> ended = new TreeMap<>();
   private Ending ending;
+  private Optional<WorldSnapshot> before = Optional.empty();
   private boolean hasProgress;
 
   /**
@@ -59,6 +61,15 @@ public final class WorldShutdown {
   /** Replaces the grace period of this stop. */
   public void gracePeriod(Duration gracePeriod) {
     ending = new Ending(ending.evictedFor(), ending.everything(), Optional.of(gracePeriod));
+  }
+
+  /** Returns the state of the world when the stop began; empty if the stop was restored. */
+  public Optional<WorldSnapshot> before() {
+    return before;
+  }
+
+  public void before(WorldSnapshot state) {
+    before = Optional.of(state);
   }
 
   public boolean isRestored() {

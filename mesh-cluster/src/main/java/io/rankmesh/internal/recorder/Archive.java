@@ -1,0 +1,89 @@
+package io.rankmesh.internal.recorder;
+
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.history.WorldHistory;
+import io.rankmesh.topology.WorldId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * The finished worlds. Those that have failed and those that have not share the space: the group
+ * that takes more of it loses its oldest world, so neither can displace the other.
+ */
+final class Archive {
+  private static final int WORLD_BYTES = 2_000;
+  private static final int PROC_BYTES = 600;
+  private static final int FAILURE_BYTES = 2_000;
+  private static final int STRING_BYTES = 48;
+
+  private final int maxWorlds;
+  private final Deque<Entry> entries = new ArrayDeque<>();
+
+  /** A finished world, its history, and the estimated memory of both. */
+  record Entry(FinishedWorld world, WorldHistory history, long bytes) {}
+
+  Archive(int maxWorlds) {
+    this.maxWorlds = maxWorlds;
+  }
+
+  void add(FinishedWorld world, WorldHistory history) {
+    entries.addFirst(new Entry(world, history, bytes(world.last()) + history.bytes()));
+    limit(entry -> 1, maxWorlds);
+  }
+
+  /** Returns the worlds, the one that was removed last first. */
+  Stream<Entry> entries() {
+    return entries.stream();
+  }
+
+  /** Returns the world with this id, or without one the newest of this name. */
+  Optional<Entry> find(WorldId world, Optional<String> id) {
+    return entries()
+        .filter(entry -> entry.world().world().equals(world))
+        .filter(entry -> id.map(entry.world().id()::equals).orElse(true))
+        .findFirst();
+  }
+
+  long bytes() {
+    return entries().mapToLong(Entry::bytes).sum();
+  }
+
+  void limitBytes(long max) {
+    limit(Entry::bytes, max);
+  }
+
+  private void limit(ToLongFunction<Entry> weight, long max) {
+    while (entries().mapToLong(weight).sum() > max) {
+      boolean dropsFailed =
+          group(true).mapToLong(weight).sum() > group(false).mapToLong(weight).sum();
+      Entry oldest = group(dropsFailed).reduce((newer, older) -> older).orElseThrow();
+      entries.removeIf(entry -> entry == oldest);
+    }
+  }
+
+  private Stream<Entry> group(boolean hasFailed) {
+    return entries().filter(entry -> entry.world().hasFailed() == hasFailed);
+  }
+
+  private static long bytes(WorldSnapshot state) {
+    long bytes = WORLD_BYTES + (long) FAILURE_BYTES * state.problems().groups().size();
+    for (ProcInfo proc : state.procs()) {
+      bytes += PROC_BYTES + bytes(proc.failedActors().stream().map(FailedActor::cause));
+      if (proc.health() instanceof ProcHealth.Exited exited) {
+        bytes += bytes(exited.exit().stderrTail().stream());
+      }
+    }
+    return bytes;
+  }
+
+  private static long bytes(Stream<String> texts) {
+    return texts.mapToLong(text -> STRING_BYTES + text.length()).sum();
+  }
+}

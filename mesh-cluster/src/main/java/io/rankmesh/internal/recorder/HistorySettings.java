@@ -1,0 +1,24 @@
+package io.rankmesh.internal.recorder;
+
+import com.typesafe.config.Config;
+import io.rankmesh.protocol.settings.Settings;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The {@code mesh.history} settings.
+ *
+ * @param sampleInterval empty if usage is not sampled
+ */
+record HistorySettings(Optional<Duration> sampleInterval, int maxFinishedWorlds, long maxBytes) {
+
+  static HistorySettings from(Config root) {
+    Settings in = Settings.at(root, "mesh.history");
+    return new HistorySettings(
+        in.text("sample-interval").equals("off")
+            ? Optional.empty()
+            : Optional.of(in.positiveDuration("sample-interval")),
+        in.integer("max-finished-worlds", 0, 10_000),
+        in.bytes("max-memory", 1 << 20, Long.MAX_VALUE));
+  }
+}

@@ -1,0 +1,171 @@
+package io.rankmesh.internal.recorder;
+
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.history.WorldHistory;
+import io.rankmesh.protocol.system.HistoryQuery;
+import io.rankmesh.protocol.system.HistoryReply;
+import io.rankmesh.protocol.system.LastState;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/** The history of all existing and finished worlds, in bounded memory. Not thread-safe. */
+final class MeshHistory {
+  private final long maxBytes;
+  private final Consumer<WorldId> onDiscarded;
+  private final Map<WorldId, Recording> existing = new TreeMap<>();
+  private final Archive archive;
+
+  /**
+   * @param onDiscarded is told when the history of an existing world was discarded to free memory
+   */
+  MeshHistory(HistorySettings settings, Consumer<WorldId> onDiscarded) {
+    this.maxBytes = settings.maxBytes();
+    this.onDiscarded = onDiscarded;
+    this.archive = new Archive(settings.maxFinishedWorlds());
+  }
+
+  /** Continues with the whole state. Worlds that are missing from it have finished unobserved. */
+  void observe(Instant at, List<WorldSnapshot> worlds) {
+    Set<WorldId> gone = new TreeSet<>(existing.keySet());
+    for (WorldSnapshot world : worlds) {
+      gone.remove(world.world());
+      recording(at, world.world()).observe(at, world);
+    }
+    gone.forEach(world -> record(at, new WorldEvent.Stopped(world)));
+  }
+
+  void record(Instant at, WorldEvent.Change event) {
+    Recording recording = recording(at, event.world());
+    recording.record(at, event);
+    Optional<List<String>> evictedFor =
+        event instanceof WorldEvent.Evicted evicted
+            ? Optional.of(evicted.causes())
+            : Optional.empty();
+    if (event instanceof WorldEvent.Stopped || evictedFor.isPresent()) {
+      existing.remove(event.world());
+      archive.add(recording.finish(at, evictedFor), recording.history());
+      limitMemory();
+    }
+  }
+
+  void endsIn(Instant at, LastState last) {
+    recording(at, last.state().world()).endsIn(last);
+  }
+
+  private Recording recording(Instant at, WorldId world) {
+    return existing.computeIfAbsent(world, first -> new Recording(world, at));
+  }
+
+  boolean hasRunningWorlds() {
+    return existing.values().stream().anyMatch(Recording::isRunning);
+  }
+
+  /** Adds the samples of one round. */
+  void sample(Instant at, Map<WorldId, List<Usage>> worlds) {
+    existing.forEach(
+        (world, recording) -> {
+          if (recording.isRunning()) {
+            recording.history().sample(at, worlds.getOrDefault(world, List.of()));
+          }
+        });
+    limitMemory();
+  }
+
+  /** Existing worlds take memory from finished ones, but leave them a quarter of it. */
+  private void limitMemory() {
+    long used = existing.values().stream().mapToLong(world -> world.history().bytes()).sum();
+    archive.limitBytes(Math.max(maxBytes - used, maxBytes / 4));
+    long excess = used + archive.bytes() - maxBytes;
+    if (excess > 0) {
+      discard(excess);
+    }
+  }
+
+  private void discard(long bytes) {
+    List<WorldId> largestFirst = new ArrayList<>(existing.keySet());
+    largestFirst.sort(Comparator.comparingLong(world -> -existing.get(world).history().bytes()));
+    long freed = 0;
+    for (int i = 0; i < largestFirst.size() && freed < bytes; i++) {
+      Recording recording = existing.get(largestFirst.get(i));
+      freed += recording.history().bytes();
+      recording.discardHistory();
+      freed -= recording.history().bytes();
+      onDiscarded.accept(largestFirst.get(i));
+    }
+  }
+
+  HistoryReply answer(HistoryQuery query) {
+    if (query instanceof HistoryQuery.AllFinished) {
+      return new HistoryReply.Finished(
+          archive
+              .entries()
+              .map(entry -> entry.world().summary())
+              .sorted(Comparator.comparing(FinishedWorld::finishedAt).reversed())
+              .toList());
+    } else if (query instanceof HistoryQuery.OneFinished one) {
+      return new HistoryReply.Finished(
+          archive.find(one.world(), one.id()).map(Archive.Entry::world).stream().toList());
+    } else if (query instanceof HistoryQuery.AllUsage all) {
+      return new HistoryReply.Usages(
+          existing.keySet().stream()
+              .filter(world -> all.worlds().isEmpty() || all.worlds().contains(world))
+              .map(world -> existing.get(world).history().usage())
+              .toList());
+    } else if (query instanceof HistoryQuery.OneUsage one) {
+      return answer(
+          one.world(),
+          one.id(),
+          (history, shape) -> new HistoryReply.Usages(List.of(history.usage())));
+    }
+    HistoryQuery.Timeline timeline = (HistoryQuery.Timeline) query;
+    SliceName ranks = timeline.ranks();
+    return answer(
+        ranks.world(), timeline.id(), (history, shape) -> timeline(history, shape, ranks));
+  }
+
+  private HistoryReply answer(
+      WorldId world, Optional<String> id, BiFunction<WorldHistory, Shape, HistoryReply> reply) {
+    Recording recording = existing.get(world);
+    if (recording != null && id.isEmpty()) {
+      return reply.apply(recording.history(), recording.shape());
+    }
+    String which = id.map(its -> " with id " + its).orElse("");
+    return archive
+        .find(world, id)
+        .map(entry -> reply.apply(entry.history(), entry.world().last().shape()))
+        .orElseGet(
+            () ->
+                new HistoryReply.NotFound(
+                    "world %s: there is no such world%s; it never existed, or is no longer in the history"
+                        .formatted(world, which)));
+  }
+
+  private static HistoryReply timeline(WorldHistory history, Shape shape, SliceName where) {
+    Optional<RankSet> ranks;
+    try {
+      ranks =
+          where.isAll() || !shape.isKnown()
+              ? Optional.empty()
+              : Optional.of(RankSet.of(where.of(shape).baseRanks()));
+    } catch (IllegalArgumentException e) {
+      return new HistoryReply.NotFound("world " + where.world() + ": " + e.getMessage());
+    }
+    return new HistoryReply.Timeline(history.timeline(ranks));
+  }
+}

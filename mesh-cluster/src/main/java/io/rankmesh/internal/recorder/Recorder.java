@@ -1,0 +1,181 @@
+package io.rankmesh.internal.recorder;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import io.rankmesh.MeshRoles;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.internal.client.ControlPlaneClient;
+import io.rankmesh.internal.client.WorldSubscription;
+import io.rankmesh.internal.controlplane.LargeReplies;
+import io.rankmesh.internal.link.LinkTransport;
+import io.rankmesh.internal.membership.NodeActors;
+import io.rankmesh.protocol.Timeouts;
+import io.rankmesh.protocol.host.HostMessage;
+import io.rankmesh.protocol.host.HostUsage;
+import io.rankmesh.protocol.system.LastState;
+import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
+import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.protocol.time.WallClock;
+import io.rankmesh.topology.WorldId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.StreamSupport;
+
+/**
+ * Feeds the {@link MeshHistory} of a control plane node with the events of all worlds and the usage
+ * of their ranks, and answers queries from it. The control plane never waits for it.
+ */
+public final class Recorder {
+  /** The timeout of a request to a host, in sample intervals. */
+  private static final int SILENT_INTERVALS = 5;
+
+  private static final Set<MemberStatus> UP = Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
+
+  private final ActorContext<Command> context;
+  private final WorldSubscription<Command> subscription;
+  private final LargeReplies replies;
+  private final MeshHistory history;
+  private final SamplingRounds rounds;
+  private boolean hasWarned;
+
+  private sealed interface Command {}
+
+  private record Received(WorldSubscription.Message message) implements Command {}
+
+  private record Ending(LastState last) implements Command {}
+
+  private record Queried(ReadHistory request) implements Command {}
+
+  private record Sample(Duration interval) implements Command {}
+
+  private record HostReplied(String host, Optional<HostUsage> usage) implements Command {}
+
+  private Recorder(
+      ActorContext<Command> context,
+      Timers<Command> timers,
+      ControlPlaneClient client,
+      HistorySettings settings) {
+    context.setLoggerName(Recorder.class);
+    // All adapters of an actor share one reference, so these arrive in order with the events.
+    context.messageAdapter(LastState.class, Ending::new);
+    context.messageAdapter(ReadHistory.class, Queried::new);
+    this.context = context;
+    this.subscription = WorldSubscription.ofRecorder(context, timers, client, Received::new);
+    this.replies = new LargeReplies(LinkTransport.get(client.system()));
+    this.history = new MeshHistory(settings, this::onDiscarded);
+    this.rounds = new SamplingRounds(worlds -> history.sample(WallClock.now(), worlds));
+    settings
+        .sampleInterval()
+        .ifPresent(interval -> timers.startTimerWithFixedDelay(new Sample(interval), interval));
+  }
+
+  /**
+   * Starts the recorder of this node.
+   *
+   * @throws IllegalArgumentException if a value in {@code mesh.history} is invalid; names its path
+   */
+  public static void start(ControlPlaneClient client) {
+    HistorySettings settings = HistorySettings.from(client.system().settings().config());
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context ->
+                Timers.withTimers(
+                    timers -> new Recorder(context, timers, client, settings).running()));
+    client
+        .system()
+        .systemActorOf(
+            Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
+            "mesh-recorder",
+            DispatcherSelector.blocking());
+  }
+
+  private Behavior<Command> running() {
+    return Behaviors.receive(Command.class)
+        .onMessage(Received.class, this::onReceived)
+        .onMessage(Ending.class, this::onEnding)
+        .onMessage(Queried.class, queried -> onQuery(queried.request()))
+        .onMessage(Sample.class, sample -> onSample(sample.interval()))
+        .onMessage(HostReplied.class, this::onHostReplied)
+        .build();
+  }
+
+  private Behavior<Command> onReceived(Received received) {
+    subscription.on(received.message()).ifPresent(update -> onUpdate(update, WallClock.now()));
+    return Behaviors.same();
+  }
+
+  /** After a gap, the missed changes precede the state. The first state has none. */
+  private void onUpdate(WorldSubscription.Update update, Instant now) {
+    if (!update.isNewRun()) {
+      update.changes().forEach(change -> history.record(now, change));
+    }
+    update.state().ifPresent(state -> history.observe(now, state.worlds()));
+    if (update.changes().stream().anyMatch(WorldEvent.ProcJoined.class::isInstance)) {
+      rounds.rankJoined();
+    }
+  }
+
+  private Behavior<Command> onEnding(Ending ending) {
+    history.endsIn(WallClock.now(), ending.last());
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onQuery(ReadHistory request) {
+    if (!replies.confirmIfInTransit(request.replyTo())) {
+      replies.send(request.replyTo(), history.answer(request.query()));
+    }
+    return Behaviors.same();
+  }
+
+  /** A host's sample may serve the other recorders, but never two rounds of this one. */
+  private Behavior<Command> onSample(Duration interval) {
+    Duration maxAge = interval.multipliedBy(3).dividedBy(4);
+    for (String host : rounds.begin(history.hasRunningWorlds() ? hosts() : List.of())) {
+      context.ask(
+          HostUsage.class,
+          NodeActors.hostAgent(context.getSystem(), host),
+          Timeouts.limited(interval.multipliedBy(SILENT_INTERVALS)),
+          replyTo -> new HostMessage.ReadUsage(maxAge, replyTo),
+          (usage, silence) -> new HostReplied(host, Optional.ofNullable(usage)));
+    }
+    return Behaviors.same();
+  }
+
+  /** Returns the addresses of the hosts that are up and reachable. */
+  private List<String> hosts() {
+    CurrentClusterState state = Cluster.get(context.getSystem()).state();
+    Set<Member> unreachable = state.getUnreachable();
+    return StreamSupport.stream(state.getMembers().spliterator(), false)
+        .filter(member -> member.hasRole(MeshRoles.HOST) && !unreachable.contains(member))
+        .filter(member -> UP.contains(member.status()))
+        .map(member -> member.address().toString())
+        .toList();
+  }
+
+  private Behavior<Command> onHostReplied(HostReplied reply) {
+    rounds.replied(reply.host(), reply.usage());
+    return Behaviors.same();
+  }
+
+  private void onDiscarded(WorldId world) {
+    if (!hasWarned) {
+      hasWarned = true;
+      context
+          .getLog()
+          .warn(
+              "world {}: its timeline was discarded to free memory, and others may follow; raise"
+                  + " mesh.history.max-memory",
+              world);
+    }
+  }
+}

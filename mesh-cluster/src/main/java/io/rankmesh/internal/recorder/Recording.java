@@ -1,0 +1,145 @@
+package io.rankmesh.internal.recorder;
+
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.FinishedWorld.Exit;
+import io.rankmesh.admin.FinishedWorld.Outcome;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.history.WorldHistory;
+import io.rankmesh.protocol.system.LastState;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One existing world: its history so far, and what is known about how it will have ended. */
+final class Recording {
+  private final WorldId world;
+  private final Instant createdAt;
+  private WorldHistory history;
+  private Shape shape = Shape.unknown();
+  private Labels labels = Labels.none();
+  private List<HostInfo> hosts = List.of();
+  private WorldStatus status = new WorldStatus.AwaitingCreation();
+  private List<String> causes = List.of(); // since it was last up
+  private Optional<Instant> overAt = Optional.empty();
+  private Optional<LastState> last = Optional.empty();
+
+  Recording(WorldId world, Instant createdAt) {
+    this.world = world;
+    this.createdAt = createdAt;
+    this.history = new WorldHistory(world);
+  }
+
+  WorldHistory history() {
+    return history;
+  }
+
+  Shape shape() {
+    return shape;
+  }
+
+  /** Returns whether ranks of the world may be running. */
+  boolean isRunning() {
+    return !status.isOver();
+  }
+
+  /** Frees the memory of the history, and begins a new one. */
+  void discardHistory() {
+    history = new WorldHistory(world);
+  }
+
+  void observe(Instant at, WorldSnapshot state) {
+    history.observe(at, state);
+    shape = state.shape();
+    labels = state.labels();
+    hosts = state.hosts();
+    transition(at, state.status(), state.status().isUp() ? List.of() : state.problems().lines());
+  }
+
+  void record(Instant at, WorldEvent.Change event) {
+    history.record(at, event);
+    if (event instanceof WorldEvent.Created created) {
+      shape = created.shape();
+    } else if (event instanceof WorldEvent.Resized resized) {
+      shape = resized.shape();
+    } else if (event instanceof WorldEvent.Live) {
+      transition(at, new WorldStatus.Live(), List.of());
+    } else if (event instanceof WorldEvent.Unhealthy unhealthy) {
+      transition(at, new WorldStatus.Unhealthy(at), unhealthy.causes());
+    } else if (event instanceof WorldEvent.Completed) {
+      transition(at, new WorldStatus.Completed(), List.of());
+    } else if (event instanceof WorldEvent.Failed failed) {
+      transition(at, new WorldStatus.Failed(), failed.causes());
+    }
+  }
+
+  private void transition(Instant at, WorldStatus next, List<String> why) {
+    status = next;
+    causes = why;
+    overAt = next.isOver() ? overAt.or(() -> Optional.of(at)) : Optional.empty();
+  }
+
+  void endsIn(LastState state) {
+    last = Optional.of(state);
+    WorldSnapshot end = state.state();
+    status = end.status();
+    causes = status.isUp() ? List.of() : end.problems().lines();
+  }
+
+  /**
+   * Returns the world after its removal.
+   *
+   * @param evictedFor the causes, if it was evicted
+   */
+  FinishedWorld finish(Instant at, Optional<List<String>> evictedFor) {
+    WorldSnapshot state =
+        last.map(LastState::state)
+            .orElseGet(
+                () -> new WorldSnapshot(world, shape, status, labels, hosts, List.of(), List.of()));
+    Outcome outcome = outcome(evictedFor.isPresent());
+    List<String> why =
+        switch (outcome) {
+          case COMPLETED, STOPPED -> List.of();
+          case FAILED -> causes;
+          case EVICTED -> evictedFor.orElseThrow();
+        };
+    int unique = last.map(known -> known.id().hashCode()).orElseGet(createdAt::hashCode);
+    String id = HexFormat.of().toHexDigits(unique);
+    return new FinishedWorld(id, state, outcome, exits(state), why, createdAt, overAt.orElse(at));
+  }
+
+  /** The programs of a world that is over have decided its outcome, however it is removed. */
+  private Outcome outcome(boolean isEvicted) {
+    if (status.isOver()) {
+      return status instanceof WorldStatus.Completed ? Outcome.COMPLETED : Outcome.FAILED;
+    }
+    return isEvicted ? Outcome.EVICTED : causes.isEmpty() ? Outcome.STOPPED : Outcome.FAILED;
+  }
+
+  private static List<Exit> exits(WorldSnapshot state) {
+    Map<ProcHealth, List<Integer>> ranks = new LinkedHashMap<>();
+    for (ProcInfo proc : state.procs()) {
+      ProcHealth health =
+          proc.health() instanceof ProcHealth.Exited exited
+              ? new ProcHealth.Exited(new ProcExit(exited.exit().outcome(), List.of()))
+              : proc.health();
+      ranks.computeIfAbsent(health, same -> new ArrayList<>()).add(proc.proc().rank().value());
+    }
+    return ranks.entrySet().stream()
+        .map(same -> new Exit(RankSet.of(same.getValue()), same.getKey()))
+        .toList();
+  }
+}

@@ -1,0 +1,14 @@
+package io.rankmesh.protocol.system;
+
+import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.admin.WorldSnapshot;
+
+/**
+ * The state in which a world has ended. The control plane sends it once to each recorder, as part
+ * of its subscription, just before the event that the world was stopped or evicted. If it is lost,
+ * the recorder keeps what the events have told it.
+ *
+ * @param id the id of the request that has created the world
+ * @param state the ranks as they were when the stop began, and all failures that are known
+ */
+public record LastState(String id, WorldSnapshot state) implements MeshSerializable {}

@@ -1,0 +1,35 @@
+package io.rankmesh.internal.controlplane;
+
+import akka.actor.typed.ActorRef;
+import io.rankmesh.protocol.ControlTransport;
+import io.rankmesh.protocol.system.ReplyInTransit;
+import io.rankmesh.protocol.system.ReplyReturned;
+
+/** Sends replies that grow with the size of a world to clients that repeat their requests. */
+public record LargeReplies(ControlTransport transport) {
+
+  /** Sends a reply, unless an earlier one is in transit. */
+  public <T> void send(ActorRef<T> replyTo, T reply) {
+    if (!confirmIfInTransit(replyTo)) {
+      transport
+          .send(replyTo, reply)
+          .whenComplete(
+              (done, failure) -> {
+                if (failure != null) {
+                  replyTo
+                      .unsafeUpcast()
+                      .tell(new ReplyReturned(String.valueOf(failure.getMessage())));
+                }
+              });
+    }
+  }
+
+  /** Returns whether an earlier reply is in transit, and tells the client if so. */
+  public boolean confirmIfInTransit(ActorRef<?> replyTo) {
+    boolean isInTransit = transport.isSendingTo(replyTo);
+    if (isInTransit) {
+      replyTo.unsafeUpcast().tell(new ReplyInTransit());
+    }
+    return isInTransit;
+  }
+}
