@@ -108,9 +108,12 @@ public final class MeshAdmin {
    */
   public CompletableFuture<Optional<FinishedWorld>> finishedWorld(
       WorldId world, Optional<String> id) {
-    return client
-        .history(new HistoryQuery.OneFinished(world, id), HistoryReply.Finished.class)
-        .thenApply(found -> found.worlds().stream().findFirst());
+    return client.finished(world, id);
+  }
+
+  /** Records how a job has ended, like {@link WorldSlice#reportResult}, given a world's name. */
+  public void reportResult(WorldId world, Optional<String> failure) {
+    client.reportResult(world, failure);
   }
 
   /**

@@ -213,6 +213,18 @@ public sealed class WorldSlice permits World {
   }
 
   /**
+   * Records in the history how a job on these ranks has ended, without affecting them. A world that
+   * is stopped after a failed job, and before one succeeds, finishes as {@code FAILED}. The report
+   * is sent once and not confirmed.
+   *
+   * @param failure empty for a success. A failure is attributed to an actor if it is the actor's
+   *     name, a colon, and a printed exception.
+   */
+  public void reportResult(Optional<String> failure) {
+    client.controlPlaneClient().reportResult(id(), failure);
+  }
+
+  /**
    * Restarts the ranks of this slice, as {@link MeshAdmin#restart} does. Only the members of actor
    * meshes with {@link Ownership#restartOnFailure} return.
    *

@@ -21,6 +21,8 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.compute.JobMember.Outcome;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -336,6 +338,7 @@ final class Job {
 
   /** Waits for the members, so that the caller may stop the world without a race. */
   private Behavior<Command> succeed() {
+    ranks.reportResult(Optional.empty());
     context.pipeToSelf(members.stop(), (report, failure) -> new Stopped());
     return Behaviors.receive(Command.class)
         .onMessage(Stopped.class, stopped -> Behaviors.stopped())
@@ -353,11 +356,23 @@ final class Job {
   private Behavior<Command> fail(RuntimeException cause) {
     procsRunning.ifPresent(awaited -> awaited.cancel(false));
     context.pipeToSelf(members.stop(), (report, failure) -> new Stopped());
+    if (!result.isCancelled()) {
+      ranks.reportResult(Optional.of(describe(cause)));
+    }
     result.completeExceptionally(cause);
     return Behaviors.receive(Command.class)
         .onMessage(Stopped.class, stopped -> Behaviors.stopped())
         .onAnyMessage(late -> Behaviors.same())
         .build();
+  }
+
+  private String describe(RuntimeException failure) {
+    if (failure instanceof RankException rank && rank.getCause() != null) {
+      StringWriter trace = new StringWriter();
+      rank.getCause().printStackTrace(new PrintWriter(trace));
+      return ranks.id().proc(rank.rank()).actor(members.name(), 0) + ": " + trace;
+    }
+    return failure.getMessage();
   }
 
   private Behavior<Command> onPostStop() {

@@ -33,6 +33,21 @@ public record FinishedWorld(
     return last.world();
   }
 
+  /** Returns the error of an operation that needs the world to exist. */
+  public String noLongerExists() {
+    String cause = causes.stream().flatMap(String::lines).findFirst().map(": "::concat).orElse("");
+    return "world %s: there is no such world any more; `mesh world show` has its history. It %s%s"
+        .formatted(
+            world(),
+            switch (outcome) {
+              case COMPLETED -> "has completed";
+              case STOPPED -> "was stopped";
+              case FAILED -> "has failed";
+              case EVICTED -> "was evicted";
+            },
+            cause);
+  }
+
   /** Returns whether it has failed or was evicted. */
   public boolean hasFailed() {
     return outcome == Outcome.FAILED || outcome == Outcome.EVICTED;

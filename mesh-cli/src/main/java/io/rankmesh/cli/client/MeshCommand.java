@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.cli.options.Arguments;
@@ -15,6 +16,7 @@ import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -123,6 +125,11 @@ public abstract class MeshCommand implements Callable<Integer> {
     List<WorldSnapshot> found = Await.value(mesh.snapshot(filter)).worlds();
     for (WorldId name : names) {
       if (found.stream().noneMatch(world -> world.world().equals(name))) {
+        Optional<FinishedWorld> finished =
+            Await.value(mesh.admin().finishedWorld(name, Optional.empty()));
+        if (finished.isPresent()) {
+          throw new MeshException(finished.get().noLongerExists());
+        }
         String existing =
             Await.value(mesh.snapshot(SnapshotFilter.all())).worlds().stream()
                 .map(world -> world.world().name())

@@ -15,6 +15,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -53,8 +54,18 @@ record JobWorlds(String id, Duration gracePeriod) {
         "on");
   }
 
-  CompletableFuture<Done> stop(Mesh mesh) {
-    return forEach(mesh, mesh::stop);
+  /**
+   * @param failure why the job has failed, if its worlds can't know
+   */
+  CompletableFuture<Done> stop(Mesh mesh, Optional<String> failure) {
+    return forEach(
+        mesh,
+        world -> {
+          if (failure.isPresent()) {
+            mesh.admin().reportResult(world, failure);
+          }
+          return mesh.stop(world);
+        });
   }
 
   CompletableFuture<Done> signal(Mesh mesh, Signal signal) {

@@ -6,6 +6,7 @@ import akka.Done;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.OutputSubscription;
+import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.cli.client.Await;
@@ -265,7 +266,13 @@ final class Run {
       messages.say(reason(failure));
     }
     jobExitCode = Optional.of(failure == null ? code : ExitCode.SOFTWARE);
-    worlds.stop(mesh).whenCompleteAsync((done, error) -> onStopped(error, output), tasks::add);
+    Optional<String> ofDriver =
+        jobExitCode
+            .filter(its -> its != ExitCode.OK && job.driver().isPresent() && stopRequest.isEmpty())
+            .map(its -> "its driver " + ProcExit.Outcome.of(its));
+    worlds
+        .stop(mesh, ofDriver)
+        .whenCompleteAsync((done, error) -> onStopped(error, output), tasks::add);
   }
 
   private void onStopped(Throwable failure, OutputSubscription output) {

@@ -11,6 +11,7 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -59,6 +60,9 @@ public final class ControlPlaneClient {
 
   /** Maximum number of worlds for which {@link #hasStopped} remembers a stop. */
   private static final int MAX_STOPPED = 1_000;
+
+  /** Maximum length of the failure of a job, in characters, so that it fits into a frame. */
+  private static final int MAX_RESULT = 20_000;
 
   /**
    * Shared by the JVM, because actor names must be unique and an ActorSystem may be attached
@@ -330,6 +334,21 @@ public final class ControlPlaneClient {
             Progress.class,
             settings.controlPlaneTimeout(),
             replyTo -> new SystemMessage.GetProgress(generation, replyTo)));
+  }
+
+  /** Tells the recorders how a job has ended, at most once. */
+  public void reportResult(WorldId world, Optional<String> failure) {
+    controlPlane.tell(new SystemMessage.ReportResult(world, failure.map(ControlPlaneClient::cut)));
+  }
+
+  private static String cut(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_RESULT));
+  }
+
+  /** Returns the finished world with this id, or without one the newest of this name. */
+  public CompletableFuture<Optional<FinishedWorld>> finished(WorldId world, Optional<String> id) {
+    return history(new HistoryQuery.OneFinished(world, id), HistoryReply.Finished.class)
+        .thenApply(found -> found.worlds().stream().findFirst());
   }
 
   /** Asks the recorder. Fails with {@link MeshException} if it does not know the world. */

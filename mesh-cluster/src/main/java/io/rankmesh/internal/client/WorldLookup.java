@@ -9,6 +9,7 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -60,10 +61,19 @@ public record WorldLookup(ControlPlaneClient client) {
         .thenCompose(
             snapshot ->
                 snapshot.worlds().isEmpty()
-                    ? client
-                        .snapshot(SnapshotFilter.all())
-                        .thenCompose(all -> CompletableFuture.failedFuture(unknown(world, all)))
+                    ? missing(world).thenCompose(CompletableFuture::failedFuture)
                     : CompletableFuture.completedFuture(snapshot.worlds().get(0)));
+  }
+
+  private CompletableFuture<MeshException> missing(WorldId world) {
+    return client
+        .snapshot(SnapshotFilter.all())
+        .thenCombine(
+            client.finished(world, Optional.empty()),
+            (all, finished) ->
+                finished
+                    .map(known -> new MeshException(known.noLongerExists()))
+                    .orElseGet(() -> unknown(world, all)));
   }
 
   public static MeshException unknown(WorldId world, SystemSnapshot all) {

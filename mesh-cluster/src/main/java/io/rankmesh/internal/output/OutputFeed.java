@@ -3,13 +3,16 @@ package io.rankmesh.internal.output;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.MeshException;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.topology.SliceName;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,20 +25,23 @@ public final class OutputFeed {
 
   private OutputFeed(
       ControlPlaneClient client,
-      Function<SystemSnapshot, OutputSelection> select,
+      Function<SystemSnapshot, CompletableFuture<OutputScope>> select,
       Consumer<RankOutput> consumer) {
     this.established = client.pending();
     this.ended = client.pending();
     this.receiver =
         client
             .snapshot(SnapshotFilter.all())
-            .thenApply(
-                state -> {
-                  OutputScope scope = new OutputScope(select.apply(state));
-                  return client.start(
-                      OutputReceiver.create(client, scope, state, consumer, established, ended),
-                      "output");
-                });
+            .thenCompose(
+                state ->
+                    select
+                        .apply(state)
+                        .thenApply(
+                            scope ->
+                                client.start(
+                                    OutputReceiver.create(
+                                        client, scope, state, consumer, established, ended),
+                                    "output")));
     receiver.whenComplete(
         (started, failure) -> {
           if (failure != null) {
@@ -48,7 +54,8 @@ public final class OutputFeed {
   /** Feeds the output of all worlds with this reader to the consumer. */
   public static OutputFeed ofReader(
       ControlPlaneClient client, String reader, Consumer<RankOutput> consumer) {
-    return new OutputFeed(client, state -> new OutputSelection.OfReader(reader), consumer);
+    OutputScope scope = new OutputScope(new OutputSelection.OfReader(reader), Optional.empty());
+    return new OutputFeed(client, state -> CompletableFuture.completedFuture(scope), consumer);
   }
 
   /** Feeds the output of some ranks to the consumer. */
@@ -59,20 +66,32 @@ public final class OutputFeed {
       boolean follow,
       Consumer<RankOutput> consumer) {
     return new OutputFeed(
-        client,
-        state ->
-            new OutputSelection.OfRanks(
-                where.world(), ranks(where, state).set(), lastLines, follow),
-        consumer);
+        client, state -> scope(client, where, lastLines, follow, state), consumer);
   }
 
-  /** Hosts keep the output of a terminated world for a while. */
-  private static Ranks ranks(SliceName where, SystemSnapshot state) {
-    return state.worlds().stream()
-        .filter(world -> world.world().equals(where.world()))
-        .findFirst()
-        .map(world -> Ranks.of(where, world))
-        .orElseGet(() -> Ranks.ofTerminated(where));
+  /** Hosts keep the output of a finished world for a while, even if the history does not. */
+  private static CompletableFuture<OutputScope> scope(
+      ControlPlaneClient client,
+      SliceName where,
+      int lastLines,
+      boolean follow,
+      SystemSnapshot state) {
+    Optional<WorldSnapshot> existing =
+        state.worlds().stream().filter(world -> world.world().equals(where.world())).findFirst();
+    CompletableFuture<Optional<FinishedWorld>> lookup =
+        existing.isPresent()
+            ? CompletableFuture.completedFuture(Optional.empty())
+            : client.finished(where.world(), Optional.empty());
+    return lookup.thenApply(
+        finished -> {
+          Ranks ranks =
+              existing
+                  .or(() -> finished.map(FinishedWorld::last))
+                  .map(world -> Ranks.of(where, world))
+                  .orElseGet(() -> Ranks.ofTerminated(where));
+          return new OutputScope(
+              new OutputSelection.OfRanks(where.world(), ranks.set(), lastLines, follow), finished);
+        });
   }
 
   /** Completes when the feed is sure to include all later output of the hosts that reply. */

@@ -17,7 +17,6 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.EventStream;
-import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.output.HostPoll.Health;
 import io.rankmesh.internal.output.HostPoll.State;
@@ -129,7 +128,7 @@ final class OutputReceiver {
 
   private Behavior<Command> start(SystemSnapshot state) {
     if (scope.worlds(state).isEmpty()) {
-      unknownWorld = scope.world().map(world -> WorldLookup.unknown(world, state));
+      unknownWorld = scope.world().map(world -> scope.noOutput(world, state));
     }
     isDraining = !scope.follows() || unknownWorld.isPresent();
     if (!isDraining) {

@@ -1,10 +1,13 @@
 package io.rankmesh.internal.output;
 
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.internal.client.ClientSettings;
+import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.protocol.host.OutputSelection;
 import io.rankmesh.protocol.host.OutputSelection.OfRanks;
 import io.rankmesh.protocol.host.OutputSelection.OfReader;
@@ -16,8 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The worlds, ranks and hosts that a selection of output concerns. */
-record OutputScope(OutputSelection selection) {
+/**
+ * The worlds, ranks and hosts that a selection of output concerns.
+ *
+ * @param finished the selected world, if it no longer exists but is in the history
+ */
+record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) {
   /** Returns the only world; empty for a reader, which may have any number of worlds. */
   Optional<WorldId> world() {
     return selection instanceof OfRanks some ? Optional.of(some.world()) : Optional.empty();
@@ -45,9 +52,27 @@ record OutputScope(OutputSelection selection) {
         .toList();
   }
 
-  /** Returns the hosts that may have output. Any host may have that of a terminated world. */
+  /** Returns the error for a world that does not exist, and of which no host has output. */
+  MeshException noOutput(WorldId world, SystemSnapshot state) {
+    String gone =
+        "world %s: it has finished, and no host has its output; `mesh world show` has its failures"
+            + " with their last lines";
+    return finished.isPresent()
+        ? new MeshException(gone.formatted(world))
+        : WorldLookup.unknown(world, state);
+  }
+
+  /**
+   * Returns the hosts that may have output. Other hosts may have that of an earlier world of the
+   * same name. If the hosts of a world are unknown, any may have its output.
+   */
   Stream<String> hosts(SystemSnapshot state) {
-    List<WorldSnapshot> worlds = worlds(state);
+    List<WorldSnapshot> worlds =
+        finished
+            .map(FinishedWorld::last)
+            .filter(last -> !last.hosts().isEmpty())
+            .map(List::of)
+            .orElseGet(() -> worlds(state));
     return world().isPresent() && !worlds.isEmpty()
         ? hostsOf(worlds)
         : Stream.concat(hostsOf(state.worlds()), state.idleHosts().stream());

@@ -68,6 +68,11 @@ final class MeshHistory {
     recording(at, last.state().world()).endsIn(last);
   }
 
+  /** Notes the result of a job, unless its world has already finished. */
+  void jobEnded(Instant at, WorldId world, Optional<String> failure) {
+    Optional.ofNullable(existing.get(world)).ifPresent(known -> known.jobEnded(at, failure));
+  }
+
   private Recording recording(Instant at, WorldId world) {
     return existing.computeIfAbsent(world, first -> new Recording(world, at));
   }

@@ -21,6 +21,7 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostUsage;
 import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
+import io.rankmesh.protocol.system.SystemMessage.ReportResult;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.WorldId;
@@ -54,6 +55,8 @@ public final class Recorder {
 
   private record Ending(LastState last) implements Command {}
 
+  private record Reported(ReportResult result) implements Command {}
+
   private record Queried(ReadHistory request) implements Command {}
 
   private record Sample(Duration interval) implements Command {}
@@ -68,6 +71,7 @@ public final class Recorder {
     context.setLoggerName(Recorder.class);
     // All adapters of an actor share one reference, so these arrive in order with the events.
     context.messageAdapter(LastState.class, Ending::new);
+    context.messageAdapter(ReportResult.class, Reported::new);
     context.messageAdapter(ReadHistory.class, Queried::new);
     this.context = context;
     this.subscription = WorldSubscription.ofRecorder(context, timers, client, Received::new);
@@ -103,6 +107,7 @@ public final class Recorder {
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, this::onReceived)
         .onMessage(Ending.class, this::onEnding)
+        .onMessage(Reported.class, reported -> onResult(reported.result()))
         .onMessage(Queried.class, queried -> onQuery(queried.request()))
         .onMessage(Sample.class, sample -> onSample(sample.interval()))
         .onMessage(HostReplied.class, this::onHostReplied)
@@ -127,6 +132,11 @@ public final class Recorder {
 
   private Behavior<Command> onEnding(Ending ending) {
     history.endsIn(WallClock.now(), ending.last());
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onResult(ReportResult result) {
+    history.jobEnded(WallClock.now(), result.world(), result.failure());
     return Behaviors.same();
   }
 

@@ -1,10 +1,12 @@
 package io.rankmesh.internal.recorder;
 
+import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.FinishedWorld.Exit;
 import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
@@ -12,6 +14,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.history.WorldHistory;
 import io.rankmesh.protocol.system.LastState;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
@@ -35,6 +38,7 @@ final class Recording {
   private WorldStatus status = new WorldStatus.AwaitingCreation();
   private List<String> causes = List.of(); // since it was last up
   private Optional<Instant> overAt = Optional.empty();
+  private Optional<JobFailure> jobFailure = Optional.empty();
   private Optional<LastState> last = Optional.empty();
 
   Recording(WorldId world, Instant createdAt) {
@@ -92,6 +96,21 @@ final class Recording {
     overAt = next.isOver() ? overAt.or(() -> Optional.of(at)) : Optional.empty();
   }
 
+  /** The exception of a rank explains more than what follows from it, such as the driver's exit. */
+  void jobEnded(Instant at, Optional<String> failure) {
+    Optional<JobFailure> next = failure.map(text -> JobFailure.of(text, at));
+    Optional<RankFailure> thrown = next.flatMap(JobFailure::thrown);
+    if (next.isEmpty() || jobFailure.isEmpty() || thrown.isPresent()) {
+      jobFailure = next;
+    }
+    thrown.ifPresent(
+        its -> {
+          FailedActor actor =
+              new FailedActor(its.actor().orElseThrow(), its.thrown().orElseThrow().toString(), at);
+          history.record(at, new WorldEvent.ActorFailed(actor, new Incarnation(0, 0)));
+        });
+  }
+
   void endsIn(LastState state) {
     last = Optional.of(state);
     WorldSnapshot end = state.state();
@@ -110,6 +129,11 @@ final class Recording {
             .orElseGet(
                 () -> new WorldSnapshot(world, shape, status, labels, hosts, List.of(), List.of()));
     Outcome outcome = outcome(evictedFor.isPresent());
+    if (jobFailure.isPresent() && causes.isEmpty() && !status.isOver()) {
+      outcome = Outcome.FAILED;
+      state = jobFailure.get().addTo(state);
+      causes = jobFailure.get().causes();
+    }
     List<String> why =
         switch (outcome) {
           case COMPLETED, STOPPED -> List.of();

@@ -171,7 +171,8 @@ public sealed interface SystemMessage extends MeshSerializable
    * new one, whose state includes everything that the subscriber has missed.
    *
    * @param isRecorder whether the subscriber keeps the history of worlds. It then also receives
-   *     each {@link LastState} and, on the node of the control plane, each {@link ReadHistory}.
+   *     each {@link LastState} and {@link ReportResult} and, on the node of the control plane, each
+   *     {@link ReadHistory}.
    */
   record Subscribe(SnapshotFilter filter, boolean isRecorder, ActorRef<WorldEvent> subscriber)
       implements Request {
@@ -188,6 +189,15 @@ public sealed interface SystemMessage extends MeshSerializable
    * earlier events, and the recorder replies. It is dropped until that recorder has subscribed.
    */
   record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo) implements Request {}
+
+  /**
+   * Reports how a job in a world has ended. A client sends this message once, and there is no
+   * reply. The control plane only passes it on to all recorders. If it is lost, the history lacks
+   * the result.
+   *
+   * @param failure why the job has failed; empty if it has succeeded
+   */
+  record ReportResult(WorldId world, Optional<String> failure) implements Request {}
 
   /**
    * Ends the events of a subscription. A client sends this message once, when the subscriber has

@@ -146,7 +146,7 @@ final class EffectRunner {
       log(publish.event());
       subscriptions.publish(publish);
     } else if (effect instanceof Effect.Archive archive) {
-      subscriptions.archive(archive.last());
+      subscriptions.tellRecorders(archive.last());
     } else if (effect instanceof Effect.NotifyProcs notify) {
       notify.recipients().forEach(to -> setup.transport().send(proc(to), notify.message()));
     } else if (effect instanceof Effect.DownNode down) {

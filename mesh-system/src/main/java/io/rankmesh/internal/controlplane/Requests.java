@@ -66,6 +66,8 @@ final class Requests {
       return () -> subscriptions.remove(unsubscribe.subscriber());
     } else if (request instanceof SystemMessage.ReadHistory read) {
       return () -> subscriptions.forward(read);
+    } else if (request instanceof SystemMessage.ReportResult result) {
+      return () -> subscriptions.tellRecorders(result);
     } else if (request instanceof SystemMessage.Resolve resolve) {
       worlds.resolve(resolve.asker(), resolve.proc(), effects.addressOf(resolve.replyTo()));
       return NO_REPLY;

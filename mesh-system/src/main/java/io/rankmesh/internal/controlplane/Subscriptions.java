@@ -10,7 +10,6 @@ import io.rankmesh.internal.controlplane.Command.EventReturned;
 import io.rankmesh.internal.controlplane.Command.SubscriptionExpired;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.ControlTransport;
-import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.Subscribe;
 import io.rankmesh.protocol.time.Timers;
@@ -157,8 +156,8 @@ final class Subscriptions {
     }
   }
 
-  void archive(LastState last) {
-    recorders.forEach(recorder -> deliver(recorder, last));
+  void tellRecorders(MeshSerializable message) {
+    recorders.forEach(recorder -> deliver(recorder, message));
   }
 
   /** Passes a query to the recorder of this node, which is the oldest and has seen the most. */

@@ -1,0 +1,65 @@
+package io.rankmesh.internal.recorder;
+
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.StackTrace;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.rootcause.RootCauses;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The failure of a job in a world whose ranks are healthy, as its caller has reported it.
+ *
+ * @param text the first line of the report
+ * @param thrown the exception of a rank, if the report names an actor
+ */
+record JobFailure(String text, Optional<RankFailure> thrown) {
+
+  static JobFailure of(String report, Instant at) {
+    Optional<RankFailure> thrown =
+        RankFailure.ofError(report)
+            .filter(named -> named.actor().isPresent())
+            .map(
+                named ->
+                    RankFailure.ofActor(
+                        named.actor().orElseThrow(),
+                        new StackTrace(named.errorText(), StackTrace.frame(report)),
+                        at,
+                        "",
+                        0));
+    return new JobFailure(report.lines().findFirst().orElse(""), thrown);
+  }
+
+  List<String> causes() {
+    return List.of(thrown.map(RankFailure::toString).orElse(text));
+  }
+
+  /** Returns the state with this failure, instead of those from which the world has recovered. */
+  WorldSnapshot addTo(WorldSnapshot world) {
+    return new WorldSnapshot(
+        world.world(),
+        world.shape(),
+        new WorldStatus.Failed(),
+        world.labels(),
+        world.hosts(),
+        world.procs(),
+        world.pending(),
+        RootCauses.of(thrown.map(failure -> located(failure, world)).stream().toList()),
+        world.restartsLostRanks(),
+        world.gracePeriod());
+  }
+
+  private static RankFailure located(RankFailure failure, WorldSnapshot world) {
+    String node =
+        world.hosts().stream()
+            .filter(host -> host.ranks().contains(failure.rank()))
+            .map(HostInfo::node)
+            .findFirst()
+            .orElse("");
+    return RankFailure.ofActor(
+        failure.actor().orElseThrow(), failure.thrown().orElseThrow(), failure.at(), node, 0);
+  }
+}
