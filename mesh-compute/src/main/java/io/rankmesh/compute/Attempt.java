@@ -6,19 +6,24 @@ import io.rankmesh.compute.JobMember.Outcome;
 import io.rankmesh.compute.JobMember.Params;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** One call of a job's function on one rank. */
 final class Attempt {
   private final int number;
   private final Params params;
-  private final Runnable onCommitted;
+  private final Consumer<Path> onCommitted;
   private final ClassLoader loader;
   private final Endpoint endpoint;
   private final Group group;
   private volatile boolean hasBegun;
 
   Attempt(
-      ActorSystem<?> system, SpawnContext spawn, Params params, int number, Runnable onCommitted) {
+      ActorSystem<?> system,
+      SpawnContext spawn,
+      Params params,
+      int number,
+      Consumer<Path> onCommitted) {
     this.number = number;
     this.params = params;
     this.onCommitted = onCommitted;

@@ -270,7 +270,7 @@ final class CheckpointDirectory {
     return directory(number).resolve("rank-" + index);
   }
 
-  private Path directory(long number) {
+  Path directory(long number) {
     return root.resolve(PREFIX + number);
   }
 

@@ -6,6 +6,7 @@ import io.rankmesh.compute.CheckpointDirectory.Part;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -18,7 +19,7 @@ final class Checkpoints {
   private final Communicator ranks;
   private final Endpoint endpoint;
   private final CheckpointDirectory directory;
-  private final Runnable onCommitted;
+  private final Consumer<Path> onCommitted;
   private final String staging;
   private long number; // of the last committed checkpoint, or 0
   private Optional<Part> own;
@@ -31,7 +32,7 @@ final class Checkpoints {
       Communicator ranks,
       Endpoint endpoint,
       CheckpointDirectory directory,
-      Runnable onCommitted,
+      Consumer<Path> onCommitted,
       Start start) {
     this.ranks = ranks;
     this.endpoint = endpoint;
@@ -45,9 +46,10 @@ final class Checkpoints {
   /**
    * Takes over a directory. A collective.
    *
-   * @param onCommitted runs on the first rank after each commit
+   * @param onCommitted gets the directory of each checkpoint after its commit, on the first rank
    */
-  static Checkpoints open(Communicator ranks, Endpoint endpoint, Path path, Runnable onCommitted) {
+  static Checkpoints open(
+      Communicator ranks, Endpoint endpoint, Path path, Consumer<Path> onCommitted) {
     CheckpointDirectory directory = new CheckpointDirectory(path);
     ranks.synchronize("the start of the job"); // no rank is still in an earlier attempt
     List<Start> starts =
@@ -104,7 +106,7 @@ final class Checkpoints {
     List<Part> parts = ranks.gather(part, ROOT);
     if (ranks.index() == ROOT) {
       directory.commit(staging, next, parts);
-      onCommitted.run();
+      onCommitted.accept(directory.directory(next));
     }
     ranks.synchronize("the commit of checkpoint()");
     return part;

@@ -69,7 +69,9 @@ final class Endpoint {
   private final Lock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Condition drained = lock.newCondition();
+  private final boolean isSingleThreaded;
   private final Matching matching;
+  private final WaitTime waitTime = new WaitTime();
   private final Map<String, Long> entered = new HashMap<>(); // collectives, by group
   private final CompletableFuture<Channel<Packet>> channel = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
@@ -84,6 +86,7 @@ final class Endpoint {
     this.name = spawn.meshName() + "/" + name;
     this.codec = ValueCodec.of(system);
     this.executor = system.executionContext();
+    this.isSingleThreaded = isSingleThreaded;
     this.matching = new Matching(self, isSingleThreaded, this::signal);
   }
 
@@ -199,6 +202,10 @@ final class Endpoint {
       return;
     }
     Wait wait = matching.begin(call, peers, isOver, System.nanoTime());
+    boolean isHeldUp = isSingleThreaded || call.isCollective(); // actors work during a receive
+    if (isHeldUp) {
+      waitTime.begin(wait.sinceNanos());
+    }
     try {
       long intervalNanos = FIRST_PROBE_NANOS;
       long remainingNanos = intervalNanos;
@@ -217,6 +224,9 @@ final class Endpoint {
       onInterrupted(call);
     } finally {
       matching.end(wait);
+      if (isHeldUp) {
+        waitTime.end(System.nanoTime());
+      }
     }
     throwIfFailed(call);
   }
@@ -355,8 +365,13 @@ final class Endpoint {
                   .filter(wait -> wait.peers().length == 1)
                   .map(this::describe)
                   .toList(),
-              Optional.empty());
+              waited());
         });
+  }
+
+  /** Empty for a rank that has ended, which waits for nobody but is no straggler. */
+  private Optional<Duration> waited() {
+    return matching.hasEnded() ? Optional.empty() : Optional.of(waitTime.total(System.nanoTime()));
   }
 
   private PeerWait describe(Wait wait) {

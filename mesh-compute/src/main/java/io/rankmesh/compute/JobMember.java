@@ -9,9 +9,11 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /** Runs the function of a job on one rank, one attempt at a time, each with its own endpoint. */
 final class JobMember {
@@ -90,12 +92,18 @@ final class JobMember {
   }
 
   private Behavior<Command> start(Run run) {
-    Runnable onCommitted = () -> run.job().tell(new Job.Committed());
+    Consumer<Path> onCommitted = checkpoint -> onCommitted(run, checkpoint);
     Attempt attempt = new Attempt(context.getSystem(), spawn, params, run.attempt(), onCommitted);
     ActorRef<Command> self = context.getSelf();
     Future<?> thread =
         spawn.runtime().runBlocking("its function", () -> self.tell(new Ended(attempt.run())));
     return running(attempt, thread, run);
+  }
+
+  /** Runs on the thread of the function. */
+  private void onCommitted(Run run, Path checkpoint) {
+    spawn.runtime().reportCheckpoint(checkpoint.toString());
+    run.job().tell(new Job.Committed());
   }
 
   /** {@code latest} is the last request, which may be for a later attempt. */

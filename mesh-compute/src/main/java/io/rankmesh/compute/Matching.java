@@ -109,6 +109,10 @@ final class Matching {
     return fault;
   }
 
+  boolean hasEnded() {
+    return hasLeft || fault.isPresent();
+  }
+
   List<Wait> waits() {
     return List.copyOf(waits);
   }

@@ -14,11 +14,18 @@ import io.rankmesh.WorldSlice;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.actor.PeerProgress;
 import io.rankmesh.actor.SpawnContext;
+import io.rankmesh.admin.ActorProgress;
+import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import io.rankmesh.topology.Selection;
+import io.rankmesh.topology.SliceName;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,6 +44,8 @@ class AsyncCommunicatorTest {
   record Sum(ActorRef<String> replyTo) implements Command {}
 
   record Everything(ActorRef<String> replyTo) implements Command {}
+
+  record Listen() implements Command {}
 
   record Crash() implements Command {}
 
@@ -59,6 +68,8 @@ class AsyncCommunicatorTest {
             done.replyTo().tell("" + (done.failure() == null ? done.sum() : done.failure()));
           } else if (command instanceof Everything request) {
             everything(peers).thenAccept(request.replyTo()::tell);
+          } else if (command instanceof Listen) {
+            peers.receive(String.class, 1, 0);
           } else {
             throw new IllegalStateException("broken");
           }
@@ -134,5 +145,31 @@ class AsyncCommunicatorTest {
 
     assertThat(replies)
         .allSatisfy(reply -> assertThat(get(reply)).contains("RankException", "w[3]", "broken"));
+  }
+
+  @Test
+  @DisplayName("US-30: an actor waits while a collective is pending, but not for a receive")
+  void countsOnlyCollectivesAsWaiting(TestMesh mesh) {
+    ActorMesh<Command> actors = spawn(world.slice("slot", Selection.range(0, 2)), "waiting");
+    actors.at(0).cast(new Listen());
+    Waiting.until("the receive", () -> !progress(mesh).waits().isEmpty());
+    assertThat(progress(mesh).waited()).contains(Duration.ZERO);
+
+    var sum = actors.at(0).ask(String.class, Sum::new).one();
+    Waiting.until("the collective", () -> !progress(mesh).waited().orElseThrow().isZero());
+    get(actors.at(1).ask(String.class, Sum::new).one());
+    get(sum);
+
+    Duration waited = progress(mesh).waited().orElseThrow();
+    assertThat(waited).isPositive();
+    assertThat(progress(mesh).waited()).contains(waited);
+  }
+
+  private static PeerProgress progress(TestMesh mesh) {
+    return get(mesh.mesh().admin().stacks(SliceName.parse("w[0]"))).progress().stream()
+        .filter(one -> one.actor().name().equals("waiting"))
+        .map(ActorProgress::progress)
+        .findFirst()
+        .orElse(new PeerProgress(Map.of(), List.of(), Optional.empty()));
   }
 }

@@ -4,6 +4,7 @@ import static io.rankmesh.compute.Failures.failureOf;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -15,8 +16,10 @@ import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.ValueMesh;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -251,6 +254,36 @@ class ComputeTest {
     job.cancel(true);
 
     assertThat(stacks.asks()).map(ask -> ask.missing().toString()).containsExactly("0");
+  }
+
+  @Test
+  @DisplayName("US-30: ranks wait in collectives and receives; a slow or finished rank does not")
+  void reportsHowLongRanksHaveWaited(TestMesh mesh) {
+
+    CompletableFuture<?> job =
+        Compute.on(world)
+            .execute(
+                rank -> {
+                  switch (rank.index()) {
+                    case 0 -> rank.along("column").allReduce(1, Op.SUM);
+                    case 1 -> new CountDownLatch(1).await();
+                    case 2 -> rank.receive(String.class, 1);
+                    default -> {}
+                  }
+                });
+
+    Waiting.untilAsserted(
+        () ->
+            assertThat(get(mesh.mesh().admin().stacks(SliceName.parse("w"))).progress())
+                .extracting(
+                    one -> one.actor().owner().rank().value(),
+                    one -> one.progress().waited().map(Duration::isZero))
+                .containsExactlyInAnyOrder(
+                    tuple(0, Optional.of(false)),
+                    tuple(1, Optional.of(true)),
+                    tuple(2, Optional.of(false)),
+                    tuple(3, Optional.empty())));
+    job.cancel(true);
   }
 
   @Test

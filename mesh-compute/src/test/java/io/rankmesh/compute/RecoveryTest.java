@@ -12,6 +12,8 @@ import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ValueCodec;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.compute.Relaxation.State;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -110,6 +113,35 @@ class RecoveryTest {
 
   private static List<Integer> startsOf(int attempt) {
     return List.of(0, 1, 2).stream().map(index -> STARTS.get(List.of(attempt, index))).toList();
+  }
+
+  @Test
+  @DisplayName("US-31: the checkpoints of a job are events, up to the last one before it fails")
+  void publishesCheckpoints() {
+    world = mesh.world(WORLD);
+    List<WorldEvent> events = new CopyOnWriteArrayList<>();
+    var subscription = get(mesh.mesh().events(SnapshotFilter.all(), events::add));
+    failureOf(
+        compute()
+            .execute(
+                rank -> {
+                  rank.checkpoint(1);
+                  rank.checkpoint(2);
+                  rank.barrier();
+                  throw new IllegalStateException("broken");
+                }));
+
+    Waiting.untilAsserted(
+        () ->
+            assertThat(events)
+                .filteredOn(WorldEvent.Checkpointed.class::isInstance)
+                .containsExactly(checkpointed(1), checkpointed(2)));
+    subscription.close();
+  }
+
+  private WorldEvent checkpointed(int number) {
+    Path checkpoint = directory.resolve("job/checkpoint-" + number);
+    return new WorldEvent.Checkpointed(world.id().proc(0), checkpoint.toString());
   }
 
   @Test

@@ -117,6 +117,9 @@ class EventReportTest {
                     new ProcAddress("a"))))
         .startsWith("{\"event\":\"procJoined\"")
         .endsWith("\"proc\":\"train[0]\",\"rank\":0,\"pid\":7,\"node\":\"" + Scenes.NODE + "\"}");
+    assertThat(keys(new WorldEvent.Checkpointed(Scenes.TRAIN.proc(0), "step 7")))
+        .startsWith("{\"event\":\"checkpointed\"")
+        .endsWith("\"proc\":\"train[0]\",\"rank\":0,\"checkpoint\":\"step 7\"}");
     assertThat(keys(new WorldEvent.Live(Scenes.TRAIN))).endsWith("\"world\":\"train\"}");
     assertThat(keys(new WorldEvent.Stopped(Scenes.TRAIN))).endsWith("\"world\":\"train\"}");
     assertThat(keys(new WorldEvent.Unhealthy(Scenes.TRAIN, List.of("a", "b"))))

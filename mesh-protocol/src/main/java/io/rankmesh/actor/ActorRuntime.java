@@ -4,8 +4,8 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
- * Runs the blocking code of an actor, and tells {@code mesh stacks} which peers the actor waits
- * for. An actor gets it from {@link SpawnContext#runtime}. Thread-safe; no method blocks.
+ * Runs the blocking code of an actor, and reports its checkpoints and the peers that it waits for.
+ * An actor gets it from {@link SpawnContext#runtime}. Thread-safe; no method blocks.
  */
 public interface ActorRuntime {
   /**
@@ -34,4 +34,15 @@ public interface ActorRuntime {
    * @return withdraws the report
    */
   Runnable reportProgress(Supplier<PeerProgress> progress);
+
+  /**
+   * Publishes a committed checkpoint as a {@link io.rankmesh.admin.WorldEvent.Checkpointed}. If
+   * several members have written it together, only one of them should call this.
+   *
+   * <p>The report is sent at once, and not repeated if it is lost. Of the calls in the second after
+   * a report, only the last is reported, when that second or the actor ends.
+   *
+   * @param checkpoint names the checkpoint, for example by its path; cut to 1,000 characters
+   */
+  void reportCheckpoint(String checkpoint);
 }

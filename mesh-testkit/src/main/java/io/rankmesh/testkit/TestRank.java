@@ -49,6 +49,7 @@ public final class TestRank {
   private final SpawnContext context;
   private final List<Sent> sent = Collections.synchronizedList(new ArrayList<>());
   private final List<Supplier<PeerProgress>> reports = new CopyOnWriteArrayList<>();
+  private final List<String> checkpoints = new CopyOnWriteArrayList<>();
   private final Map<String, RecordingChannel<?>> channels = new ConcurrentHashMap<>();
   private Optional<CastPoint> currentCast = Optional.empty();
 
@@ -115,6 +116,11 @@ public final class TestRank {
     return reports.stream().map(Supplier::get).toList();
   }
 
+  /** Returns all that the actor has passed to {@link ActorRuntime#reportCheckpoint} so far. */
+  public List<String> checkpoints() {
+    return List.copyOf(checkpoints);
+  }
+
   private final class ThreadRuntime implements ActorRuntime {
     @Override
     public Future<?> runBlocking(String task, Runnable code) {
@@ -139,6 +145,11 @@ public final class TestRank {
       Supplier<PeerProgress> report = progress::get; // distinct, even if a supplier is added twice
       reports.add(report);
       return () -> reports.remove(report);
+    }
+
+    @Override
+    public void reportCheckpoint(String checkpoint) {
+      checkpoints.add(checkpoint);
     }
   }
 

@@ -79,6 +79,7 @@ class SystemMessageCoverageTest {
         new SystemMessage.QuerySupervision(TRAIN, anyone()),
         new SystemMessage.Resolve(PROC, TRAIN.proc(1), anyone()),
         new SystemMessage.ReportUnreachable(PROC),
+        new SystemMessage.ReportCheckpoint(PROC, "step 1"),
         new SystemMessage.ReportSupervision(
             new ProcSupervisionState(
                 PROC,

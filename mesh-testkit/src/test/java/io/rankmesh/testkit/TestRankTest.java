@@ -85,4 +85,12 @@ class TestRankTest {
     withdraw.run();
     assertThat(rank.progress()).isEmpty();
   }
+
+  @Test
+  void recordsCheckpoints() {
+    context.runtime().reportCheckpoint("step 1");
+    context.runtime().reportCheckpoint("step 2");
+
+    assertThat(rank.checkpoints()).containsExactly("step 1", "step 2");
+  }
 }

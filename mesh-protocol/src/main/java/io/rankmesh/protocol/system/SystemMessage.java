@@ -31,6 +31,7 @@ public sealed interface SystemMessage extends MeshSerializable
         SystemMessage.Join,
         SystemMessage.JoinLocal,
         SystemMessage.ReportUnreachable,
+        SystemMessage.ReportCheckpoint,
         SystemMessage.ReportSupervision,
         HostReport {
 
@@ -221,6 +222,12 @@ public sealed interface SystemMessage extends MeshSerializable
    * checks the proc.
    */
   record ReportUnreachable(ProcId proc) implements SystemMessage {}
+
+  /**
+   * Reports that an actor has committed a checkpoint. Its proc sends this message once. There is no
+   * reply. If it is lost, so is the {@link WorldEvent.Checkpointed}.
+   */
+  record ReportCheckpoint(ProcId proc, String checkpoint) implements SystemMessage {}
 
   /**
    * Reports the state of a proc. The proc's agent sends this message when actors have failed, and

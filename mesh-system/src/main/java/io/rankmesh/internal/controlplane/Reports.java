@@ -55,6 +55,9 @@ record Reports(
     } else if (message instanceof SystemMessage.ReportUnreachable report) {
       worlds.procs().unreachableReported(report.proc());
       return NO_REPLY;
+    } else if (message instanceof SystemMessage.ReportCheckpoint report) {
+      worlds.procs().checkpointed(report.proc(), report.checkpoint());
+      return NO_REPLY;
     }
     return onReport((HostReport) message);
   }

@@ -3,6 +3,7 @@ package io.rankmesh.internal.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.PoisonPill;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.javadsl.Behaviors;
 import ch.qos.logback.classic.Level;
@@ -21,8 +22,10 @@ import io.rankmesh.internal.proc.inspection.StackReader;
 import io.rankmesh.internal.proc.lifecycle.GuardedRuntime;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.proc.StopActorResult;
+import io.rankmesh.protocol.system.SystemMessage.ReportCheckpoint;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.testkit.Probes;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
@@ -35,6 +38,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,7 +47,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** The blocking tasks and progress reports of an actor. */
+/** The blocking tasks and the reports of an actor. */
 class ActorRuntimeTest {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger(GuardedRuntime.class);
   private static final ActorId TRAINER = TestProc.actor("trainer");
@@ -272,7 +276,8 @@ class ActorRuntimeTest {
   @DisplayName("PA-26: no task starts after its actor has terminated or the lease has expired")
   void noTaskStartsTooLate() {
     proc.stopActor(TRAINER, STOP_TIMEOUT).expectMessage(new StopActorResult.Success(TRAINER));
-    ActorRuntime withoutLease = new GuardedRuntime(TRAINER, () -> false, kit.system());
+    ActorRuntime withoutLease =
+        new GuardedRuntime(TRAINER, () -> false, checkpoint -> {}, kit.system());
     AtomicBoolean hasRun = new AtomicBoolean();
 
     for (ActorRuntime late : List.of(runtime, withoutLease)) {
@@ -307,5 +312,25 @@ class ActorRuntimeTest {
 
     withdraw.run();
     assertThat(stacks().progress()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("US-31: the first checkpoint is reported at once, then the latest of each second")
+  void limitsTheRateOfCheckpoints() {
+    proc.fixture.join(TestProc.EPOCH);
+    IntStream.rangeClosed(1, 1000).forEach(step -> runtime.reportCheckpoint("step " + step));
+    expectOnlyCheckpoint("step 1");
+
+    proc.timePasses(Duration.ofSeconds(1));
+    expectOnlyCheckpoint("step 1000");
+
+    runtime.reportCheckpoint("x".repeat(5000));
+    proc.started(TRAINER.name()).unsafeUpcast().tell(PoisonPill.getInstance());
+    expectOnlyCheckpoint("x".repeat(1000));
+  }
+
+  private void expectOnlyCheckpoint(String checkpoint) {
+    proc.system.expectMessage(new ReportCheckpoint(TestProc.ID, checkpoint));
+    Probes.expectEmpty(proc.system);
   }
 }

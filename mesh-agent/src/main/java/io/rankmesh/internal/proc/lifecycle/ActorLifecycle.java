@@ -13,6 +13,7 @@ import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
 import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.Resume;
+import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
@@ -27,6 +28,7 @@ import io.rankmesh.protocol.proc.MeshAgentMessage.OpenActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
 import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.StopActorResult;
+import io.rankmesh.protocol.system.SystemMessage.ReportCheckpoint;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
@@ -163,7 +165,8 @@ public final class ActorLifecycle {
       messaging.expect(actor);
     }
     ActorGuard<M> guard = new ActorGuard<>(actor, mayRun);
-    GuardedRuntime runtime = new GuardedRuntime(actor, mayRun, context.getSystem());
+    GuardedRuntime runtime =
+        new GuardedRuntime(actor, mayRun, this::sendCheckpoint, context.getSystem());
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
     Runnable whenBegun = () -> onBegan(actor, begun);
     AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
@@ -182,6 +185,13 @@ public final class ActorLifecycle {
     Resume onTimeout = new Resume(() -> onStartTimeout(actor, child));
     timers.startSingleTimer(actor, onTimeout, setup.settings().startActorTimeout());
     return begun;
+  }
+
+  /** Thread-safe. */
+  private void sendCheckpoint(String checkpoint) {
+    if (setup.mode() == ProcMode.JOINING) {
+      setup.controlPlane().tell(new ReportCheckpoint(setup.proc(), checkpoint));
+    }
   }
 
   /** Runs a task in the agent as soon as the actor is not starting. */

@@ -18,11 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The blocking tasks and progress reports of one user actor. They end with the actor. */
+/** The blocking tasks and the reports of one user actor. They end with the actor. */
 public final class GuardedRuntime implements ActorRuntime {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedRuntime.class);
 
@@ -37,13 +38,19 @@ public final class GuardedRuntime implements ActorRuntime {
   private final AtomicReference<Optional<Duration>> withdrawn =
       new AtomicReference<>(Optional.empty());
 
+  private final CheckpointReports checkpoints;
   private volatile boolean hasEnded;
 
-  public GuardedRuntime(ActorId actor, BooleanSupplier mayRun, ActorSystem<?> system) {
+  public GuardedRuntime(
+      ActorId actor,
+      BooleanSupplier mayRun,
+      Consumer<String> sendCheckpoint,
+      ActorSystem<?> system) {
     this.actor = actor;
     this.mayRun = mayRun;
     this.system = system;
     this.pool = LocalProcs.get(system).blockingTasks();
+    this.checkpoints = new CheckpointReports(sendCheckpoint, system);
   }
 
   @Override
@@ -100,6 +107,11 @@ public final class GuardedRuntime implements ActorRuntime {
         report.takeWaited().ifPresent(rest -> withdrawn.updateAndGet(sum -> plus(sum, rest)));
       }
     };
+  }
+
+  @Override
+  public void reportCheckpoint(String checkpoint) {
+    checkpoints.add(Objects.requireNonNull(checkpoint, "checkpoint"));
   }
 
   /** Calls the suppliers of the actor. One that throws is skipped, and logged once. */
@@ -168,6 +180,7 @@ public final class GuardedRuntime implements ActorRuntime {
       return;
     }
     hasEnded = true;
+    checkpoints.flush();
     tasks.forEach(task -> task.result().cancel(true));
     if (!tasks.isEmpty()) {
       Runnable check = () -> tasks.forEach(task -> warn(task, stopTimeout));

@@ -59,6 +59,13 @@ public record Supervision(
         .ifPresent(slot -> worldOf(slot).publish(new WorldEvent.ProcWarning(proc, warning)));
   }
 
+  /** Publishes a checkpoint, even if its proc has exited or was replaced since. */
+  public void checkpointed(ProcId proc, String checkpoint) {
+    state
+        .world(proc.world())
+        .ifPresent(world -> world.publish(new WorldEvent.Checkpointed(proc, checkpoint)));
+  }
+
   /** Records that a host has started the process of a proc. */
   public void started(ProcId proc, long start, String hostNode, long pid) {
     slot(proc, start)

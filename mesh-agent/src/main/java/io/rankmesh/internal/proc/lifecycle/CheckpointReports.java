@@ -1,0 +1,47 @@
+package io.rankmesh.internal.proc.lifecycle;
+
+import akka.actor.typed.ActorSystem;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reports the checkpoints of one actor to the control plane. A report is sent at once, because the
+ * process may be about to crash. A pause follows, of which only the latest checkpoint is reported.
+ * Thread-safe.
+ */
+final class CheckpointReports {
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final int MAX_CHARS = 1000;
+
+  private final Consumer<String> send;
+  private final ActorSystem<?> system;
+  private Optional<String> unsent = Optional.empty();
+  private boolean isPaused;
+
+  CheckpointReports(Consumer<String> send, ActorSystem<?> system) {
+    this.send = send;
+    this.system = system;
+  }
+
+  synchronized void add(String checkpoint) {
+    unsent = Optional.of(checkpoint.substring(0, Math.min(checkpoint.length(), MAX_CHARS)));
+    if (!isPaused) {
+      sendAndPause();
+    }
+  }
+
+  private synchronized void sendAndPause() {
+    isPaused = unsent.isPresent();
+    if (isPaused) {
+      flush();
+      system.scheduler().scheduleOnce(PAUSE, this::sendAndPause, system.executionContext());
+    }
+  }
+
+  /** Sends the latest checkpoint without waiting for the end of the pause. */
+  synchronized void flush() {
+    unsent.ifPresent(send);
+    unsent = Optional.empty();
+  }
+}
