@@ -14,6 +14,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -201,7 +202,7 @@ public final class OverviewReport {
   }
 
   /** The ranks of a world on one host, with the state of each. */
-  private record HostRow(String node, RankSet ranks, List<RankState> states) {
+  private record HostRow(String node, boolean isLost, RankSet ranks, List<RankState> states) {
     boolean isHealthy() {
       return states.stream().allMatch(RankState::isHealthy);
     }
@@ -233,13 +234,22 @@ public final class OverviewReport {
     Map<Integer, RankState> states = states(world);
     List<HostRow> rows = new ArrayList<>();
     for (HostInfo host : world.hosts()) {
-      List<RankState> own =
-          host.ranks().stream()
-              .mapToObj(rank -> states.getOrDefault(rank, RankState.PENDING))
-              .toList();
-      rows.add(new HostRow(host.node(), host.ranks(), own));
+      rows.add(row(host.node(), false, host.ranks(), states));
+    }
+    LostHosts.of(world).forEach((node, ranks) -> rows.add(row(node, true, ranks, states)));
+    if (rows.size() > world.hosts().size()) { // a lost host keeps its place
+      rows.sort(Comparator.comparing(row -> row.ranks().end()));
     }
     return rows;
+  }
+
+  private static HostRow row(
+      String node, boolean isLost, RankSet ranks, Map<Integer, RankState> states) {
+    return new HostRow(
+        node,
+        isLost,
+        ranks,
+        ranks.stream().mapToObj(rank -> states.getOrDefault(rank, RankState.PENDING)).toList());
   }
 
   private static Map<Integer, RankState> states(WorldSnapshot world) {
@@ -350,7 +360,8 @@ public final class OverviewReport {
     List<HostRow> unhealthy = rows.stream().filter(row -> !row.isHealthy()).toList();
     List<String> lines = new ArrayList<>();
     for (HostRow row : unhealthy.subList(0, Math.min(MAX_HOSTS, unhealthy.size()))) {
-      lines.add("HOST  " + Words.address(row.node()) + ": " + row.text());
+      lines.add(
+          "HOST  " + Words.address(row.node()) + (row.isLost() ? " (lost): " : ": ") + row.text());
     }
     if (unhealthy.size() > MAX_HOSTS) {
       lines.add(
@@ -400,6 +411,7 @@ public final class OverviewReport {
     return new Json()
         .with("node", row.node())
         .with("ranks", row.ranks().toString())
-        .with("states", row.symbols());
+        .with("states", row.symbols())
+        .with("lost", row.isLost());
   }
 }

@@ -53,7 +53,7 @@ public final class ProblemsReport {
     for (Problem problem : problems.problems()) {
       String title = lines.isEmpty() ? "FIRST FAILURE" : "ANOTHER FAILURE";
       lines.add(head(heading.isEmpty() ? title : heading, problem.first(), shape, zone));
-      lines.add("  " + problem.first().cause());
+      lines.add("  " + problem.cause().cause());
       if (!problem.first().output().isEmpty()) {
         lines.add("  last output:");
         problem.first().output().forEach(line -> lines.add("    " + line));
@@ -67,6 +67,9 @@ public final class ProblemsReport {
   }
 
   private static String head(String title, RankFailure failure, Shape shape, ZoneId zone) {
+    if (failure.lostHost().isPresent()) {
+      return title + "  " + TIME.format(failure.at().atZone(zone));
+    }
     String name = failure.actor().map(Object::toString).orElse(failure.proc().toString());
     String place = Words.address(failure.node());
     return "%s  %s  %s%s%s%s"
@@ -97,7 +100,7 @@ public final class ProblemsReport {
     FailureGroup cause = problem.cause();
     int first = cause.first().rank();
     RankSet same = RankSet.of(cause.ranks().stream().filter(rank -> rank != first));
-    if (!same.isEmpty()) {
+    if (!same.isEmpty() && cause.first().lostHost().isEmpty()) {
       lines.add("    " + same.size() + " × same cause" + ranks(cause, same));
     }
     for (FailureGroup group : problem.followed()) {
@@ -202,7 +205,8 @@ public final class ProblemsReport {
         .with("point", point(first, shape))
         .with("actor", first.actor())
         .with("at", first.at().toString())
-        .with("cause", first.cause())
+        .with("cause", group.cause())
+        .with("lostHost", first.lostHost())
         .with("exitCode", first.exitCode())
         .with("error", first.thrown().map(StackTrace::error))
         .with("frame", first.thrown().flatMap(StackTrace::frame))

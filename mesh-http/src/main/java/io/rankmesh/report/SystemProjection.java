@@ -59,8 +59,15 @@ public final class SystemProjection {
       worlds.computeIfAbsent(change.world(), World::new).apply(change, at);
       if (change instanceof WorldEvent.ProcJoined joined) {
         hosts.add(joined.node());
+      } else if (change instanceof WorldEvent.ProcLost lost && isWithoutHost(lost.health())) {
+        lost.health().lostHost().ifPresent(hosts::remove);
       }
     }
+  }
+
+  private static boolean isWithoutHost(ProcHealth health) {
+    return health.lostHost().isPresent()
+        && !(health instanceof ProcHealth.Expired expired && !expired.isPermanent());
   }
 
   private void restore(SystemSnapshot state) {
@@ -202,6 +209,9 @@ public final class SystemProjection {
         failures.unreachable(failure);
       } else if (!isRequested) {
         failures.add(failure);
+      }
+      if (isWithoutHost(health)) {
+        nodes.remove(rank);
       }
       proc.ifPresentOrElse(
           known -> procs.put(rank, with(known, health)), () -> pending.put(rank, failure.cause()));

@@ -9,10 +9,12 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reports of worlds, as the control plane sees them. */
@@ -132,9 +134,12 @@ public final class WorldReport {
     List<String> blocks = new ArrayList<>();
     blocks.add(heading(world));
     blocks.add(problems(world));
-    if (!world.hosts().isEmpty()) {
+    Map<String, RankSet> lost = LostHosts.of(world);
+    if (!world.hosts().isEmpty() || !lost.isEmpty()) {
       Table hosts = new Table("HOST", "NODE");
       world.hosts().forEach(host -> hosts.row(host.host(), host.node()));
+      lost.forEach(
+          (node, ranks) -> hosts.row("lost, with " + world.world() + "[" + ranks + "]", node));
       blocks.add(hosts.text());
     }
     if (!world.procs().isEmpty() || !world.pending().isEmpty()) {

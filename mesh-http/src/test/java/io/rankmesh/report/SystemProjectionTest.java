@@ -14,11 +14,13 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -117,7 +119,8 @@ class SystemProjectionTest {
     lose(1, new ProcHealth.Restarting());
     apply(new WorldEvent.Updating(TRAIN));
 
-    assertThat(new OverviewReport(state.snapshot(), Map.of(), START).report().text())
+    assertThat(
+            new OverviewReport(state.snapshot(), Map.of(), START.plusSeconds(3600)).report().text())
         .startsWith("train  UPDATING  2 of 3 ranks alive, 1 starting\nRECOVERED FROM")
         .doesNotContain("FAILURE", "lost", "unreachable");
   }
@@ -148,5 +151,33 @@ class SystemProjectionTest {
 
     assertThat(state.snapshot().worlds()).isEmpty();
     assertThat(state.snapshot().idleHosts()).containsExactly(NODE + "1", NODE + "2", NODE + "9");
+  }
+
+  @Test
+  @DisplayName("FA-21: a lost host is the cause, and keeps its ranks on the map until they move")
+  void aLostHostKeepsItsRanks() {
+    join(2, 2);
+    lose(
+        0,
+        new ProcHealth.Exited(
+            new ProcExit(new ProcExit.Outcome.Exited(1), List.of("Connection reset"))));
+    lose(1, new ProcHealth.Expired(true, Optional.of(NODE + "2")));
+    lose(2, new ProcHealth.Expired(true, Optional.of(NODE + "2")));
+
+    Report lost = new OverviewReport(state.snapshot(), Map.of(), Map.of(), START).report();
+    assertThat(lost.text())
+        .containsPattern(
+            "FIRST FAILURE  [0-9:.]+\n  host 10.0.0.2 was lost with ranks 1-2\n  then 1 more rank ")
+        .contains("HOST  10.0.0.2 (lost): 2 lost (1-2)")
+        .doesNotContain("same cause", "ANOTHER FAILURE");
+    assertThat(lost.jsonLine())
+        .contains(
+            "{\"node\":\"" + NODE + "2\",\"ranks\":\"1-2\",\"states\":\"××\",\"lost\":true}",
+            "\"cause\":\"host 10.0.0.2 was lost with ranks 1-2\",\"lostHost\":\"10.0.0.2\"");
+    assertThat(WorldReport.of(train()).text())
+        .containsPattern("lost, with train\\[1-2] +" + NODE + "2");
+
+    join(1, 9);
+    assertThat(LostHosts.of(train())).containsExactly(Map.entry(NODE + "2", RankSet.range(2, 3)));
   }
 }

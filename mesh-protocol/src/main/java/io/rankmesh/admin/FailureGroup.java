@@ -47,9 +47,25 @@ public record FailureGroup(RankFailure first, RankSet ranks, Instant last) {
         : ", and %s more %s (%s)".formatted(more, more == 1 ? "rank" : "ranks", others);
   }
 
+  /**
+   * Returns what happened to the first rank or, if the ranks were lost with their host, text such
+   * as {@code host 10.0.0.2:25521 was lost with ranks 8-15}.
+   */
+  public String cause() {
+    if (first.lostHost().isEmpty()) {
+      return first.cause();
+    }
+    String how =
+        first.health() instanceof ProcHealth.Expired expired
+            ? expired.isPermanent() ? "was lost" : "is unreachable"
+            : "was shut down";
+    return "host %s %s with %s %s"
+        .formatted(first.lostHost().get(), how, ranks.size() == 1 ? "rank" : "ranks", ranks);
+  }
+
   /** Returns text such as {@code proc train[3] exited with code 1, and 2 more ranks (0, 5)}. */
   @Override
   public String toString() {
-    return first + others();
+    return first.lostHost().isPresent() ? cause() : first + others();
   }
 }

@@ -26,9 +26,13 @@ public record Problem(FailureGroup cause, List<FailureGroup> followed) {
     return Stream.concat(Stream.of(cause), followed.stream());
   }
 
-  /** Returns the number of other failed ranks, with the same cause or because of it. */
+  /**
+   * Returns the number of other failed ranks, with the same cause or because of it. The ranks of a
+   * lost host are one failure.
+   */
   public int more() {
-    return cause.ranks().size() - 1 + followed.stream().mapToInt(f -> f.ranks().size()).sum();
+    int same = first().lostHost().isPresent() ? 0 : cause.ranks().size() - 1;
+    return same + followed.stream().mapToInt(f -> f.ranks().size()).sum();
   }
 
   /** Returns the time from the first failure to the last one. */

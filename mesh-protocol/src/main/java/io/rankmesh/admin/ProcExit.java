@@ -10,8 +10,8 @@ import java.util.Set;
  * How the process of a proc exited.
  *
  * @param stderrTail the last lines of standard error, oldest first
- * @param at when the process exited on its own, on its host's clock; empty if the host terminated
- *     it or there was no process
+ * @param at when the process ended without a request of the control plane, on its host's clock;
+ *     empty if it was only stopped, or there was no process
  * @param restartableActors names of the actors that their owners start again in the next start of
  *     the rank; empty unless the proc was stopped on request
  */
@@ -42,6 +42,16 @@ public record ProcExit(
     return new ProcExit(outcome, stderrTail, at, actors);
   }
 
+  /** Returns this exit as the effect of the shutdown of its host, which began at the given time. */
+  public ProcExit withHostShutDown(String host, Instant began) {
+    if (!(outcome instanceof Outcome.Exited || outcome instanceof Outcome.Signaled)) {
+      return this;
+    }
+    Outcome next =
+        new Outcome.HostShutDown(host, isClean() ? 128 + Outcome.Preempted.SIGNAL : code());
+    return new ProcExit(next, stderrTail, Optional.of(began), restartableActors);
+  }
+
   /** Returns true if the process exited with code 0. */
   public boolean isClean() {
     return outcome instanceof Outcome.Exited exited && exited.code() == 0;
@@ -50,7 +60,7 @@ public record ProcExit(
   /**
    * Returns the exit code as a shell reports it: 128 + n for signal n, 127 for a program that does
    * not exist, and 126 for one that is not executable. Returns 1 if the process was not started for
-   * another reason, or its exit was not observed.
+   * another reason, was stopped while it was failing, or its exit was not observed.
    */
   public int code() {
     if (outcome instanceof Outcome.Exited exited) {
@@ -58,6 +68,9 @@ public record ProcExit(
     }
     if (outcome instanceof Outcome.NotStarted notStarted) {
       return notStarted.code().orElse(1);
+    }
+    if (outcome instanceof Outcome.HostShutDown shutDown) {
+      return shutDown.code();
     }
     if (outcome instanceof Outcome.Preempted) {
       return 128 + Outcome.Preempted.SIGNAL;
@@ -106,8 +119,8 @@ public record ProcExit(
     }
 
     /**
-     * A program exited with code 0 after SIGTERM while its world kept running, for example because
-     * its host shut down. It may have written a checkpoint, but does not count as completed.
+     * A program exited with code 0 after SIGTERM while its world kept running, for example for a
+     * restart. It may have written a checkpoint, but does not count as completed.
      */
     record Preempted() implements Outcome {
       static final int SIGNAL = 15;
@@ -115,6 +128,30 @@ public record ProcExit(
       @Override
       public String toString() {
         return "was stopped by its host before it had completed";
+      }
+    }
+
+    /**
+     * A program had just printed an exception when its host stopped it. It was probably about to
+     * exit with code 1, as Java and Python do after an uncaught exception.
+     */
+    record Failing() implements Outcome {
+      @Override
+      public String toString() {
+        return "was stopped while it was failing";
+      }
+    }
+
+    /**
+     * The host stopped the proc because the host itself was shutting down.
+     *
+     * @param host the node of the host
+     * @param code the exit code of the process, or 143 instead of 0
+     */
+    record HostShutDown(String host, int code) implements Outcome {
+      @Override
+      public String toString() {
+        return "is lost: its host " + RankFailure.address(host) + " has shut down";
       }
     }
 

@@ -3,6 +3,7 @@ package io.rankmesh.admin;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.topology.ProcId;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -13,6 +14,15 @@ public sealed interface ProcHealth {
   /** Returns whether the proc was stopped by a restart, move or resize, which is not a failure. */
   default boolean isStoppedOnRequest() {
     return this instanceof Restarting || this instanceof Removed;
+  }
+
+  /** Returns the node of the proc's host if that is unreachable, was removed, or has shut down. */
+  default Optional<String> lostHost() {
+    if (this instanceof Exited exited
+        && exited.exit().outcome() instanceof Outcome.HostShutDown shutDown) {
+      return Optional.of(shutDown.host());
+    }
+    return this instanceof Expired expired ? expired.host() : Optional.empty();
   }
 
   /** Returns why messages to a proc that has terminated with this health are undeliverable. */
@@ -37,6 +47,8 @@ public sealed interface ProcHealth {
         && (exited.exit().outcome() instanceof Outcome.Exited
             || exited.exit().outcome() instanceof Outcome.Signaled
             || exited.exit().outcome() instanceof Outcome.OutOfMemory
+            || exited.exit().outcome() instanceof Outcome.Failing
+            || exited.exit().outcome() instanceof Outcome.HostShutDown
             || exited.exit().outcome() instanceof Outcome.Unresponsive
             || exited.exit().outcome() instanceof Outcome.LeaseExpired
             || exited.exit().outcome() instanceof Outcome.Forgotten);
@@ -54,13 +66,20 @@ public sealed interface ProcHealth {
    * The node of the proc is unreachable or was removed.
    *
    * @param isPermanent true when the node was downed or removed and cannot return
+   * @param host the node of the proc's host, if that is the cause; empty if it is the proc alone
    */
-  record Expired(boolean isPermanent) implements ProcHealth {
+  record Expired(boolean isPermanent, Optional<String> host) implements ProcHealth {
+    /** Creates the health of a proc whose host is not the cause. */
+    public Expired(boolean isPermanent) {
+      this(isPermanent, Optional.empty());
+    }
+
     @Override
     public String toString() {
+      String node = host.map(its -> "host " + RankFailure.address(its)).orElse("node");
       return isPermanent
-          ? "is lost: its node was removed from the cluster"
-          : "is unreachable: its node does not respond";
+          ? "is lost: its " + node + " was removed from the cluster"
+          : "is unreachable: its " + node + " does not respond";
     }
   }
 

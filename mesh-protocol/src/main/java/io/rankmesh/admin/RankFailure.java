@@ -66,7 +66,9 @@ public record RankFailure(
       return new RankFailure(proc, reported, health, Optional.empty(), Optional.empty(), node, pid);
     }
     ProcExit exit = exited.exit();
-    List<String> printed = exit.stderrTail().stream().filter(line -> !line.isBlank()).toList();
+    boolean isOwn = health.lostHost().isEmpty(); // otherwise its output explains nothing
+    List<String> printed =
+        exit.stderrTail().stream().filter(line -> isOwn && !line.isBlank()).toList();
     List<String> last =
         printed.subList(Math.max(0, printed.size() - MAX_OUTPUT), printed.size()).stream()
             .map(line -> line.length() <= MAX_LINE ? line : line.substring(0, MAX_LINE) + " ...")
@@ -119,6 +121,16 @@ public record RankFailure(
             0));
   }
 
+  /** Returns {@code 10.0.0.1:25521} for {@code akka://mesh@10.0.0.1:25521}. */
+  static String address(String node) {
+    return node.substring(node.indexOf('@') + 1);
+  }
+
+  /** Returns the address of the host, such as {@code 10.0.0.1:25521}, if its loss is the cause. */
+  public Optional<String> lostHost() {
+    return health.lostHost().map(RankFailure::address);
+  }
+
   public int rank() {
     return proc.rank().value();
   }
@@ -144,12 +156,27 @@ public record RankFailure(
 
   /**
    * Returns a key that is the same for identical failures on different ranks. It omits numbers and
-   * addresses in messages and, for errors about a peer, the stack frame.
+   * addresses in messages and, for errors about a peer, the stack frame. All ranks of a lost host
+   * have one key.
    */
   public String kind() {
+    if (lostHost().isPresent()) {
+      return how();
+    }
+    String how =
+        exitCode()
+            .filter(code -> isAboutToExit())
+            .map(code -> new ProcExit.Outcome.Exited(code).toString())
+            .orElseGet(this::how);
     return exitCode().map(String::valueOf).orElse("")
-        + VARIABLE.matcher(how() + ": " + evidence()).replaceAll("#")
+        + VARIABLE.matcher(how + ": " + evidence()).replaceAll("#")
         + thrown.flatMap(StackTrace::frame).filter(frame -> !isAboutPeer()).orElse("");
+  }
+
+  /** Returns whether a program was stopped after it had printed its exception. */
+  public boolean isAboutToExit() {
+    return health instanceof ProcHealth.Exited exited
+        && exited.exit().outcome() instanceof ProcExit.Outcome.Failing;
   }
 
   /** Returns whether the error is about another process, such as a broken connection. */

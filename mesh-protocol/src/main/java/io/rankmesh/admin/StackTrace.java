@@ -19,6 +19,9 @@ public record StackTrace(String error, Optional<String> frame) {
   /** The message of an exception may have several lines. */
   private static final int MAX_MESSAGE_LINES = 10;
 
+  /** The innermost Python frame is followed by its source, the error, and often a warning. */
+  private static final int LAST_LINES = 8;
+
   /**
    * The JDK, Akka, Scala, the mesh, their libraries, and the classes that the JVM generates for
    * lambdas.
@@ -74,6 +77,15 @@ public record StackTrace(String error, Optional<String> frame) {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns whether the output ends with an exception, apart from a few lines. */
+  public static boolean isAtEnd(List<String> output) {
+    return find(output).isPresent()
+        && output.stream()
+            .skip(Math.max(0, output.size() - LAST_LINES))
+            .map(line -> RANK.matcher(line).replaceFirst(""))
+            .anyMatch(line -> JAVA_FRAME.matcher(line).find() || PYTHON_FRAME.matcher(line).find());
   }
 
   /** Returns the innermost call in the user's code of a printed Java exception. */

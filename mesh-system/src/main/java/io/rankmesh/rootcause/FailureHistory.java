@@ -120,6 +120,10 @@ public final class FailureHistory {
     return Stream.concat(ended().stream(), FailureGroup.of(unreachable.values()).stream()).toList();
   }
 
+  public boolean isEmpty() {
+    return kinds.isEmpty() && unreachable.isEmpty();
+  }
+
   /** Returns the number of ranks whose failures were discarded. */
   public int omitted() {
     return omitted;

@@ -172,6 +172,7 @@ public final class RootCauses {
   private static boolean mayFollow(FailureGroup group) {
     boolean hasEndedItself =
         group.first().actor().isPresent()
+            || group.first().isAboutToExit()
             || group.first().health() instanceof ProcHealth.Exited exited
                 && exited.exit().outcome() instanceof ProcExit.Outcome.Exited;
     return hasEndedItself && !OWN_DEFECT.matcher(group.first().errorText()).find();

@@ -305,6 +305,25 @@ class RootCausesTest {
     assertThat(problems.problems().get(0).lasted()).isEqualTo(Duration.ofMillis(800));
   }
 
+  @Test
+  @DisplayName("FA-20: a victim that was stopped while it was failing is one of the other victims")
+  void aStoppedVictimIsNoCause() {
+    List<RankFailure> failures = new ArrayList<>();
+    IntStream.range(0, 3)
+        .forEach(rank -> failures.add(exited(rank, 0, "RuntimeError: empty batch")));
+    failures.add(stopped(exited(3, 5, "RuntimeError: empty batch")));
+    failures.add(stopped(exited(4, 9, "RuntimeError: corrupt shard")));
+
+    assertThat(RootCauses.of(failures).groups())
+        .extracting(group -> group.ranks().toString())
+        .containsExactly("4", "0-3");
+  }
+
+  private static RankFailure stopped(RankFailure failure) {
+    ProcExit exit = new ProcExit(new ProcExit.Outcome.Failing(), failure.output());
+    return RankFailure.ofProc(failure.proc(), new ProcHealth.Exited(exit), failure.at(), "n", 7);
+  }
+
   private static RankFailure exited(int rank, long millis, String error) {
     return lost(
         rank,

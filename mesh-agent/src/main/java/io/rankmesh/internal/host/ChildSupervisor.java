@@ -303,8 +303,11 @@ final class ChildSupervisor {
    * that this completes.
    */
   List<StopDone> onExited(ProcStart proc, ProcExit seen) {
-    ProcExit exit = stopper.exited(proc, monitor.exited(proc, leased.exited(proc, seen)));
-    return table.exited(proc, exit).map(effect -> onExited(proc, exit, effect)).orElse(List.of());
+    ProcExit exit = monitor.exited(proc, leased.exited(proc, seen));
+    return table
+        .exited(proc, stopper.exited(proc, exit))
+        .map(effect -> onExited(proc, exit, effect))
+        .orElse(List.of());
   }
 
   private List<StopDone> onExited(ProcStart proc, ProcExit exit, ExitEffect effect) {

@@ -75,7 +75,7 @@ final class HostStops {
       String text = "shutting down; waiting for its procs to stop within their grace periods";
       context.getLog().info("host on {}: {}", setup.node(), text);
     }
-    table.procs().forEach(proc -> children.stopper().stop(proc, "its host is shutting down"));
+    table.procs().forEach(proc -> children.stopper().stopWithHost(proc, setup.node()));
     completeShutdown();
   }
 

@@ -2,26 +2,32 @@ package io.rankmesh.internal.host;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcTermination.Step;
 import io.rankmesh.internal.host.HostAgent.Command;
 import io.rankmesh.internal.host.HostAgent.KillDue;
 import io.rankmesh.internal.host.HostAgent.StopDue;
 import io.rankmesh.internal.host.RunningChild.LocalChild;
+import io.rankmesh.internal.host.RunningChild.ProcessChild;
 import io.rankmesh.internal.host.core.ChildTable;
 import io.rankmesh.internal.proc.agent.ProcAgent;
+import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.host.HostMessage.HandingOver;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.time.Timers;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.ProcStart;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Stops the procs of a host, whatever the reason. A proc is notified once, and is killed when its
@@ -40,6 +46,9 @@ final class ProcStopper {
   private final Function<ProcStart, RunningChild> children;
   private final Map<ProcStart, Stop> stops = new HashMap<>();
   private final Map<ProcStart, Set<String>> restartable = new HashMap<>();
+
+  /** For procs that the control plane's request does not explain: adds the cause to their exit. */
+  private final Map<ProcStart, UnaryOperator<ProcExit>> causes = new HashMap<>();
 
   /** Why a proc stops. */
   private enum Kind {
@@ -76,6 +85,15 @@ final class ProcStopper {
   /** Stops a proc within the grace period of its world. */
   void stop(ProcStart proc, String reason) {
     stop(proc, Kind.OTHER, reason);
+  }
+
+  /** Stops a proc because its host, on the given node, shuts down. */
+  void stopWithHost(ProcStart proc, String node) {
+    if (table.running(proc).isPresent() && !stops.containsKey(proc)) {
+      Instant now = WallClock.now();
+      causes.put(proc, exit -> exit.withHostShutDown(node, now));
+      stop(proc, "its host is shutting down");
+    }
   }
 
   /** Stops a proc like {@link #stop}, but lets its actors finish their mailboxes first. */
@@ -120,9 +138,24 @@ final class ProcStopper {
 
   private void begin(ProcStart proc, Stop stop) {
     stops.put(proc, stop);
+    if (table.launch(proc).isProgram()
+        && children.apply(proc) instanceof ProcessChild child
+        && child.process().filter(ChildProcess::isFailing).isPresent()) {
+      Instant now = WallClock.now();
+      causes.putIfAbsent(proc, exit -> failing(exit, now));
+    }
     table.stoppingBy(proc, Step.STOPPED);
     monitor.stopping(proc);
     killAfterGracePeriod(proc, stop.gracePeriod);
+  }
+
+  private static ProcExit failing(ProcExit exit, Instant stoppedAt) {
+    if (exit.isClean()) {
+      return exit;
+    }
+    Outcome outcome =
+        exit.outcome() instanceof Outcome.Signaled ? new Outcome.Failing() : exit.outcome();
+    return new ProcExit(outcome, exit.stderrTail(), Optional.of(stoppedAt));
   }
 
   private void killAfterGracePeriod(ProcStart proc, Duration gracePeriod) {
@@ -185,8 +218,11 @@ final class ProcStopper {
    * Forgets a proc. Returns its exit, which is not clean for a program that was preempted. A proc
    * that was stopped before it could name its restartable actors passes on those that it expected.
    */
-  ProcExit exited(ProcStart proc, ProcExit exit) {
+  ProcExit exited(ProcStart proc, ProcExit seen) {
     Stop stop = stops.remove(proc);
+    UnaryOperator<ProcExit> cause = causes.remove(proc);
+    boolean isExplained = cause == null || table.launch(proc).isProgram() && seen.at().isPresent();
+    ProcExit exit = isExplained ? seen : cause.apply(seen);
     boolean isPreempted =
         stop != null
             && stop.kind != Kind.WITH_WORLD
@@ -199,7 +235,7 @@ final class ProcStopper {
       stop.deadlines.forEach(timers::cancel);
     }
     if (isPreempted) {
-      return new ProcExit(new ProcExit.Outcome.Preempted(), exit.stderrTail());
+      return new ProcExit(new Outcome.Preempted(), exit.stderrTail());
     }
     return stop == null ? exit : exit.with(named == null ? table.launch(proc).expected() : named);
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.Signal;
+import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.os.OomKills;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
@@ -13,6 +14,7 @@ import io.rankmesh.internal.process.output.ProcessPipes;
 import io.rankmesh.protocol.time.WallClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ import java.util.stream.Collectors;
  */
 public final class ChildProcess {
   private static final Outcome SIGKILL = new Outcome.Signaled(9);
+
+  /** A program that still runs this long after it has printed an exception has handled it. */
+  private static final Duration SLOW_EXIT = Duration.ofSeconds(15);
 
   // Signals are sent through the handle. Process.destroy would also close the pipes, and the last
   // output of the child would be lost.
@@ -185,6 +190,14 @@ public final class ChildProcess {
   /** Returns the last lines that the process has written to stderr so far, oldest first. */
   public List<String> stderrTail() {
     return pipes.stderrTail();
+  }
+
+  /**
+   * Returns whether the process has just printed an exception. A program may then close its
+   * connections long before it exits, so that its peers seem to fail first.
+   */
+  public boolean isFailing() {
+    return output().sinceStderr().compareTo(SLOW_EXIT) < 0 && StackTrace.isAtEnd(stderrTail());
   }
 
   /**

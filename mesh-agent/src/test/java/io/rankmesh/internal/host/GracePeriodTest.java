@@ -172,6 +172,17 @@ class GracePeriodTest {
     expectExit(new Outcome.Signaled(9), Step.KILLED, stop);
   }
 
+  @Test
+  @DisplayName("FA-20: a program that has just printed an exception is stopped while it is failing")
+  void aProgramThatIsAboutToExitHasFailed() {
+    host.running(
+        TestHost.sh("printf 'java.lang.Error: a\\n\\tat a.B.c(B.java:1)\\n' >&2; exec sleep 600"),
+        TRAIN);
+    host.lines.receiveSeveralMessages(2);
+
+    expectExit(new Outcome.Failing(), Step.TERMINATED, host.stopWorld(TRAIN, GRACE_PERIOD));
+  }
+
   private ProcessHandle start(String script) {
     ProcessHandle process = host.running(TestHost.sh(script), TRAIN);
     expectLine("up");

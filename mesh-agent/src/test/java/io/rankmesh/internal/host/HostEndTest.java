@@ -6,6 +6,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.admin.Environment;
+import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
@@ -118,5 +119,16 @@ class HostEndTest {
 
     Waiting.get(kit.system().getWhenTerminated().toCompletableFuture());
     assertThat(work).hasContent("saved");
+  }
+
+  @Test
+  @DisplayName("FA-21: a host that shuts down names itself as the cause of its procs' exits")
+  void namesItselfAsTheCause() {
+    host.running(TestHost.sleep(), TRAIN);
+
+    kit.system().terminate();
+
+    assertThat(host.exits.receiveMessage().exit().outcome())
+        .isEqualTo(new Outcome.HostShutDown(TestHost.NODE, 143));
   }
 }

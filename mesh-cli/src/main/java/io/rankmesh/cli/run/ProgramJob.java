@@ -85,7 +85,7 @@ final class ProgramJob implements Job {
     accepted.complete(Done.getInstance());
     PendingRanks.report(mesh, SnapshotFilter.world(spec.id()), failures.exitCode(), messages::say);
     if (failFast) {
-      failures.first().thenRun(() -> mesh.stop(spec.id()));
+      failures.whenFailed().thenRun(() -> mesh.stop(spec.id()));
     }
     if (hasInput()) {
       new RankInput(mesh, spec.id().proc(0), failures.exitCode()).start();

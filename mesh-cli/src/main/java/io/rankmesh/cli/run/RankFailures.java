@@ -39,6 +39,9 @@ final class RankFailures {
   /** Ranks that fail for the same reason usually do so within this time. */
   private static final long GRACE_MS = 1000;
 
+  /** How many such periods a rank may need to exit after it has closed its connections. */
+  private static final int GRACES_FOR_CAUSE = 3;
+
   private static final Restarts ANY = new Restarts(1, Duration.ofMinutes(1));
 
   private final WorldSpec spec;
@@ -49,7 +52,7 @@ final class RankFailures {
   private final Set<ProcId> completed = new HashSet<>();
   private final Map<ProcId, WorldEvent.ProcJoined> joined = new HashMap<>();
   private final Map<ProcId, RankFailure> failures = new LinkedHashMap<>();
-  private final CompletableFuture<Done> first = new CompletableFuture<>();
+  private final CompletableFuture<Done> cause = new CompletableFuture<>();
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
   private boolean isTerminating;
 
@@ -82,9 +85,12 @@ final class RankFailures {
     return exitCode;
   }
 
-  /** Completes when a rank has failed. */
-  CompletableFuture<Done> first() {
-    return first;
+  /**
+   * Completes when a rank has failed. If its error is about a peer, that peer first gets a few
+   * seconds to exit with its own code.
+   */
+  CompletableFuture<Done> whenFailed() {
+    return cause;
   }
 
   synchronized boolean haveAllStarted() {
@@ -142,8 +148,8 @@ final class RankFailures {
   }
 
   void onMeshLost(Throwable reason) {
-    String cause = reason == null ? "the connection was closed" : reason.getMessage();
-    exitCode.completeExceptionally(new MeshException("lost the connection to the mesh: " + cause));
+    String why = reason == null ? "the connection was closed" : reason.getMessage();
+    exitCode.completeExceptionally(new MeshException("lost the connection to the mesh: " + why));
   }
 
   synchronized void onEvent(WorldEvent event) {
@@ -196,13 +202,25 @@ final class RankFailures {
             WallClock.now(),
             start.map(WorldEvent.ProcJoined::node).orElse(""),
             start.map(WorldEvent.ProcJoined::pid).orElse(0L));
-    failures.putIfAbsent(lost.proc(), failure);
+    failures.put(lost.proc(), failure);
     if (failures.size() == 1) {
       messages.sayAfter(lost.proc(), lost.proc() + " " + failure.cause());
-      first.complete(Done.getInstance());
-      if (!failFast && !restartsRanks()) {
+      if (failFast) {
+        awaitCause(GRACES_FOR_CAUSE);
+      } else if (!restartsRanks()) {
         delayed.execute(this::reportOthers);
       }
+    }
+    if (!failure.isAboutPeer()) {
+      cause.complete(Done.getInstance());
+    }
+  }
+
+  private void awaitCause(int graces) {
+    if (graces == 0) {
+      cause.complete(Done.getInstance());
+    } else {
+      delayed.execute(() -> awaitCause(graces - 1));
     }
   }
 

@@ -15,6 +15,7 @@ import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** What {@code mesh run} reports about failed ranks. */
@@ -70,6 +71,33 @@ class RankFailuresTest {
         .endsWith("  exited with code 3");
     assertThat(lines().get(2)).startsWith("FIRST FAILURE").endsWith("train[1] (slot=1)");
     assertThat(failures.exitCode()).isCompletedWithValue(3);
+  }
+
+  @Test
+  @DisplayName("FA-20: --fail-fast stops at once, unless the only errors are about a peer")
+  void letsThePeerOfAVictimExit() {
+    RankFailures failures = failures(true);
+
+    failures.onEvent(lost(0, new Outcome.Exited(1), "Connection reset by peer"));
+    assertThat(failures.whenFailed()).isNotDone();
+    failures.onEvent(lost(1, new Outcome.Exited(42), "shard 7 is corrupt"));
+    assertThat(failures.whenFailed()).isDone();
+    failures.onEvent(new WorldEvent.Stopped(TRAIN));
+
+    assertThat(failures.exitCode()).isCompletedWithValue(42);
+  }
+
+  @Test
+  @DisplayName("FA-20: --fail-fast waits at most 3 s for the peer of a victim")
+  void doesNotWaitLongForThePeer() {
+    RankFailures failures = failures(true);
+
+    failures.onEvent(lost(0, new Outcome.Exited(1), "Connection reset by peer"));
+    for (int second = 0; second < 3; second++) {
+      later.remove(0).run();
+    }
+
+    assertThat(failures.whenFailed()).isDone();
   }
 
   @Test
@@ -130,9 +158,9 @@ class RankFailuresTest {
     return new RankFailures(SPEC, failFast, said::add, later::add);
   }
 
-  private static WorldEvent lost(int rank, Outcome outcome) {
+  private static WorldEvent lost(int rank, Outcome outcome, String... stderr) {
     return new WorldEvent.ProcLost(
-        TRAIN.proc(rank), new ProcHealth.Exited(new ProcExit(outcome, List.of())));
+        TRAIN.proc(rank), new ProcHealth.Exited(new ProcExit(outcome, List.of(stderr))));
   }
 
   private List<String> lines() {

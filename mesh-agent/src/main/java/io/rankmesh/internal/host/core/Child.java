@@ -109,6 +109,7 @@ public final class Child {
         step != Step.STOPPED && (outcome instanceof Outcome.Signaled || launch.isInsideHost());
     return isStoppedByHost
             || outcome instanceof Outcome.Preempted
+            || outcome instanceof Outcome.HostShutDown
             || outcome instanceof Outcome.Abandoned
             || outcome instanceof Outcome.LeaseExpired
         ? KILLED

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.rankmesh.admin.LineDecoder;
 import io.rankmesh.admin.RankOutput.Stream;
+import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class ProcessOutput {
   private final Map<Stream, LineDecoder> decoders = new ConcurrentHashMap<>();
   private final OutputTail stderr = new OutputTail(STDERR_TAIL_BYTES);
   private final OutputTail latest = new OutputTail(LAST_LINE_BYTES);
+  private volatile long stderrAtNanos = AwakeClock.nanos();
 
   /**
    * @param echo receives each line
@@ -72,6 +74,7 @@ public final class ProcessOutput {
     latest.add(bytes);
     if (stream == Stream.STDERR) {
       stderr.add(bytes);
+      stderrAtNanos = AwakeClock.nanos();
     }
     spool.append(stream, bytes);
     if (echo.isPresent() || awaited.isPresent() && !printed.isDone()) {
@@ -108,6 +111,11 @@ public final class ProcessOutput {
   /** Returns the last lines of stderr, oldest first. */
   public List<String> stderrTail(int maxLines) {
     return stderr.lines(maxLines);
+  }
+
+  /** Returns the time since the last write to stderr, or since the start if there was none. */
+  public Duration sinceStderr() {
+    return Duration.ofNanos(AwakeClock.nanos() - stderrAtNanos);
   }
 
   /** Returns the last line of either stream, even if it is unfinished. */

@@ -38,8 +38,6 @@ public record HostEvents(
   /** The guard of a lost host kills its programs within 4 s. JVM procs exit immediately. */
   private static final Duration PROGRAMS_KILLED_WITHIN = Duration.ofSeconds(5);
 
-  private static final ProcHealth GONE = new ProcHealth.Expired(true);
-
   /** Returns the nodes of all known hosts. */
   public Set<ClusterNode> nodes() {
     return state.hosts().all().stream().map(HostNode::clusterNode).collect(Collectors.toSet());
@@ -86,7 +84,7 @@ public record HostEvents(
   public void unreachable(ClusterNode node, Instant now) {
     state.hosts().reachable(node, false);
     state.hosts().on(node).ifPresent(state::hostUnusable);
-    supervision.nodeReported(node, new ProcHealth.Expired(false), now);
+    supervision.nodeReported(node, state.hosts().unreachableHealth(node), now);
   }
 
   /**
@@ -132,7 +130,7 @@ public record HostEvents(
     state.removed(node);
     state.hosts().on(node).ifPresent(host -> gone(host, now));
     state.hosts().reachable(node, true); // forgets the node
-    supervision.nodeReported(node, GONE, now);
+    supervision.nodeReported(node, new ProcHealth.Expired(true), now);
     routing.detachedLost(node);
     shutdowns.nodeGone(node);
   }
@@ -149,7 +147,7 @@ public record HostEvents(
       }
       evictions.hostGone(world, now);
     }
-    supervision.ended(procs, GONE, now);
+    supervision.ended(procs, new ProcHealth.Expired(true, Optional.of(host.node())), now);
     state.worldsOn(host).forEach(world -> world.hosts().remove(host));
     state.hosts().remove(host.node());
     drains.hostGone(host);

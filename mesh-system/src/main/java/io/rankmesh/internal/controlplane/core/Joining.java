@@ -82,7 +82,7 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
 
   private ProcHealth health(JoinRequest request) {
     return state.hosts().isUnreachable(request.member())
-        ? new ProcHealth.Expired(false)
+        ? state.hosts().unreachableHealth(request.member())
         : new ProcHealth.Alive();
   }
 

@@ -102,8 +102,18 @@ public record Supervision(
     if (isProgram) {
       slot(proc, start).flatMap(ProcSlot::lateJoin).ifPresent(join -> joining.join(join, now));
     }
+    ProcExit explained =
+        slot(proc, start)
+            .filter(slot -> slot.state().isActive() && !worldOf(slot).isStopping())
+            .filter(slot -> !isProgram || exit.at().isEmpty())
+            .flatMap(ProcSlot::host)
+            .filter(shutdowns::isShuttingDown) // by a forced drain
+            .map(host -> exit.withHostShutDown(host.node(), now))
+            .orElse(exit);
     ProcHealth health =
-        isProgram && exit.isClean() ? new ProcHealth.Completed() : new ProcHealth.Exited(exit);
+        isProgram && explained.isClean()
+            ? new ProcHealth.Completed()
+            : new ProcHealth.Exited(explained);
     ended(slot(proc, start).stream().toList(), health, now);
     shutdowns.procExited(proc, start, exit);
   }
@@ -208,11 +218,28 @@ public record Supervision(
     if (planned.isPresent()) {
       state.ledger().remove(slot.proc());
       world.publish(new WorldEvent.ProcLost(slot.proc(), planned.get()));
-    } else if (health instanceof ProcHealth.Exited exited
-        && !exited.exit().isClean()
-        && exited.exit().at().isPresent()) {
+    } else if (isOwnFailure(slot, health)) {
       world.failures().addLate(slot.failure(health, now));
     }
+  }
+
+  /** Returns whether a proc that was asked to stop has failed for another reason. */
+  private boolean isOwnFailure(ProcSlot slot, ProcHealth health) {
+    return health instanceof ProcHealth.Exited exited
+        ? !exited.exit().isClean() && exited.exit().at().isPresent()
+        : health.lostHost().isPresent()
+            && slot.host()
+                .filter(host -> state.hosts().isUnreachable(host.clusterNode()))
+                .isPresent();
+  }
+
+  /**
+   * Returns whether the loss of a proc counts as a failure. A world may be stopped for a failure
+   * before the cause of that failure is reported.
+   */
+  private boolean isFailure(WorldState world, ProcSlot slot, ProcHealth health) {
+    return !world.isStopping()
+        || !world.status().isUp() && !world.failures().isEmpty() && isOwnFailure(slot, health);
   }
 
   /** Handles a start that has ended unasked. A removed node has failed when it became silent. */
@@ -222,7 +249,7 @@ public record Supervision(
     RankState next =
         isCompleted ? new Completed(slot.joined()) : new Lost(health, slot.joined(), hadJoined);
     world.ranks().transition(slot, next);
-    if (world.isStopping() || !world.hasRank(slot.rank())) {
+    if (!isFailure(world, slot, health) || !world.hasRank(slot.rank())) {
       return;
     }
     if (isCompleted) {
@@ -233,7 +260,7 @@ public record Supervision(
     Instant at = health instanceof ProcHealth.Expired ? silentSince.orElse(now) : now;
     world.failures().add(slot.failure(health, at));
     world.publish(new WorldEvent.ProcLost(slot.proc(), health));
-    if (world.managesSystem() && !world.respawns()) {
+    if (world.managesSystem() && !world.respawns() && !world.isStopping()) {
       shutdowns.stopEverything();
     }
   }
@@ -309,7 +336,7 @@ public record Supervision(
       lost(world, slot.get(), after.health(), now);
     } else if (after.health() instanceof ProcHealth.Alive) {
       world.failures().reachable(proc.rank().value());
-    } else if (!world.isStopping()) {
+    } else if (isFailure(world, slot.get(), after.health())) {
       world.failures().unreachable(slot.get().failure(after.health(), now));
       world.publish(new WorldEvent.ProcLost(proc, after.health()));
     }

@@ -174,6 +174,96 @@ class FailureHistoryTest {
     assertThat(RootCauses.ofGroups(history.all()).first().map(RankFailure::rank)).contains(0);
   }
 
+  @Test
+  @DisplayName("FA-20: a rank that was failing when its failed world was stopped is the cause")
+  void aCauseThatEndsDuringTheStopIsKnown() {
+    aWorldOfFourOnTwoHosts();
+    scene.exits(TRAIN.proc(0), exit(scene.now, "java.io.IOException: Broken pipe"));
+    scene.stop(TRAIN);
+    scene.passes(Duration.ofSeconds(3));
+
+    List<String> printed = exit(scene.now, "java.lang.Error: a").stderrTail();
+    scene.exits(TRAIN.proc(1), new ProcExit(new Outcome.Signaled(15), printed));
+    scene.exits(
+        TRAIN.proc(2), new ProcExit(new Outcome.Failing(), printed, Optional.of(scene.now)));
+
+    WorldProblems problems = scene.snapshot(TRAIN).problems();
+    assertThat(problems.groups())
+        .extracting(group -> group.ranks().toString())
+        .containsExactly("2", "0");
+    assertThat(problems.first().flatMap(RankFailure::exitCode)).contains(1);
+    assertThat(lostRanks()).containsExactly(0, 2);
+  }
+
+  @Test
+  @DisplayName("FA-20: the stop of a LIVE world causes no failures")
+  void aLiveWorldDoesNotFailDuringItsStop() {
+    aWorldOfFourOnTwoHosts();
+    scene.stop(TRAIN);
+    scene.exits(TRAIN.proc(0), exit(scene.now, "java.io.IOException: Broken pipe"));
+
+    assertThat(lostRanks()).isEmpty();
+  }
+
+  @Test
+  @DisplayName("FA-20, FA-21: a host is the cause even if its loss is detected during the stop")
+  void aLostHostIsOneFailure() {
+    aWorldOfFourOnTwoHosts();
+    scene.exits(TRAIN.proc(0), exit(scene.now, "java.net.SocketException: Connection reset"));
+    scene.stop(TRAIN);
+    scene.passes(Duration.ofSeconds(5));
+
+    scene.unreachable("q");
+    assertThat(scene.snapshot(TRAIN).problems().lines())
+        .hasSize(2)
+        .startsWith("host q is unreachable with ranks 2-3");
+    scene.removed("q");
+    assertThat(scene.snapshot(TRAIN).problems().lines())
+        .hasSize(2)
+        .startsWith("host q was lost with ranks 2-3");
+  }
+
+  @Test
+  @DisplayName("FA-21: each lost host is a failure of its own")
+  void hostsThatDifferInNumbersAreNotMerged() {
+    scene.poolHosts("10.0.0.1:1", "10.0.0.2:1");
+    scene.create(TRAIN, 4, 2);
+    scene.removed("10.0.0.1:1");
+    scene.removed("10.0.0.2:1");
+
+    assertThat(scene.snapshot(TRAIN).problems().lines())
+        .containsExactly(
+            "host 10.0.0.1:1 was lost with ranks 0-1", "host 10.0.0.2:1 was lost with ranks 2-3");
+  }
+
+  @Test
+  @DisplayName("FA-21: the ranks that a forced drain stops are lost with their host")
+  void aForcedDrainNamesTheHost() {
+    aWorldOfFourOnTwoHosts();
+    scene.forceDrain("q");
+    scene.exits(TRAIN.proc(2), 0);
+    scene.exits(TRAIN.proc(3), new Outcome.Signaled(9));
+
+    assertThat(scene.snapshot(TRAIN).problems().lines())
+        .containsExactly("host q was shut down with ranks 2-3");
+  }
+
+  private void aWorldOfFourOnTwoHosts() {
+    scene.poolHosts("p", "q");
+    scene.create(TRAIN, 4, 2);
+    for (int rank = 0; rank < 4; rank++) {
+      scene.join(
+          Given.request(TRAIN.proc(rank), scene.startOf(TRAIN.proc(rank)), rank < 2 ? "p" : "q"));
+    }
+  }
+
+  private List<Integer> lostRanks() {
+    return scene.events().stream()
+        .filter(WorldEvent.ProcLost.class::isInstance)
+        .map(lost -> ((WorldEvent.ProcLost) lost).proc().rank().value())
+        .toList();
+  }
+
   private void aWorldOfTwo(Recovery recovery) {
     scene.poolHosts("p");
     scene.create(Given.with(Given.spec(TRAIN, 2, 2), recovery));

@@ -87,7 +87,7 @@ class LateMessagesTest {
     scene.arrives(anotherLife(old));
 
     assertThat(scene.snapshot(TRAIN).procs().get(0).health())
-        .isEqualTo(new ProcHealth.Expired(true));
+        .isEqualTo(new ProcHealth.Expired(true, Optional.of("h")));
     assertThat(scene.snapshot(TRAIN).pending().get(0).activity())
         .startsWith("lost before it joined");
     assertThat(scene.snapshot(TRAIN).hosts()).isEmpty();

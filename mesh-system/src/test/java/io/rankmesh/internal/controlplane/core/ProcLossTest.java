@@ -19,6 +19,7 @@ import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -168,8 +169,8 @@ class ProcLossTest {
     assertThat(scene.events())
         .filteredOn(WorldEvent.ProcLost.class::isInstance)
         .containsExactlyInAnyOrder(
-            new WorldEvent.ProcLost(FIRST, new ProcHealth.Expired(true)),
-            new WorldEvent.ProcLost(SECOND, new ProcHealth.Expired(true)));
+            new WorldEvent.ProcLost(FIRST, new ProcHealth.Expired(true, Optional.of("h"))),
+            new WorldEvent.ProcLost(SECOND, new ProcHealth.Expired(true, Optional.of("h"))));
     assertThat(scene.snapshot(TRAIN).hosts()).isEmpty();
     scene.create(EVAL, 1, 1);
     assertThat(scene.spawned()).containsExactly("h: train[0] train[1]");

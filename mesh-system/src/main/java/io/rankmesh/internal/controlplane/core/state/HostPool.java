@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core.state;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.topology.WorldId;
@@ -209,5 +210,10 @@ public final class HostPool {
   private void count(WorldId world, int by) {
     usedSpares.merge(world, by, Integer::sum);
     usedSpares.remove(world, 0);
+  }
+
+  /** Returns the health of the procs on an unreachable node, which names the host on it. */
+  public ProcHealth unreachableHealth(ClusterNode node) {
+    return new ProcHealth.Expired(false, on(node).map(HostNode::node));
   }
 }

@@ -119,7 +119,8 @@ public final class RankTable {
   public boolean mayStillRun(ProcSlot slot) {
     return !world.respawns()
         && slot.state() instanceof Ended ended
-        && ended.health().equals(new ProcHealth.Expired(true))
+        && ended.health() instanceof ProcHealth.Expired expired
+        && expired.isPermanent()
         && slot.host().filter(mesh.hosts()::contains).isEmpty();
   }
 

@@ -160,7 +160,9 @@ public final class SupervisionLedger {
    */
   public static ProcHealth after(ProcHealth known, ProcHealth reported) {
     boolean recovers =
-        known.equals(new ProcHealth.Expired(false)) && reported instanceof ProcHealth.Alive;
+        known instanceof ProcHealth.Expired expired
+            && !expired.isPermanent()
+            && reported instanceof ProcHealth.Alive;
     return recovers || rank(reported) > rank(known) ? reported : known;
   }
 
