@@ -1,5 +1,11 @@
 package io.rankmesh.cli.top;
 
+import org.jline.utils.Signals;
+import org.jline.terminal.Attributes.InputFlag;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.EnumSet;
+import java.io.UncheckedIOException;
 import java.io.IOError;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,11 +30,14 @@ import org.jline.utils.ShutdownHooks;
 
 /**
  * Draws on the whole terminal and reads keys, until it is closed or the JVM exits. Then it restores
- * the terminal.
+ * the terminal, as it does while the job is suspended.
  */
 final class FullScreen implements AutoCloseable {
   private static final String TYPED = "typed";
   private static final String INTERRUPT = "interrupt";
+  private static final String SUSPEND = "suspend";
+  private static final String THIS_PROCESS = Long.toString(ProcessHandle.current().pid());
+  private static final String PROCESS_GROUP = "0";
   private static final long KEY_TIMEOUT_MS = 100;
 
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
@@ -37,7 +46,8 @@ final class FullScreen implements AutoCloseable {
   private final Attributes before;
   private final Display display;
   private boolean hasQuit; // used by the thread of the view
-  private boolean isRestored; // guarded by this
+  private boolean isShown; // guarded by this
+  private boolean isClosed; // guarded by this
 
   /** What the terminal shows. Only used by the thread that runs {@link #show}. */
   interface View {
@@ -65,22 +75,17 @@ final class FullScreen implements AutoCloseable {
               .exec(true)
               .jni(false)
               .dumb(false)
+              .nativeSignals(false) // SIGINT would end the JVM without its shutdown hooks
               .build();
     } catch (IOException | RuntimeException e) {
       ShutdownHooks.remove(onExit);
       throw e;
     }
-    before = terminal.enterRawMode();
-    Attributes keys = terminal.getAttributes();
-    keys.setLocalFlag(LocalFlag.ISIG, false); // Ctrl-C and Ctrl-Z are keys
-    keys.setControlChar(ControlChar.VMIN, 1);
-    keys.setControlChar(ControlChar.VTIME, 0);
-    terminal.setAttributes(keys);
-    terminal.puts(Capability.enter_ca_mode);
-    terminal.puts(Capability.keypad_xmit);
-    terminal.puts(Capability.cursor_invisible);
+    before = terminal.getAttributes();
     display = new Display(terminal, true);
     terminal.handle(Terminal.Signal.WINCH, signal -> post(() -> {}));
+    terminal.handle(Terminal.Signal.TSTP, signal -> post(() -> suspend(THIS_PROCESS)));
+    terminal.handle(Terminal.Signal.CONT, signal -> post(this::enter)); // also after SIGSTOP
   }
 
   /** Returns the screen; empty if the input or the output is not a capable terminal. */
@@ -111,6 +116,7 @@ final class FullScreen implements AutoCloseable {
 
   /** Shows a view until the user quits, or until the connection to the terminal is lost. */
   void show(View view) {
+    enter();
     Thread keys = new Thread(() -> readKeys(view), "keys");
     keys.setDaemon(true);
     keys.start();
@@ -135,7 +141,11 @@ final class FullScreen implements AutoCloseable {
     List<AttributedString> lines = new ArrayList<>(); // the display changes the list
     view.lines(rows, columns).forEach(line -> lines.add(line.columnSubSequence(0, columns)));
     resize(lines, rows);
-    display.update(lines, 0);
+    synchronized (this) {
+      if (isShown) { // the JVM may be exiting
+        display.update(lines, 0);
+      }
+    }
   }
 
   /** Reads a key when the view has handled the previous one. */
@@ -148,11 +158,19 @@ final class FullScreen implements AutoCloseable {
       CompletableFuture<Boolean> handled = new CompletableFuture<>();
       post(
           () -> {
-            hasQuit = key.filter(view::onKey).isEmpty();
+            hasQuit = key.filter(pressed -> onKey(view, pressed)).isEmpty();
             handled.complete(!hasQuit);
           });
       isOpen = handled.join();
     }
+  }
+
+  private boolean onKey(View view, String key) {
+    if (key.equals(SUSPEND)) {
+      suspend(PROCESS_GROUP);
+      return true;
+    }
+    return view.onKey(key);
   }
 
   /** Returns the next key; empty after Ctrl-C, or when the connection to the terminal is lost. */
@@ -182,7 +200,8 @@ final class FullScreen implements AutoCloseable {
     keys.bind("enter", "\r", "\n");
     keys.bind("backspace", "\177", "\b");
     keys.bind("escape", "\033");
-    keys.bind(INTERRUPT, KeyMap.ctrl('C'));
+    keys.bind(INTERRUPT, KeyMap.ctrl('C'), KeyMap.ctrl('\\'));
+    keys.bind(SUSPEND, KeyMap.ctrl('Z'));
     return keys;
   }
 
@@ -194,14 +213,74 @@ final class FullScreen implements AutoCloseable {
     }
   }
 
-  private synchronized void restore() {
-    if (!isRestored && terminal != null) {
-      isRestored = true;
-      terminal.puts(Capability.cursor_visible);
+  /** Takes over the terminal, or does so again if a shell may have used it meanwhile. */
+  private synchronized void enter() {
+    if (isClosed) {
+      return;
+    }
+    Attributes raw = new Attributes(before);
+    // Without ISIG, Ctrl-C and Ctrl-Z are keys, and can't interrupt a change of the settings.
+    raw.setLocalFlags(
+        EnumSet.of(LocalFlag.ICANON, LocalFlag.ECHO, LocalFlag.IEXTEN, LocalFlag.ISIG), false);
+    raw.setInputFlags(EnumSet.of(InputFlag.IXON, InputFlag.ICRNL, InputFlag.INLCR), false);
+    raw.setControlChar(ControlChar.VMIN, 1);
+    raw.setControlChar(ControlChar.VTIME, 0);
+    terminal.setAttributes(raw);
+    if (!isShown) {
+      isShown = true;
+      terminal.puts(Capability.enter_ca_mode);
+    }
+    terminal.puts(Capability.keypad_xmit);
+    terminal.puts(Capability.cursor_invisible);
+    display.clear();
+  }
+
+  /** Gives the terminal back in the state from before. */
+  private synchronized void leave() {
+    if (isShown) {
+      isShown = false;
+      terminal.puts(Capability.exit_attribute_mode);
+      terminal.puts(Capability.cursor_normal);
       terminal.puts(Capability.keypad_local);
-      terminal.puts(Capability.exit_ca_mode);
+      if (!terminal.puts(Capability.exit_ca_mode)) {
+        terminal.puts(Capability.clear_screen);
+      }
       terminal.flush();
       terminal.setAttributes(before);
+    }
+  }
+
+  /**
+   * Restores the terminal, stops, and returns when the shell has brought the job to the foreground.
+   * Meanwhile signals have their default effect: in the background, a shutdown hook that touched
+   * the terminal would stop the job again.
+   *
+   * @param target what to stop, as an argument of {@code kill}
+   */
+  private void suspend(String target) {
+    leave();
+    Map<String, Object> handlers = new HashMap<>();
+    for (String signal : List.of("TSTP", "INT", "TERM", "HUP")) {
+      handlers.put(signal, Signals.registerDefault(signal));
+    }
+    try {
+      // Setting the modes blocks until the job is in the foreground.
+      String stop = "modes=$(stty -g); kill -s TSTP " + target + "; stty $modes";
+      new ProcessBuilder("/bin/sh", "-c", stop).inheritIO().start().onExit().join();
+    } catch (IOException e) {
+      throw new UncheckedIOException("can't suspend: " + e.getMessage(), e);
+    } finally {
+      handlers.forEach(Signals::unregister);
+    }
+    enter();
+  }
+
+  private synchronized void restore() {
+    isClosed = true;
+    try {
+      leave();
+    } catch (IOError e) {
+      // The connection to the terminal is lost.
     }
   }
 
