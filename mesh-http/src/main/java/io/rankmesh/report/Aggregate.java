@@ -1,5 +1,6 @@
 package io.rankmesh.report;
 
+import java.util.stream.DoubleStream;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldUsage;
@@ -33,14 +34,20 @@ public record Aggregate(double total, double min, double median, double max, int
   }
 
   private static Aggregate of(Measure measure, List<Usage> ascending) {
-    List<Double> values = ascending.stream().map(sample -> sample.values().get(measure)).toList();
-    int last = values.size() - 1;
+    double[] values =
+        ascending.stream()
+            .flatMapToDouble(
+                sample ->
+                    DoubleStream.generate(() -> sample.values().get(measure))
+                        .limit(sample.isShared() ? 1 : sample.ranks().size()))
+            .toArray();
+    int last = values.length - 1;
     return new Aggregate(
-        values.stream().mapToDouble(Double::doubleValue).sum(),
-        values.get(0),
-        (values.get(last / 2) + values.get((last + 1) / 2)) / 2,
-        values.get(last),
-        ascending.get(last).ranks().stream().findFirst().orElseThrow());
+        DoubleStream.of(values).sum(),
+        values[0],
+        (values[last / 2] + values[(last + 1) / 2]) / 2,
+        values[last],
+        ascending.get(ascending.size() - 1).ranks().stream().findFirst().orElseThrow());
   }
 
   Json json(Measure measure) {

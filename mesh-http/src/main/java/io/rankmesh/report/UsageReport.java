@@ -10,7 +10,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.TreeMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
 
 /** The resources that the ranks of a world use, according to their latest samples. Immutable. */
 public final class UsageReport {
-  /** Explains the mark on the values of local procs. */
-  static final String SHARED_NOTE = "* of the host's JVM, which its local procs share";
+  /** Number of characters after which a list of ranks is cut short in a table. */
+  private static final int MAX_RANKS_TEXT = 12;
 
   private final WorldUsage usage;
   private final Map<Measure, Aggregate> aggregates;
@@ -53,17 +54,13 @@ public final class UsageReport {
             measure ->
                 (measure == Measure.CPU ? "CPU " : "memory ")
                     + Measures.text(measure, aggregates.get(measure).total())
-                    + mark(isShared(measure)))
+                    + RankUsage.mark(isShared(measure)))
         .collect(Collectors.joining(", "));
   }
 
   private boolean isShared(Measure measure) {
     return usage.ranks().stream()
         .anyMatch(sample -> sample.isShared() && sample.values().containsKey(measure));
-  }
-
-  private static String mark(boolean isShared) {
-    return isShared ? "*" : "";
   }
 
   /** Returns the aggregates by measure. */
@@ -73,112 +70,73 @@ public final class UsageReport {
     return json;
   }
 
+  /** Returns the values of the ranks that have samples, in rank order. */
+  Map<Integer, RankUsage> byRank() {
+    Map<Integer, RankUsage> ranks = new TreeMap<>();
+    for (Usage sample : usage.ranks()) {
+      RankUsage values = RankUsage.of(sample);
+      sample.ranks().stream().forEach(rank -> ranks.merge(rank, values, RankUsage::and));
+    }
+    return ranks;
+  }
+
   // The top ranks
 
+  /** Ranks with equal values, such as the idle local procs of a host. */
+  private record Row(RankSet ranks, RankUsage values) {}
+
+  private List<Row> rows(Measure order) {
+    Map<RankUsage, List<Integer>> equal = new LinkedHashMap<>();
+    byRank().forEach((rank, values) -> equal.computeIfAbsent(values, any -> new ArrayList<>()).add(rank));
+    double sign = order == Measure.WAIT ? 1 : -1;
+    return equal.entrySet().stream()
+        .map(same -> new Row(RankSet.of(same.getValue()), same.getKey()))
+        .sorted(
+            Comparator.comparingDouble(
+                row -> sign * row.values().value(order).orElse(Double.NaN))) // NaN is last
+        .toList();
+  }
+
   /**
-   * Returns a table of the top ranks. Local procs that share a JVM also share a row.
+   * Returns a table of the top ranks. Ranks with equal values share a row.
    *
    * @param order the highest values come first, but the shortest waits: those ranks are the slowest
-   * @param maxLines includes the header and the notes
+   * @param maxLines includes the header and the last line, which tells what is left out
    * @return empty without samples, or if no row fits
    */
   public List<String> table(Measure order, int maxLines) {
-    boolean hasShared = usage.ranks().stream().anyMatch(Usage::isShared);
-    int free = maxLines - (hasShared ? 2 : 1);
-    int rows = usage.ranks().size() <= free ? usage.ranks().size() : free - 1;
-    if (rows <= 0) {
+    List<Row> rows = rows(order);
+    int shown = Math.min(rows.size(), maxLines - 2);
+    if (shown <= 0) {
       return List.of();
     }
     Table table =
         new Table(
             Stream.concat(Stream.of("RANK"), measures().stream().map(Measure::name))
                 .toArray(String[]::new));
-    top(order, rows).forEach(sample -> table.row(cells(sample)));
-    List<String> lines = new ArrayList<>(table.text().lines().toList());
-    if (rows < usage.ranks().size()) {
-      lines.add("and " + (usage.ranks().size() - rows) + " more, by " + Measures.key(order));
-    }
-    if (hasShared) {
-      lines.add(SHARED_NOTE);
-    }
-    return lines;
+    rows.subList(0, shown).forEach(row -> table.row(cells(row)));
+    int others = rows.stream().skip(shown).mapToInt(row -> row.ranks().size()).sum();
+    String note =
+        (others == 0 ? "" : "and " + Words.count(others, "more rank") + ", ")
+            + ("sorted by " + Measures.key(order))
+            + (usage.ranks().stream().anyMatch(Usage::isShared) ? "; " + RankUsage.NOTE : "");
+    return Stream.concat(table.text().lines(), Stream.of(note)).toList();
   }
 
-  private List<Usage> top(Measure order, int count) {
-    double sign = order == Measure.WAIT ? 1 : -1;
-    return usage.ranks().stream()
-        .sorted(
-            Comparator.comparingDouble(
-                sample -> sign * sample.values().getOrDefault(order, Double.NaN))) // NaN is last
-        .limit(count)
-        .toList();
-  }
-
-  private Object[] cells(Usage sample) {
-    RankUsage values = new RankUsage(List.of(sample));
-    return Stream.<Object>concat(
-            Stream.of(usage.world() + "[" + sample.ranks() + "]"),
-            measures().stream().map(values::cell))
+  private Object[] cells(Row row) {
+    String ranks = row.ranks().toString();
+    int cut = ranks.indexOf(", ", MAX_RANKS_TEXT);
+    String name = usage.world() + "[" + (cut < 0 ? ranks : ranks.substring(0, cut) + ", ...") + "]";
+    return Stream.<Object>concat(Stream.of(name), measures().stream().map(row.values()::cell))
         .toArray();
   }
 
   /** Returns the first rows of the {@link #table}. */
   List<Json> topRanks(Measure order, int count) {
-    return top(order, count).stream()
-        .map(
-            sample ->
-                new Json()
-                    .with("ranks", sample.ranks().toString())
-                    .with("usage", new RankUsage(List.of(sample)).json()))
+    return rows(order).stream()
+        .limit(count)
+        .map(row -> new Json().with("ranks", row.ranks().toString()).with("usage", row.values().json()))
         .toList();
-  }
-
-  // Single ranks
-
-  /** The values of one rank: its own, and those of the JVM that it shares. */
-  record RankUsage(List<Usage> samples) {
-    static final RankUsage UNKNOWN = new RankUsage(List.of());
-
-    private Optional<Usage> sample(Measure measure) {
-      return samples.stream().filter(sample -> sample.values().containsKey(measure)).findFirst();
-    }
-
-    boolean isShared(Measure measure) {
-      return sample(measure).filter(Usage::isShared).isPresent();
-    }
-
-    Table.Quantity cell(Measure measure) {
-      return new Table.Quantity(
-          sample(measure)
-              .map(one -> Measures.text(measure, one.values().get(measure)) + mark(one.isShared()))
-              .orElse("-"));
-    }
-
-    Json json() {
-      Json json = new Json();
-      for (Measure measure : Measure.values()) {
-        json.with(
-            Measures.key(measure),
-            sample(measure).map(one -> Measures.rounded(measure, one.values().get(measure))));
-      }
-      return json.with(
-          "shared", Stream.of(Measure.values()).filter(this::isShared).map(Measures::key).toList());
-    }
-  }
-
-  /** Returns the values of the ranks that have samples. */
-  Map<Integer, RankUsage> byRank() {
-    Map<Integer, RankUsage> ranks = new HashMap<>();
-    for (Usage sample : usage.ranks()) {
-      RankUsage values = new RankUsage(List.of(sample));
-      sample.ranks().stream().forEach(rank -> ranks.merge(rank, values, UsageReport::both));
-    }
-    return ranks;
-  }
-
-  private static RankUsage both(RankUsage first, RankUsage second) {
-    return new RankUsage(
-        Stream.concat(first.samples().stream(), second.samples().stream()).toList());
   }
 
   // All ranks

@@ -1,5 +1,7 @@
 package io.rankmesh.cli.top;
 
+import io.rankmesh.report.UsageReport;
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.report.OverviewReport;
@@ -17,6 +19,7 @@ import org.jline.utils.AttributedStyle;
 /**
  * The overview of a mesh on a limited number of lines, with a selected world and rank. Each world
  * gets one line. The remaining lines go to the selected world first, then to the others in order.
+ * What is left shows the top ranks of the selected world.
  */
 final class OverviewPane {
   private static final String INDENT = "    ";
@@ -26,6 +29,7 @@ final class OverviewPane {
   private List<WorldLines> worlds = List.of();
   private Optional<WorldId> selected = Optional.empty();
   private Optional<Integer> rank = Optional.empty();
+  private Measure order = Measure.CPU;
   private boolean hasSelected; // until then, the world that most needs attention is selected
 
   /**
@@ -110,6 +114,19 @@ final class OverviewPane {
     return exists;
   }
 
+  /** Sorts the top ranks by this measure. */
+  void sortBy(Measure measure) {
+    order = measure;
+  }
+
+  /** Sorts the top ranks by the next column. */
+  void sortByNext() {
+    List<Measure> columns = world().map(overview::usage).map(UsageReport::measures).orElse(List.of());
+    if (!columns.isEmpty()) {
+      order = columns.get((columns.indexOf(order) + 1) % columns.size());
+    }
+  }
+
   private int selectedIndex() {
     return IntStream.range(0, worlds.size())
         .filter(i -> selected.equals(Optional.of(worlds.get(i).world().world())))
@@ -141,7 +158,17 @@ final class OverviewPane {
     if (hidden > 0) {
       lines.add(new AttributedString("  and " + hidden + " more worlds"));
     }
+    world().ifPresent(world -> addTopRanks(lines, world, rows));
     return lines;
+  }
+
+  private void addTopRanks(List<AttributedString> lines, WorldSnapshot world, int rows) {
+    List<String> table = overview.usage(world).table(order, rows - lines.size() - 1);
+    if (!table.isEmpty()) {
+      lines.add(AttributedString.EMPTY);
+      lines.add(new AttributedString("  " + table.get(0), AttributedStyle.BOLD));
+      table.stream().skip(1).forEach(line -> lines.add(new AttributedString("  " + line)));
+    }
   }
 
   /**

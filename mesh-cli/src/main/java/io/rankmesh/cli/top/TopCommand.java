@@ -1,5 +1,6 @@
 package io.rankmesh.cli.top;
 
+import io.rankmesh.admin.Measure;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
@@ -28,6 +29,12 @@ public final class TopCommand extends MeshCommand {
   @Option(names = "--once", description = "Print the state once, even in a terminal.")
   private boolean once;
 
+  @Option(
+      names = "--sort",
+      paramLabel = "MEASURE",
+      description = "Sort the top ranks by cpu (the default), memory, heap, gc, traffic or wait.")
+  private Measure order = Measure.CPU;
+
   @Override
   protected int run(Connection connection) {
     Mesh mesh = connection.attach();
@@ -38,11 +45,11 @@ public final class TopCommand extends MeshCommand {
       if (terminal.isPresent()) {
         try (FullScreen screen = terminal.get()) {
           new TopSession(connection, screen, worlds, command -> runOther(connection, command))
-              .run(mesh);
+              .run(mesh, order);
         }
         return ExitCode.OK;
       }
     }
-    return print(Await.value(new OverviewReader(mesh, worlds).readAll()).report());
+    return print(Await.value(new OverviewReader(mesh, worlds).readAll()).report(order));
   }
 }

@@ -2,6 +2,7 @@ package io.rankmesh.cli.top;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.rankmesh.admin.Measure;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
@@ -55,14 +56,12 @@ final class TopSession {
    * Shows the mesh until the user quits. Until then, stdout and stderr are redirected to the
    * screen.
    */
-  void run(Mesh mesh) {
+  void run(Mesh mesh, Measure order) {
     OverviewReport first =
         new OverviewReport(Await.value(mesh.snapshot(worlds)), Map.of(), WallClock.now());
-    TopView view =
-        new TopView(
-            new OverviewPane(first, OverviewPane.hasColours()),
-            ZoneId.systemDefault(),
-            this::execute);
+    OverviewPane pane = new OverviewPane(first, OverviewPane.hasColours());
+    pane.sortBy(order);
+    TopView view = new TopView(pane, ZoneId.systemDefault(), this::execute);
     PrintStream stdout = System.out;
     PrintStream stderr = System.err;
     PrintStream lines = new PrintStream(new Lines(view), true, UTF_8);

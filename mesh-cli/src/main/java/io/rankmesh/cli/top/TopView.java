@@ -1,5 +1,6 @@
 package io.rankmesh.cli.top;
 
+import java.util.stream.Stream;
 import io.rankmesh.report.OverviewReport;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
@@ -137,6 +138,7 @@ final class TopView implements FullScreen.View {
       case "down" -> pane.moveWorld(1);
       case "left" -> pane.moveRank(-1);
       case "right" -> pane.moveRank(1);
+      case "o" -> pane.sortByNext();
       case "?", "h" -> help();
       default -> {
         if (!number.isEmpty()) {
@@ -232,6 +234,7 @@ final class TopView implements FullScreen.View {
     help.lines.add("up, down     select a world");
     help.lines.add("left, right  select a rank, those that need attention first");
     help.lines.add("0-9          type the number of a rank to select it");
+    help.lines.add("o            sort the top ranks by the next column");
     help.lines.add("");
     for (Action action : Action.values()) {
       String command = command(action).map(TopView::text).orElse("mesh " + action.command + " ...");
@@ -239,6 +242,7 @@ final class TopView implements FullScreen.View {
     }
     help.lines.add("");
     help.lines.add("q, Ctrl-C    quit");
+    help.lines.add("Ctrl-Z       suspend");
     output = Optional.of(help);
   }
 
@@ -297,6 +301,10 @@ final class TopView implements FullScreen.View {
       names.append(action.key).append(' ').append(action.name).append("  ");
     }
     String others = "? help  q quit";
-    return (commands.length() + others.length() <= columns ? commands : names) + others;
+    return Stream.of(commands + "o sort  ", names + "o sort  ")
+        .map(keys -> keys + others)
+        .filter(keys -> keys.length() <= columns)
+        .findFirst()
+        .orElse(names + others);
   }
 }
