@@ -17,10 +17,12 @@ import io.rankmesh.report.OverviewReport;
 import io.rankmesh.report.RankReport;
 import io.rankmesh.report.Report;
 import io.rankmesh.report.StacksReport;
+import io.rankmesh.report.TimelineReport;
+import io.rankmesh.report.UsageReader;
+import io.rankmesh.report.UsageReport;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.report.WorldStopReport;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntPredicate;
 
 /**
  * The operations of the HTTP API. They validate their arguments, call the mesh without blocking,
@@ -77,13 +80,14 @@ final class ApiHandlers {
     int after = query.integer("after", 0, Integer.MAX_VALUE).orElse(-1);
     int limit = query.integer("limit", 1, MAX_RANKS).orElse(DEFAULT_LIMIT);
     return find(world)
-        .thenApply(
-            found -> {
-              Optional<Slice> slice =
-                  name.isAll() ? Optional.empty() : Optional.of(name.of(found.shape()));
+        .thenCombine(
+            usageIfKnown(world),
+            (found, usage) -> {
+              IntPredicate slice = selection(name, found);
               return RankReport.list(
                   found,
-                  rank -> rank > after && slice.map(ranks -> ranks.contains(rank)).orElse(true),
+                  usage,
+                  rank -> rank > after && slice.test(rank),
                   query.text("state"),
                   limit);
             });
@@ -92,13 +96,47 @@ final class ApiHandlers {
   CompletableFuture<Report> rank(String world, String rank) {
     ProcId proc = proc(world, rank);
     return find(world)
-        .thenApply(
-            found ->
-                RankReport.of(found, proc.rank().value())
+        .thenCombine(
+            usageIfKnown(world),
+            (found, usage) ->
+                RankReport.of(found, usage, proc.rank().value())
                     .orElseThrow(
                         () ->
                             HttpProblem.notFound(
                                 proc + ": does not exist; the shape is " + found.shape())));
+  }
+
+  private CompletableFuture<UsageReport> usageIfKnown(String name) {
+    WorldId world = new WorldId(name);
+    return new UsageReader(mesh, SnapshotFilter.world(world))
+        .read()
+        .thenApply(known -> known.getOrDefault(world, UsageReport.unknown(world)));
+  }
+
+  CompletableFuture<Report> usage(String world, Parameters query) {
+    SliceName name = slice(world, query);
+    return findOrFinished(world, query)
+        .thenCompose(
+            found -> {
+              IntPredicate slice = selection(name, found);
+              int size = found.shape().isKnown() ? found.shape().size() : 0;
+              return mesh.admin()
+                  .usage(name.world(), query.text("id"))
+                  .thenApply(usage -> new UsageReport(usage).ranks(size, slice));
+            });
+  }
+
+  CompletableFuture<Report> timeline(String world, Parameters query) {
+    SliceName name = slice(world, query);
+    return findOrFinished(world, query)
+        .thenAccept(found -> selection(name, found))
+        .thenCompose(valid -> mesh.admin().timeline(name, query.text("id")))
+        .thenApply(TimelineReport::of);
+  }
+
+  /** Throws IllegalArgumentException if the world does not have these ranks. */
+  private static IntPredicate selection(SliceName name, WorldSnapshot world) {
+    return name.isAll() ? rank -> true : name.of(world.shape())::contains;
   }
 
   CompletableFuture<Report> log(String world, String rank, Parameters query) {
@@ -174,6 +212,22 @@ final class ApiHandlers {
                 found.worlds().stream()
                     .findFirst()
                     .orElseThrow(() -> HttpProblem.notFound(missing)));
+  }
+
+  /** Returns the finished world with the query's id, or else the newest world of this name. */
+  private CompletableFuture<WorldSnapshot> findOrFinished(String world, Parameters query) {
+    Optional<String> id = query.text("id");
+    WorldId name = new WorldId(world);
+    String missing = "world " + world + ": does not exist, and is not in the history";
+    return mesh.snapshot(SnapshotFilter.world(name))
+        .thenCompose(
+            existing ->
+                id.isEmpty() && !existing.worlds().isEmpty()
+                    ? CompletableFuture.completedFuture(existing.worlds().get(0))
+                    : mesh.admin()
+                        .finishedWorld(name, id)
+                        .thenApply(
+                            one -> one.orElseThrow(() -> HttpProblem.notFound(missing)).last()));
   }
 
   private static ProcId proc(String world, String rank) {

@@ -56,6 +56,8 @@ final class ApiRoutes {
             () -> read(query -> api.ranks(world, query), "state", "slice", "limit", "after")),
         pathPrefix(segment("ranks").slash(segment()), rank -> rank(world, rank)),
         path("stacks", () -> read(query -> api.stacks(world, query), "slice")),
+        path("usage", () -> read(query -> api.usage(world, query), "slice", "id")),
+        path("timeline", () -> read(query -> api.timeline(world, query), "slice", "id")),
         path("resize", () -> change(body -> api.resize(world, body), "dimension", "size")),
         path("stop", () -> change(body -> api.stop(world, body), "timeoutSeconds")));
   }

@@ -9,6 +9,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.feed.EventFeed;
 import io.rankmesh.internal.feed.SharedRequest;
 import io.rankmesh.metrics.Metric.Series;
@@ -17,6 +18,7 @@ import io.rankmesh.protocol.time.WallClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +43,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
   private final EventFeed events;
   private final SharedRequest<SystemSnapshot> snapshot;
   private final SharedRequest<MeshLinks> links;
+  private final SharedRequest<List<WorldUsage>> usage;
   private final SharedRequest<Done> refresh = new SharedRequest<>(this::read, System::nanoTime);
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile long refreshedAtNanos = System.nanoTime();
@@ -57,6 +60,7 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
     events = new EventFeed(mesh, rankCounters::onEvent);
     snapshot = new SharedRequest<>(this::requestSnapshot, System::nanoTime);
     links = new SharedRequest<>(mesh.admin()::links, System::nanoTime);
+    usage = new SharedRequest<>(() -> mesh.admin().usage(SnapshotFilter.all()), System::nanoTime);
     system.getWhenTerminated().thenRun(this::close);
   }
 
@@ -110,7 +114,11 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
   }
 
   private CompletableFuture<Done> read() {
-    return inTime(snapshot.get()).thenCombine(inTime(links.get()), this::publish);
+    var state = inTime(snapshot.get());
+    var traffic = inTime(links.get());
+    var worlds = inTime(usage.get());
+    return CompletableFuture.allOf(state, traffic, worlds)
+        .thenApply(all -> publish(state.join(), traffic.join(), worlds.join().orElse(List.of())));
   }
 
   /** Waits for the subscription, so that no event after the first refresh goes uncounted. */
@@ -124,12 +132,14 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
         .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private synchronized Done publish(Optional<SystemSnapshot> state, Optional<MeshLinks> traffic) {
+  private synchronized Done publish(
+      Optional<SystemSnapshot> state, Optional<MeshLinks> traffic, List<WorldUsage> worlds) {
     traffic.ifPresent(linkCounters::update);
     samples = new HashMap<>(rankCounters.samples());
     samples.putAll(linkCounters.samples());
     samples.put(Metric.CONTROL_PLANE_UP.with(), state.isPresent() ? 1.0 : 0.0);
     state.ifPresent(current -> samples.putAll(SnapshotGauges.of(current, WallClock.now())));
+    state.ifPresent(current -> samples.putAll(UsageGauges.of(current, worlds)));
     traffic.ifPresent(current -> samples.putAll(LinkCounters.gauges(current)));
     registries.values().forEach(meters -> meters.update(samples));
     refreshedAtNanos = System.nanoTime();

@@ -16,6 +16,17 @@ enum Metric {
   WORLDS("mesh.worlds", "Worlds by status."),
   WORLD_RANKS("mesh.world.ranks", "Ranks of each world by state."),
   WORLD_UNHEALTHY("mesh.world.unhealthy", "How long a world has been unhealthy, or 0."),
+  WORLD_CPU("mesh.world.cpu", "CPU time per second of all ranks of a world."),
+  WORLD_CPU_MAX("mesh.world.cpu.max", "CPU time per second of the busiest rank."),
+  WORLD_MEMORY("mesh.world.memory", "Resident memory of all ranks of a world."),
+  WORLD_MEMORY_MAX("mesh.world.memory.max", "Resident memory of the largest rank."),
+  WORLD_HEAP("mesh.world.heap", "Heap in use after garbage collection, in all JVMs of a world."),
+  WORLD_HEAP_MAX(
+      "mesh.world.heap.max", "Heap in use after garbage collection, in the largest JVM."),
+  WORLD_GC_MAX("mesh.world.gc.max", "Highest fraction of the time that a JVM pauses for GC."),
+  WORLD_TRAFFIC("mesh.world.traffic", "Rate at which the ranks of a world send to other nodes."),
+  WORLD_WAIT(
+      "mesh.world.collective.wait", "Fraction of the time that the median rank waits for peers."),
   RANK_EXITS("mesh.rank.exits", "Rank exits by cause."),
   RANK_RESTARTS("mesh.rank.restarts", "Ranks that rejoined after an exit."),
   ENVELOPES("mesh.envelopes", "Messages sent by name between nodes, by result."),
@@ -51,6 +62,11 @@ enum Metric {
               .tags(tags)
               .register(registry);
       case AGE, WORLD_UNHEALTHY -> gauge(tags, value).baseUnit("seconds").register(registry);
+      case WORLD_CPU, WORLD_CPU_MAX -> gauge(tags, value).baseUnit("cores").register(registry);
+      case WORLD_MEMORY, WORLD_MEMORY_MAX, WORLD_HEAP, WORLD_HEAP_MAX ->
+          gauge(tags, value).baseUnit("bytes").register(registry);
+      case WORLD_TRAFFIC -> gauge(tags, value).baseUnit("bytes_per_second").register(registry);
+      case WORLD_GC_MAX, WORLD_WAIT -> gauge(tags, value).baseUnit("ratio").register(registry);
       default -> gauge(tags, value).register(registry);
     };
   }

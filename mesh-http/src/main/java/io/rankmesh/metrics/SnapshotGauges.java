@@ -8,6 +8,7 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.metrics.Metric.Series;
 import io.rankmesh.report.RankReport;
 import io.rankmesh.report.Words;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -32,11 +33,18 @@ final class SnapshotGauges {
     gauges.add(Metric.CONTROL_PLANE_EPOCH.with(), snapshot.epoch());
     gauges.addHosts(snapshot);
     STATUSES.forEach(status -> gauges.add(Metric.WORLDS.with("status", status), 0));
-    for (int i = 0; i < snapshot.worlds().size(); i++) {
-      WorldSnapshot world = snapshot.worlds().get(i);
-      gauges.addWorld(world, i < MAX_WORLDS ? world.world().name() : OTHERS, now);
-    }
+    Map<WorldId, String> tags = tags(snapshot);
+    snapshot.worlds().forEach(world -> gauges.addWorld(world, tags.get(world.world()), now));
     return gauges.samples;
+  }
+
+  /** Returns the value of the tag {@code world} for each world. */
+  static Map<WorldId, String> tags(SystemSnapshot snapshot) {
+    Map<WorldId, String> tags = new HashMap<>();
+    for (WorldSnapshot world : snapshot.worlds()) {
+      tags.put(world.world(), tags.size() < MAX_WORLDS ? world.world().name() : OTHERS);
+    }
+    return tags;
   }
 
   private void addWorld(WorldSnapshot world, String name, Instant now) {

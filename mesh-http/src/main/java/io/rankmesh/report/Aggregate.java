@@ -1,6 +1,5 @@
 package io.rankmesh.report;
 
-import java.util.stream.DoubleStream;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldUsage;
@@ -8,6 +7,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.DoubleStream;
 
 /**
  * The latest values of one measure over the ranks of a world, in the unit of the measure. A JVM

@@ -1,7 +1,9 @@
 package io.rankmesh.report;
 
 import io.rankmesh.admin.Measure;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The names and values of measures, as text and in JSON. */
 public final class Measures {
@@ -10,8 +12,21 @@ public final class Measures {
   private Measures() {}
 
   /** Returns the name of a measure in JSON and on the command line, such as {@code cpu}. */
-  public static String key(Measure measure) {
+  static String key(Measure measure) {
     return measure.name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Returns the measure with this name, such as {@code cpu}.
+   *
+   * @throws IllegalArgumentException if there is none; the message lists the names
+   */
+  public static Measure parse(String name) {
+    List<String> names = Stream.of(Measure.values()).map(Measures::key).toList();
+    if (!names.contains(name)) {
+      throw new IllegalArgumentException(name + ": must be one of " + String.join(", ", names));
+    }
+    return Measure.values()[names.indexOf(name)];
   }
 
   /** Rounds a value for JSON: bytes to integers, all others to three decimal places. */

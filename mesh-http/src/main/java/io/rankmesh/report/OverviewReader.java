@@ -24,6 +24,7 @@ public final class OverviewReader {
 
   private final Mesh mesh;
   private final SnapshotFilter filter;
+  private final UsageReader usage;
   private volatile Map<WorldId, WorldStacks> stacks = Map.of();
   private CompletableFuture<?> reading = CompletableFuture.completedFuture(null); // guarded by this
   private long readAt = System.nanoTime() - STACKS_INTERVAL; // guarded by this
@@ -32,25 +33,27 @@ public final class OverviewReader {
   public OverviewReader(Mesh mesh, SnapshotFilter filter) {
     this.mesh = mesh;
     this.filter = filter;
+    this.usage = new UsageReader(mesh, filter);
   }
 
   /** Returns the current overview, with what the ranks were doing up to 30 s ago, if known. */
   public CompletableFuture<OverviewReport> read() {
     return mesh.snapshot(filter)
-        .thenApply(
-            system -> {
+        .thenCombine(
+            usage.read(),
+            (system, used) -> {
               readStacks(system);
-              return new OverviewReport(system, stacks, WallClock.now());
+              return new OverviewReport(system, stacks, used, WallClock.now());
             });
   }
 
   /** Returns the current overview with what the ranks are doing, if their hosts reply. */
   public CompletableFuture<OverviewReport> readAll() {
     return mesh.snapshot(filter)
-        .thenCompose(
-            system ->
-                readStacks(system)
-                    .thenApply(done -> new OverviewReport(system, stacks, WallClock.now())));
+        .thenCompose(system -> readStacks(system).thenApply(done -> system))
+        .thenCombine(
+            usage.await(),
+            (system, used) -> new OverviewReport(system, stacks, used, WallClock.now()));
   }
 
   private synchronized CompletableFuture<?> readStacks(SystemSnapshot system) {

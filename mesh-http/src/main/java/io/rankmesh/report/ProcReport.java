@@ -6,18 +6,22 @@ import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.HostProcs.HostProc;
 import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -94,9 +98,18 @@ public final class ProcReport {
     }
   }
 
-  /** Returns a report with one row for each proc. */
-  public static Report list(Inspection inspection) {
-    return new ProcReport(inspection).list();
+  /**
+   * Returns a report with one row for each proc.
+   *
+   * @param usage of the worlds for which it is known
+   */
+  public static Report list(Inspection inspection, Map<WorldId, UsageReport> usage) {
+    Map<ProcId, RankUsage> byProc = new HashMap<>();
+    usage.forEach(
+        (world, its) ->
+            its.byRank().forEach((rank, values) -> byProc.put(world.proc(rank), values)));
+    return new ProcReport(inspection)
+        .list(proc -> byProc.getOrDefault(proc.info().proc(), RankUsage.UNKNOWN));
   }
 
   /** Returns a report of worlds with their hosts, procs and actors, as a tree. */
@@ -124,7 +137,7 @@ public final class ProcReport {
     return procs;
   }
 
-  private Report list() {
+  private Report list(Function<Proc, RankUsage> usage) {
     List<WorldSnapshot> worlds = inspection.system().worlds();
     List<Proc> procs = worlds.stream().flatMap(world -> procs(world).stream()).toList();
     List<PendingRanks> pending =
@@ -134,29 +147,36 @@ public final class ProcReport {
             .flatMap(world -> world.hosts().stream())
             .filter(host -> !inspection.hosts().containsKey(host.node()))
             .toList();
-    Table table = new Table("PROC", "HOST", "PID", "UPTIME", "ACTORS", "STATUS");
+    Table table = new Table("PROC", "HOST", "PID", "UPTIME", "CPU", "MEMORY", "ACTORS", "STATUS");
     for (Proc proc : procs) {
       table.row(
           proc.info().proc(),
           proc.host().map(host -> host.host().toString()).orElse("-"),
           proc.info().pid(),
           proc.uptime().map(Words::time).orElse("-"),
+          usage.apply(proc).cell(Measure.CPU),
+          usage.apply(proc).cell(Measure.MEMORY),
           proc.agent().map(ProcReport::actorCount).orElse("-"),
           proc.status(inspection.timeoutText()));
     }
     for (PendingRanks ranks : pending) {
-      table.row(WorldReport.text(ranks), "-", "-", "-", "-", firstLine(ranks));
+      table.row(WorldReport.text(ranks), "-", "-", "-", "-", "-", "-", firstLine(ranks));
     }
+    boolean isShared = procs.stream().map(usage).anyMatch(values -> !values.shared().isEmpty());
+    String rows = table.text() + (isShared ? "\n" + RankUsage.NOTE : "");
     String none = worlds.isEmpty() ? "there are no worlds" : "there are no procs";
     String unresponsive =
         unresponsiveHosts.stream()
             .map(host -> host.host() + " at " + host.node() + ": " + inspection.timeoutText())
             .collect(Collectors.joining("\n"));
     return new Report(
-        Words.blocks(
-            List.of(procs.isEmpty() && pending.isEmpty() ? none : table.text(), unresponsive)),
+        Words.blocks(List.of(procs.isEmpty() && pending.isEmpty() ? none : rows, unresponsive)),
         new Json()
-            .with("procs", procs.stream().map(Proc::json).toList())
+            .with(
+                "procs",
+                procs.stream()
+                    .map(proc -> proc.json().with("usage", usage.apply(proc).json()))
+                    .toList())
             .with("pending", pending.stream().map(WorldReport::json).toList())
             .with("unresponsiveHosts", unresponsiveHosts.stream().map(WorldReport::json).toList()));
   }

@@ -6,6 +6,7 @@ import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.topology.ProcId;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -17,7 +18,12 @@ public final class RankReport {
   /** The state of a rank that has not joined. */
   public static final String PENDING = "PENDING";
 
-  private record Row(ProcId proc, String state, Supplier<Json> json) {}
+  private record Row(ProcId proc, String state, Supplier<Json> json) {
+    Json json(Map<Integer, RankUsage> usage) {
+      RankUsage values = usage.getOrDefault(proc.rank().value(), RankUsage.UNKNOWN);
+      return json.get().with("usage", values.json());
+    }
+  }
 
   private RankReport() {}
 
@@ -30,7 +36,11 @@ public final class RankReport {
    * @param limit maximum number of ranks
    */
   public static Report list(
-      WorldSnapshot world, Predicate<Integer> isWanted, Optional<String> state, int limit) {
+      WorldSnapshot world,
+      UsageReport usage,
+      Predicate<Integer> isWanted,
+      Optional<String> state,
+      int limit) {
     List<Row> rows =
         rows(world)
             .filter(row -> isWanted.test(row.proc().rank().value()))
@@ -43,22 +53,23 @@ public final class RankReport {
         rows.size() > limit
             ? Optional.of(page.get(limit - 1).proc().rank().value())
             : Optional.empty();
+    Map<Integer, RankUsage> values = usage.byRank();
     Table table = new Table("PROC", "STATE");
     page.forEach(row -> table.row(row.proc(), row.state()));
     return new Report(
         page.isEmpty() ? "no rank matches" : table.text(),
         new Json()
             .with("world", world.world())
-            .with("ranks", page.stream().map(row -> row.json().get()).toList())
+            .with("ranks", page.stream().map(row -> row.json(values)).toList())
             .with("next", next));
   }
 
   /** Returns the report of one rank; empty if the world does not have it. */
-  public static Optional<Report> of(WorldSnapshot world, int rank) {
+  public static Optional<Report> of(WorldSnapshot world, UsageReport usage, int rank) {
     return rows(world)
         .filter(row -> row.proc().rank().value() == rank)
         .findFirst()
-        .map(row -> new Report(row.proc() + " " + row.state(), row.json().get()));
+        .map(row -> new Report(row.proc() + " " + row.state(), row.json(usage.byRank())));
   }
 
   private static Stream<Row> rows(WorldSnapshot world) {

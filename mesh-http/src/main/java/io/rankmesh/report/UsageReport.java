@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.TreeMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -87,7 +87,9 @@ public final class UsageReport {
 
   private List<Row> rows(Measure order) {
     Map<RankUsage, List<Integer>> equal = new LinkedHashMap<>();
-    byRank().forEach((rank, values) -> equal.computeIfAbsent(values, any -> new ArrayList<>()).add(rank));
+    byRank()
+        .forEach(
+            (rank, values) -> equal.computeIfAbsent(values, any -> new ArrayList<>()).add(rank));
     double sign = order == Measure.WAIT ? 1 : -1;
     return equal.entrySet().stream()
         .map(same -> new Row(RankSet.of(same.getValue()), same.getKey()))
@@ -135,7 +137,9 @@ public final class UsageReport {
   List<Json> topRanks(Measure order, int count) {
     return rows(order).stream()
         .limit(count)
-        .map(row -> new Json().with("ranks", row.ranks().toString()).with("usage", row.values().json()))
+        .map(
+            row ->
+                new Json().with("ranks", row.ranks().toString()).with("usage", row.values().json()))
         .toList();
   }
 

@@ -46,6 +46,7 @@ class ApiTest extends HttpTest {
     World world =
         mesh.world(WorldSpec.named("described").program("sh", "-c", "echo hello; exec sleep 600"));
     Waiting.until("output", () -> get(path(world, "/ranks/0/log")).body().contains("hello"));
+    Waiting.until("usage", () -> json(get(path(world, "/usage"))).at("/measures/cpu/0").isNumber());
     JsonNode api = json(get("/api/v1/openapi.json"));
     List<String> changes = new ArrayList<>();
     api.get("paths")
@@ -86,6 +87,32 @@ class ApiTest extends HttpTest {
   private static void assertSucceeds(JsonNode api, String route, HttpResponse<String> response) {
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     assertValid(api, content(api.at("/paths").get(route).get("post"), "200"), response);
+  }
+
+  @Test
+  @DisplayName("US-35: serves the usage and the timeline of a world, also after it has finished")
+  void servesUsageAndTimeline() {
+    World world =
+        mesh.world(WorldSpec.named("used").shape("slot=2").procsPerHost(2).program("sleep", "600"));
+    Waiting.until(
+        "usage", () -> json(get(path(world, "/usage"))).at("/measures/memory/1").isNumber());
+
+    JsonNode memory = json(get(path(world, "/usage?slice=1"))).at("/measures/memory");
+    assertThat(memory).extracting(JsonNode::isNumber).containsExactly(false, true);
+    assertThat(json(get(path(world, "/ranks/1"))).at("/usage/memory").asLong()).isPositive();
+    assertThat(get(path(world, "/usage?slice=2")).statusCode()).isEqualTo(400);
+    assertThat(get(path(world, "/timeline?slice=2")).statusCode()).isEqualTo(400);
+    assertThat(get("/api/v1/worlds/never/timeline").statusCode()).isEqualTo(404);
+
+    Waiting.get(world.stop());
+
+    Waiting.untilAsserted(
+        () -> {
+          JsonNode timeline = json(get(path(world, "/timeline")));
+          assertThat(timeline.findValuesAsText("kind")).contains("WORLD", "START");
+          assertThat(timeline.at("/series/memory/total/0").asLong()).isPositive();
+          assertThat(json(get(path(world, "/usage"))).at("/measures/memory")).hasSize(2);
+        });
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Base class of tests with a mesh and its HTTP server. */
-@MeshTest(hosts = 2, settings = "mesh.http.address = 0")
+@MeshTest(hosts = 2, settings = "mesh.http.address = 0, mesh.history.sample-interval = 100ms")
 abstract class HttpTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 

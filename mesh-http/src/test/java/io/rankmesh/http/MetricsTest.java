@@ -64,6 +64,7 @@ class MetricsTest extends HttpTest {
   @DisplayName("HT-10: metrics are valid for Prometheus")
   void metricsAreValidForPrometheus() throws IOException {
     mesh.world("slot=2");
+    Waiting.until("usage", () -> get("/metrics").body().contains("mesh_world_traffic"));
 
     promtool(get("/metrics").body(), "check", "metrics");
   }
@@ -72,12 +73,12 @@ class MetricsTest extends HttpTest {
   @DisplayName("HT-13: the alerts and the dashboard use only metrics that exist")
   void monitorsMetricsThatExist() throws IOException {
     mesh.world("slot=2");
-    Waiting.until("the world's counters", () -> get("/metrics").body().contains("mesh_rank_exits"));
-    Set<String> metrics = names("# TYPE (mesh_\\w+)", get("/metrics").body());
 
     for (String file : List.of("alerts.yml", "dashboard.json")) {
       Set<String> used = names("\\b(mesh_\\w+)", Files.readString(MONITORING.resolve(file)));
-      assertThat(used).as(file).hasSizeGreaterThan(4).isSubsetOf(metrics);
+      assertThat(used).as(file).hasSizeGreaterThan(4);
+      Waiting.untilAsserted(
+          () -> assertThat(names("# TYPE (mesh_\\w+)", get("/metrics").body())).containsAll(used));
     }
   }
 

@@ -3,8 +3,13 @@ package io.rankmesh.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.topology.RankSet;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
@@ -14,25 +19,33 @@ class ProcReportTest {
   @Test
   @DisplayName("PA-16, SA-22: ps has a row per proc, with the state that its host reports")
   void showsEveryProc() {
-    assertThat(ProcReport.list(Inspections.FULL).text())
+    List<Usage> samples =
+        List.of(
+            new Usage(RankSet.range(0, 1), false, Map.of(Measure.CPU, 1.5)),
+            new Usage(RankSet.range(0, 1), true, Map.of(Measure.MEMORY, 3e8)));
+    UsageReport usage =
+        new UsageReport(new WorldUsage(Scenes.TRAIN, Instant.EPOCH, samples, List.of()));
+
+    assertThat(ProcReport.list(Inspections.FULL, Map.of(Scenes.TRAIN, usage)).text())
         .isEqualTo(
             """
-            PROC      HOST           PID  UPTIME  ACTORS       STATUS
-            train[0]  hosttrain[0]  4711  2m 3s   3, 1 failed  READY
-            train[1]  hosttrain[0]    12  -       -            FAILED: exited with code 3
-            train[2]  -                -  -       -            waiting for a host""");
+            PROC      HOST           PID  UPTIME   CPU    MEMORY  ACTORS       STATUS
+            train[0]  hosttrain[0]  4711  2m 3s   150%  286 MiB*  3, 1 failed  READY
+            train[1]  hosttrain[0]    12  -          -         -  -            FAILED: exited with code 3
+            train[2]  -                -  -          -         -  -            waiting for a host
+            * of the host's JVM, which its local procs share""");
   }
 
   @Test
   @DisplayName("SA-22: a proc that did not reply is listed with the data of the control plane")
   void showsAProcWithoutReply() {
-    assertThat(ProcReport.list(Inspections.SILENT).text())
+    assertThat(ProcReport.list(Inspections.SILENT, Map.of()).text())
         .isEqualTo(
             """
-            PROC      HOST           PID  UPTIME  ACTORS  STATUS
-            train[0]  hosttrain[0]  4711  -       -       ALIVE, no reply within 2 s
-            train[1]  hosttrain[0]    12  -       -       EXITED: exited with code 3
-            train[2]  -                -  -       -       waiting for a host
+            PROC      HOST           PID  UPTIME  CPU  MEMORY  ACTORS  STATUS
+            train[0]  hosttrain[0]  4711  -         -       -  -       ALIVE, no reply within 2 s
+            train[1]  hosttrain[0]    12  -         -       -  -       EXITED: exited with code 3
+            train[2]  -                -  -         -       -  -       waiting for a host
 
             hosttrain[0] at akka://mesh@10.0.0.1:25521: no reply within 2 s""");
   }
@@ -40,18 +53,18 @@ class ProcReportTest {
   @Test
   @DisplayName("PA-16: procs as JSON have every key, in one line")
   void showsProcsToPrograms() {
-    assertThat(ProcReport.list(Inspections.FULL).jsonLine())
+    assertThat(ProcReport.list(Inspections.FULL, Map.of()).jsonLine())
         .startsWith(
             "{'procs':[{'proc':'train[0]','world':'train','rank':0,'host':'hosttrain[0]',"
                 .concat("'node':'" + Scenes.NODE + "','pid':4711,'state':'READY',")
                 .concat("'health':'ALIVE','cause':null,'replied':true,'uptimeMs':123000,")
-                .concat("'liveActors':3,'failedActors':1},{'proc':'train[1]',")
+                .concat("'liveActors':3,'failedActors':1,'usage':{'cpu':null,")
                 .replace('\'', '"'))
         .endsWith(
             "'pending':[{'first':'train[2]','last':'train[2]','count':1,"
                 .concat("'activity':'waiting for a host'}],'unresponsiveHosts':[]}")
                 .replace('\'', '"'));
-    assertThat(ProcReport.list(Inspections.SILENT).jsonLine())
+    assertThat(ProcReport.list(Inspections.SILENT, Map.of()).jsonLine())
         .contains("\"state\":null,\"health\":\"EXITED\",\"cause\":\"exited with code 3\"")
         .endsWith(
             "\"unresponsiveHosts\":[{\"host\":\"hosttrain[0]\",\"node\":\""
@@ -79,13 +92,15 @@ class ProcReportTest {
   void reportsAnEmptyResult() {
     assertThat(
             ProcReport.list(
-                    new Inspection(Scenes.snapshot(), Map.of(), Map.of(), Inspections.TIMEOUT))
+                    new Inspection(Scenes.snapshot(), Map.of(), Map.of(), Inspections.TIMEOUT),
+                    Map.of())
                 .text())
         .isEqualTo("there are no worlds");
     assertThat(
             ProcReport.list(
                     new Inspection(
-                        Scenes.snapshot(Scenes.AWAITING), Map.of(), Map.of(), Inspections.TIMEOUT))
+                        Scenes.snapshot(Scenes.AWAITING), Map.of(), Map.of(), Inspections.TIMEOUT),
+                    Map.of())
                 .text())
         .isEqualTo("there are no procs");
   }

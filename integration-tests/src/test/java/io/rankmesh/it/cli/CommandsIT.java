@@ -227,10 +227,11 @@ class CommandsIT {
     Ran listed = mesh.run("ps", "train");
     assertThat(listed.exitCode()).isZero();
     assertThat(listed.stderr()).isEmpty();
-    assertThat(listed.stdout()).hasSize(3);
-    assertThat(listed.stdout().get(0)).matches("PROC +HOST +PID +UPTIME +ACTORS +STATUS");
+    assertThat(listed.stdout()).filteredOn(line -> !line.startsWith("* ")).hasSize(3);
+    assertThat(listed.stdout().get(0))
+        .matches("PROC +HOST +PID +UPTIME +CPU +MEMORY +ACTORS +STATUS");
     assertThat(listed.stdout().get(2))
-        .matches("train\\[1]  hosttrain\\[0] +\\d+  (\\d+m )?\\d+s +\\d.* +READY");
+        .matches("train\\[1]  hosttrain\\[0] +\\d+  (\\d+m )?\\d+s +.* \\d.* +READY");
 
     JsonNode first = mesh.run("ps", "--json").json().at("/procs/0");
     assertThat(first.get("proc").asText()).isEqualTo("train[0]");
@@ -240,6 +241,7 @@ class CommandsIT {
     assertThat(first.get("pid").asLong()).isEqualTo(mesh.host().pid());
 
     assertThat(mesh.run("ps", "train[slot=1]").stdout())
+        .filteredOn(line -> !line.startsWith("* "))
         .hasSize(2)
         .element(1)
         .asString()

@@ -10,8 +10,12 @@ import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jline.builtins.ScreenTerminal;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +23,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The full-screen commands in a real terminal, with a real mesh whose world train has 2 ranks. */
 @Tag("faults")
@@ -46,13 +52,17 @@ class TopIT {
       program.type(keys);
     }
 
-    private String screen() {
-      ScreenTerminal screen = new ScreenTerminal(120, 30);
+    private String written() {
       try {
-        screen.write(Files.exists(output) ? Files.readString(output) : "");
+        return Files.exists(output) ? Files.readString(output) : "";
       } catch (IOException e) {
         return ""; // half a character was written
       }
+    }
+
+    private String screen() {
+      ScreenTerminal screen = new ScreenTerminal(120, 30);
+      screen.write(written());
       return screen.toString();
     }
 
@@ -60,10 +70,38 @@ class TopIT {
       Waiting.until("the screen shows " + text, () -> screen().contains(text));
     }
 
+    void signal(String name) throws IOException {
+      long pid = program.awaitChild("rankmesh.cli.Main top").pid();
+      Waiting.get(new ProcessBuilder("sh", "-c", "kill -s " + name + " " + pid).start().onExit());
+    }
+
     /** Waits for the end of the command, and for the screen and the settings from before it. */
     void awaitRestored() {
-      await("restored");
+      awaitShell("restored");
+    }
+
+    /** Waits for a word that the shell prints if the settings are those from before the command. */
+    void awaitShell(String word) {
+      await(word);
       assertThat(screen()).doesNotContain("quit");
+      assertThat(modes())
+          .as("application cursor keys, blinking, visible cursor, alternate screen")
+          .isEqualTo(Map.of("1", false, "12", false, "25", true, "1049", false));
+      assertThat(written().lastIndexOf("\u001b>"))
+          .as("numeric keypad")
+          .isGreaterThan(written().lastIndexOf("\u001b="));
+    }
+
+    /** Returns the DEC private modes that were changed, and whether each is set. */
+    private Map<String, Boolean> modes() {
+      Map<String, Boolean> modes = new HashMap<>();
+      Matcher change = Pattern.compile("\u001b\\[\\?([\\d;]+)([hl])").matcher(written());
+      while (change.find()) {
+        for (String mode : change.group(1).split(";")) {
+          modes.put(mode, change.group(2).equals("h"));
+        }
+      }
+      return modes;
     }
 
     @Override
@@ -89,25 +127,63 @@ class TopIT {
     }
   }
 
-  @Test
-  @DisplayName("ST-6: top restores the terminal when it is killed, and after Ctrl-C")
-  void restoresTheTerminalWhenItIsKilled() {
+  @ParameterizedTest
+  @ValueSource(strings = {"TERM", "INT", "HUP"})
+  @DisplayName("ST-6: top restores the terminal when a signal ends it")
+  void restoresTheTerminalWhenItIsKilled(String signal) throws IOException {
     try (Terminal top = new Terminal("top", "--seed", mesh.seed())) {
       top.await("train  LIVE");
-      top.program.awaitChild("rankmesh.cli.Main top").destroy();
+      top.signal(signal);
       top.awaitRestored();
     }
+  }
+
+  @Test
+  @DisplayName("ST-6: top restores the terminal while it is suspended, and after Ctrl-C")
+  void restoresTheTerminalWhileItIsSuspended() throws IOException {
     try (Terminal top = new Terminal("top", "--seed", mesh.seed())) {
       top.await("train  LIVE");
+      top.type("\u001a");
+      top.awaitShell("suspended");
+      top.type("\n");
+      top.await("train  LIVE");
+      top.type("l");
+      top.await("mesh logs train");
+      top.signal("TSTP");
+      Waiting.until("a second stop", () -> top.written().split("suspended", -1).length == 3);
+      top.awaitShell("suspended");
+      top.type("\n");
+      top.await("mesh logs train");
       top.type("\u0003");
       top.awaitRestored();
     }
   }
 
   @Test
+  @DisplayName("US-37: top, ps and world show have the CPU and memory of ranks")
+  void showsUsage() {
+    String row = "train\\[[\\d-]+] .* \\d+% +[\\d.]+ [MG]iB";
+    Waiting.untilAsserted(() -> assertThat(text("ps")).containsPattern(row));
+
+    assertThat(text("top", "--sort", "memory")).containsPattern(row).contains("sorted by memory");
+    assertThat(
+            mesh.run("top", "--json")
+                .succeeds()
+                .json()
+                .at("/worlds/0/topRanks/0/usage/memory")
+                .asLong())
+        .isPositive();
+    assertThat(text("world", "show", "train")).containsPattern(row).containsPattern("START +0-1");
+  }
+
+  private static String text(String... command) {
+    return String.join("\n", mesh.run(command).succeeds().stdout());
+  }
+
+  @Test
   @DisplayName("ST-6: without a terminal, top prints the state once")
   void printsOnceWithoutATerminal() {
-    assertThat(mesh.run("top").succeeds().stdout()).contains("train  LIVE  2 of 2 ranks alive");
+    assertThat(text("top")).contains("train  LIVE  2 of 2 ranks alive");
     assertThat(mesh.run("top", "train", "--json").succeeds().json().at("/worlds/0/name").asText())
         .isEqualTo("train");
     mesh.run("top", "plane")

@@ -56,7 +56,8 @@ public final class Program implements AutoCloseable {
 
   /**
    * Runs {@code mesh} with these arguments in a terminal with 30 rows and 120 columns. At the end,
-   * prints {@code restored} if the terminal has the same settings as before.
+   * prints {@code restored} if the terminal has the same settings as before. While the command is
+   * stopped, prints {@code suspended} on the same condition, and resumes it after a line of input.
    *
    * @param output a file for everything that the terminal receives
    */
@@ -66,7 +67,12 @@ public final class Program implements AutoCloseable {
         command.indexOf("-cp"), "-Dmesh.client.advanced.subscription-renewal=1s"); // its default
     command.addAll(List.of(arguments));
     String inTerminal =
-        "stty rows 30 cols 120; before=$(stty -g); '%s'; [ $before = $(stty -g) ] && echo restored"
+        """
+        stty rows 30 cols 120; before=$(stty -g); set -m; trap : INT
+        '%s'
+        while [ $? = 148 ]; do [ $before = $(stty -g) ] && echo suspended; read -r line; fg; done
+        [ $before = $(stty -g) ] && echo restored
+        """
             .formatted(String.join("' '", command));
     return start(
         Path.of(""),

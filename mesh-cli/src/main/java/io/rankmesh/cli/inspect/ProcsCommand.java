@@ -3,13 +3,17 @@ package io.rankmesh.cli.inspect;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.report.ProcReport;
 import io.rankmesh.report.Report;
+import io.rankmesh.report.UsageReader;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -23,7 +27,7 @@ public abstract class ProcsCommand extends MeshCommand {
       description = Arguments.RANKS + " Default: all worlds.")
   private Optional<SliceName> where = Optional.empty();
 
-  abstract Report report(Inspection inspection);
+  abstract Report report(Mesh mesh, Inspection inspection);
 
   @Override
   protected final int run(Connection connection) {
@@ -36,21 +40,24 @@ public abstract class ProcsCommand extends MeshCommand {
     if (inspection.system().worlds().isEmpty()) {
       where.ifPresent(missing -> find(mesh, List.of(missing.world())));
     }
-    return print(report(inspection));
+    return print(report(mesh, inspection));
   }
 
   /** {@code mesh ps}. */
   @Command(
       name = "ps",
       description = {
-        "Lists procs with their host, PID, uptime, actors and status.",
+        "Lists procs with their host, PID, uptime, CPU, memory, actors and status.",
         "For an unresponsive proc or host, it shows what the control plane knows, and still"
             + " exits with 0."
       })
   public static final class Ps extends ProcsCommand {
     @Override
-    Report report(Inspection inspection) {
-      return ProcReport.list(inspection);
+    Report report(Mesh mesh, Inspection inspection) {
+      List<WorldId> worlds =
+          inspection.system().worlds().stream().map(WorldSnapshot::world).toList();
+      SnapshotFilter filter = new SnapshotFilter(worlds, Labels.none(), Labels.none());
+      return ProcReport.list(inspection, Await.value(new UsageReader(mesh, filter).await()));
     }
   }
 
@@ -64,7 +71,7 @@ public abstract class ProcsCommand extends MeshCommand {
       })
   public static final class Tree extends ProcsCommand {
     @Override
-    Report report(Inspection inspection) {
+    Report report(Mesh mesh, Inspection inspection) {
       return ProcReport.tree(inspection);
     }
   }

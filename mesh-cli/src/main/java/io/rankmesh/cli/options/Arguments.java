@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.report.Measures;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
@@ -50,6 +52,7 @@ public final class Arguments {
         .registerConverter(SliceName.class, checked(SliceName::parse))
         .registerConverter(Shape.class, checked(Arguments::shape))
         .registerConverter(Duration.class, Arguments::duration)
+        .registerConverter(Measure.class, checked(Measures::parse))
         .registerConverter(Labels.class, Arguments::label);
   }
 

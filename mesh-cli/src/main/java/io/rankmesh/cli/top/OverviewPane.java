@@ -1,11 +1,11 @@
 package io.rankmesh.cli.top;
 
-import io.rankmesh.report.UsageReport;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.report.OverviewReport;
 import io.rankmesh.report.OverviewReport.WorldLines;
+import io.rankmesh.report.UsageReport;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -121,7 +121,8 @@ final class OverviewPane {
 
   /** Sorts the top ranks by the next column. */
   void sortByNext() {
-    List<Measure> columns = world().map(overview::usage).map(UsageReport::measures).orElse(List.of());
+    List<Measure> columns =
+        world().map(overview::usage).map(UsageReport::measures).orElse(List.of());
     if (!columns.isEmpty()) {
       order = columns.get((columns.indexOf(order) + 1) % columns.size());
     }

@@ -1,7 +1,7 @@
 package io.rankmesh.cli.top;
 
-import io.rankmesh.admin.Measure;
 import io.rankmesh.Mesh;
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;

@@ -2,10 +2,10 @@ package io.rankmesh.cli.top;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rankmesh.admin.Measure;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;

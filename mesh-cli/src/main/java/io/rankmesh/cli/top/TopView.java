@@ -1,6 +1,5 @@
 package io.rankmesh.cli.top;
 
-import java.util.stream.Stream;
 import io.rankmesh.report.OverviewReport;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStyle;
 

@@ -10,6 +10,8 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.client.StopProgress;
+import io.rankmesh.report.HistoryReport;
+import io.rankmesh.report.Report;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.report.WorldStopReport;
 import io.rankmesh.topology.Dimension;
@@ -49,14 +51,16 @@ public final class WorldCommand {
   /** {@code mesh world show}. */
   @Command(
       name = "show",
-      description = "Shows a world's failures, its hosts and the health of each rank.")
+      description = "Shows a world's failures, hosts, ranks, last events and resource usage.")
   static final class ShowWorld extends MeshCommand {
     @Parameters(paramLabel = "NAME", description = "Name of the world.")
     private WorldId world;
 
     @Override
     protected int run(Connection connection) {
-      return print(WorldReport.of(find(connection.attach(), List.of(world)).get(0)));
+      Mesh mesh = connection.attach();
+      Report state = WorldReport.of(find(mesh, List.of(world)).get(0));
+      return print(Await.value(HistoryReport.extend(state, mesh, world, Optional.empty())));
     }
   }
 

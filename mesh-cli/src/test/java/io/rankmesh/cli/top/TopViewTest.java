@@ -2,14 +2,19 @@ package io.rankmesh.cli.top;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.report.OverviewReport;
 import io.rankmesh.report.SystemProjection;
+import io.rankmesh.report.UsageReport;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
@@ -38,6 +43,10 @@ class TopViewTest {
           (its, command) -> commands.add(command));
 
   private static OverviewReport overview(String... worlds) {
+    return overview(Map.of(), worlds);
+  }
+
+  private static OverviewReport overview(Map<WorldId, UsageReport> usage, String... worlds) {
     SystemProjection state = new SystemProjection();
     for (String name : worlds) {
       WorldId world = new WorldId(name);
@@ -51,7 +60,7 @@ class TopViewTest {
     ProcExit exit = new ProcExit(new ProcExit.Outcome.Exited(3), List.of("no license"));
     state.apply(new WorldEvent.ProcLost(lost, new ProcHealth.Exited(exit)), NOW);
     state.apply(new WorldEvent.Unhealthy(lost.world(), List.of()), NOW);
-    return new OverviewReport(state.snapshot(), Map.of(), NOW);
+    return new OverviewReport(state.snapshot(), Map.of(), usage, NOW);
   }
 
   private static WorldEvent joined(ProcId proc) {
@@ -99,11 +108,39 @@ class TopViewTest {
             "")
         .endsWith(
             "train, shape slot=4",
-            "enter show  l log  s stacks  r restart  m move  d drain  x stop  ? help  q quit");
-    assertThat(lines(ROWS, 120).get(ROWS - 1))
+            "enter show  l log  s stacks  r restart  m move  d drain  x stop  o sort  ? help  q quit");
+    assertThat(lines(ROWS, 130).get(ROWS - 1))
         .isEqualTo(
             "mesh:  enter world show  l logs  s stacks  r rank restart  m rank move  d host drain"
-                + "  x world stop  ? help  q quit");
+                + "  x world stop  o sort  ? help  q quit");
+  }
+
+  @Test
+  @DisplayName("US-37: the top ranks of the selected world fill the screen, in the chosen order")
+  void sortsTheTopRanks() {
+    WorldId train = new WorldId("train");
+    List<Usage> samples = new ArrayList<>();
+    for (int rank = 0; rank < 4; rank++) {
+      Map<Measure, Double> values = Map.of(Measure.CPU, rank / 4.0, Measure.MEMORY, 900.0 - rank);
+      samples.add(new Usage(RankSet.range(rank, rank + 1), false, values));
+    }
+    UsageReport usage = new UsageReport(new WorldUsage(train, NOW, samples, List.of()));
+    view.show(overview(Map.of(train, usage), "plane", "train"));
+
+    assertThat(lines(15, 80))
+        .contains("> train  UNHEALTHY for 0s  3 of 4 ranks alive, 1 lost  CPU 150%, memory 3.5 KiB")
+        .containsSequence(
+            "  RANK      CPU  MEMORY",
+            "  train[3]  75%   897 B",
+            "  train[2]  50%   898 B",
+            "  and 2 more ranks, sorted by cpu",
+            "train, shape slot=4");
+    press("o");
+    assertThat(lines(ROWS, 80))
+        .containsSequence("  RANK      CPU  MEMORY", "  train[0]   0%   900 B")
+        .contains("  sorted by memory");
+    press("down");
+    assertThat(lines(ROWS, 80)).noneMatch(line -> line.contains("MEMORY"));
   }
 
   @Test

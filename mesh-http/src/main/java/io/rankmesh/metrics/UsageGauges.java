@@ -1,0 +1,70 @@
+package io.rankmesh.metrics;
+
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.metrics.Metric.Series;
+import io.rankmesh.report.Aggregate;
+import io.rankmesh.topology.WorldId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.ToDoubleFunction;
+
+/** Derives gauges from the resource usage of worlds. */
+final class UsageGauges {
+  private static final List<Gauge> GAUGES =
+      List.of(
+          total(Metric.WORLD_CPU, Measure.CPU),
+          max(Metric.WORLD_CPU_MAX, Measure.CPU),
+          total(Metric.WORLD_MEMORY, Measure.MEMORY),
+          max(Metric.WORLD_MEMORY_MAX, Measure.MEMORY),
+          total(Metric.WORLD_HEAP, Measure.HEAP),
+          max(Metric.WORLD_HEAP_MAX, Measure.HEAP),
+          max(Metric.WORLD_GC_MAX, Measure.GC),
+          total(Metric.WORLD_TRAFFIC, Measure.TRAFFIC),
+          new Gauge(Metric.WORLD_WAIT, Measure.WAIT, Aggregate::median, Math::max));
+
+  /**
+   * @param combine for the worlds that share a tag
+   */
+  private record Gauge(
+      Metric metric,
+      Measure measure,
+      ToDoubleFunction<Aggregate> value,
+      BinaryOperator<Double> combine) {}
+
+  private UsageGauges() {}
+
+  private static Gauge total(Metric metric, Measure measure) {
+    return new Gauge(metric, measure, Aggregate::total, Double::sum);
+  }
+
+  private static Gauge max(Metric metric, Measure measure) {
+    return new Gauge(metric, measure, Aggregate::max, Math::max);
+  }
+
+  /** Returns the gauges of the worlds that are in the snapshot and have samples. */
+  static Map<Series, Double> of(SystemSnapshot snapshot, List<WorldUsage> worlds) {
+    Map<WorldId, String> tags = SnapshotGauges.tags(snapshot);
+    Map<Series, Double> samples = new HashMap<>();
+    for (WorldUsage usage : worlds) {
+      String tag = tags.get(usage.world());
+      if (tag != null && !usage.ranks().isEmpty()) {
+        samples.putIfAbsent(Metric.WORLD_WAIT.with("world", tag), 0.0); // without collectives
+        add(samples, tag, Aggregate.of(usage));
+      }
+    }
+    return samples;
+  }
+
+  private static void add(Map<Series, Double> samples, String tag, Map<Measure, Aggregate> world) {
+    for (Gauge gauge : GAUGES) {
+      if (world.containsKey(gauge.measure())) {
+        double value = gauge.value().applyAsDouble(world.get(gauge.measure()));
+        samples.merge(gauge.metric().with("world", tag), value, gauge.combine());
+      }
+    }
+  }
+}

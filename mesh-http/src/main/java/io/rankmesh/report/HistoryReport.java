@@ -1,0 +1,65 @@
+package io.rankmesh.report;
+
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.WorldTimeline;
+import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+
+/** Adds to the report of a world its last events, its resource usage, and its outliers. */
+public final class HistoryReport {
+  private static final int EVENTS = 10;
+  private static final int TOP_RANKS = 10;
+
+  private HistoryReport() {}
+
+  /**
+   * Reads the history of a world, and returns the extended report. If the recorder does not reply,
+   * the text says so.
+   *
+   * @param report of the world; its JSON object is modified
+   * @param finishedId as for {@link io.rankmesh.MeshAdmin#timeline}
+   */
+  public static CompletableFuture<Report> extend(
+      Report report, Mesh mesh, WorldId world, Optional<String> finishedId) {
+    return mesh.admin()
+        .usage(world, finishedId)
+        .thenCombine(
+            mesh.admin().timeline(SliceName.all(world), finishedId),
+            (usage, timeline) -> extend(report, new UsageReport(usage), timeline))
+        .exceptionally(failure -> withoutHistory(report, world, failure));
+  }
+
+  private static Report withoutHistory(Report report, WorldId world, Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    WorldTimeline none = new WorldTimeline(world, List.of(), 0, List.of());
+    return new Report(
+        report.text() + "\n\nusage and timeline are unknown: " + cause.getMessage(),
+        extend(report, UsageReport.unknown(world), none).json(),
+        report.problems());
+  }
+
+  static Report extend(Report report, UsageReport usage, WorldTimeline timeline) {
+    List<Outlier> outliers = Outlier.merge(timeline.world(), usage.outliers(), List.of());
+    String totals = usage.totals().isEmpty() ? "" : "all ranks: " + usage.totals() + "\n";
+    return new Report(
+        Words.blocks(
+            List.of(
+                report.text(),
+                TimelineReport.text(timeline, EVENTS),
+                totals + String.join("\n", usage.table(Measure.CPU, TOP_RANKS + 2)),
+                Words.printable(
+                    outliers.stream().map(Outlier::line).collect(Collectors.joining("\n"))))),
+        ((Json) report.json())
+            .with("timeline", TimelineReport.json(TimelineReport.last(timeline, EVENTS)))
+            .with("usage", usage.json())
+            .with("topRanks", usage.topRanks(Measure.CPU, TOP_RANKS))
+            .with("outliers", outliers.stream().map(Outlier::json).toList()),
+        report.problems());
+  }
+}

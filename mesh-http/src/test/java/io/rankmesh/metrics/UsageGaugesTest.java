@@ -1,0 +1,61 @@
+package io.rankmesh.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** The gauges of resource usage. */
+class UsageGaugesTest {
+  private static final List<Usage> RANKS =
+      List.of(
+          new Usage(RankSet.range(0, 2), false, Map.of(Measure.CPU, 0.25, Measure.WAIT, 0.75)),
+          new Usage(RankSet.range(2, 3), false, Map.of(Measure.CPU, 1.0, Measure.WAIT, 0.0)));
+
+  @Test
+  @DisplayName("US-38: each world has totals and maxima, and worlds beyond the limit share a tag")
+  void aggregatesWorlds() {
+    List<WorldId> names =
+        IntStream.range(0, SnapshotGauges.MAX_WORLDS + 2)
+            .mapToObj(i -> new WorldId("w" + i))
+            .toList();
+    SystemSnapshot snapshot =
+        new SystemSnapshot(
+            names.stream().map(UsageGaugesTest::world).toList(), List.of(), "run", 1);
+    List<WorldUsage> usage =
+        names.stream().map(name -> new WorldUsage(name, Instant.EPOCH, RANKS, List.of())).toList();
+
+    assertThat(UsageGauges.of(snapshot, usage))
+        .containsEntry(Metric.WORLD_CPU.with("world", "w0"), 1.5)
+        .containsEntry(Metric.WORLD_CPU_MAX.with("world", "w0"), 1.0)
+        .containsEntry(Metric.WORLD_WAIT.with("world", "w0"), 0.75)
+        .containsEntry(Metric.WORLD_CPU.with("world", "(others)"), 3.0)
+        .containsEntry(Metric.WORLD_CPU_MAX.with("world", "(others)"), 1.0)
+        .hasSize(3 * (SnapshotGauges.MAX_WORLDS + 1));
+  }
+
+  private static WorldSnapshot world(WorldId name) {
+    return new WorldSnapshot(
+        name,
+        Shape.parse("slot=3"),
+        new WorldStatus.Live(),
+        Labels.none(),
+        List.of(),
+        List.of(),
+        List.of());
+  }
+}

@@ -1,0 +1,167 @@
+package io.rankmesh.report;
+
+import static io.rankmesh.admin.Measure.CPU;
+import static io.rankmesh.admin.Measure.HEAP;
+import static io.rankmesh.admin.Measure.MEMORY;
+import static io.rankmesh.admin.Measure.WAIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.Series;
+import io.rankmesh.admin.TimelineEntry;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.admin.UsageOutlier.Kind;
+import io.rankmesh.admin.WorldTimeline;
+import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.topology.RankSet;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Resource usage, outliers and timelines, as text and JSON. */
+class UsageReportTest {
+  private static final Instant NOW = Instant.parse("2026-11-21T17:00:42Z");
+  private static final double MIB = 1 << 20;
+
+  /** Four local procs on two hosts. The others wait for rank 2. */
+  private static final UsageReport LOCAL =
+      report(
+          List.of(
+              new Usage(RankSet.range(0, 2), false, Map.of(CPU, 0.1, WAIT, 0.9)),
+              new Usage(RankSet.range(0, 3), true, Map.of(MEMORY, 300 * MIB, HEAP, 20 * MIB)),
+              new Usage(rank(2), false, Map.of(CPU, 0.98765, WAIT, 0.0)),
+              new Usage(rank(3), false, Map.of(CPU, 0.2)),
+              new Usage(rank(3), true, Map.of(MEMORY, 100 * MIB))),
+          outlier(2, Kind.STRAGGLER, WAIT, "held up the others"));
+
+  private static UsageReport report(List<Usage> samples, UsageOutlier... outliers) {
+    return new UsageReport(new WorldUsage(Scenes.TRAIN, NOW, samples, List.of(outliers)));
+  }
+
+  private static RankSet rank(int rank) {
+    return RankSet.range(rank, rank + 1);
+  }
+
+  private static UsageOutlier outlier(int rank, Kind kind, Measure measure, String text) {
+    return new UsageOutlier(rank(rank), kind, measure, text);
+  }
+
+  private static String json(Object json) {
+    return new Report("", json).jsonLine().replace('"', '\'');
+  }
+
+  @Test
+  @DisplayName("US-35: aggregates count each rank, but a shared JVM only once")
+  void aggregates() {
+    assertThat(json(LOCAL.json()))
+        .contains(
+            "'cpu':{'total':1.388,'min':0.1,'median':0.15,'max':0.988,'maxRank':2}",
+            "'memory':{'total':419430400,'min':104857600,'median':209715200,")
+        .doesNotContain("gc");
+  }
+
+  @Test
+  @DisplayName("US-35: each measure is an array by rank, with null for ranks without a value")
+  void listsAllRanks() {
+    assertThat(json(LOCAL.ranks(5, rank -> rank > 0).json()))
+        .contains(
+            "'cpu':[null,0.1,0.988,0.2,null]",
+            "'wait':[null,0.9,0,null,null]",
+            "'shared':'1-3'",
+            "{'ranks':'2','text':'held up the others','kind':'STRAGGLER','measure':'wait'}");
+    assertThat(json(LOCAL.ranks(2, rank -> true).json()))
+        .as("a world that has shrunk since the sample")
+        .contains("'cpu':[0.1,0.1]", "'outliers':[]");
+  }
+
+  @Test
+  @DisplayName("US-35: the usage of 10,000 ranks takes less than 10 bytes for each value")
+  void isCompact() {
+    List<Usage> samples =
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> new Usage(rank(i), false, Map.of(CPU, i / 7e3, MEMORY, 1e9 + i / 7.0)))
+            .toList();
+
+    assertThat(report(samples).ranks(10_000, rank -> true).jsonLine()).hasSizeLessThan(200_000);
+  }
+
+  @Test
+  @DisplayName("US-37: the table marks shared values, and starts with the rank that waits least")
+  void marksSharedValues() {
+    assertThat(LOCAL.table(WAIT, 4))
+        .containsExactly(
+            "RANK        CPU    MEMORY       HEAP  WAIT",
+            "train[2]    99%  300 MiB*  20.0 MiB*    0%",
+            "train[0-1]  10%  300 MiB*  20.0 MiB*   90%",
+            "and 1 more rank, sorted by wait; * of the host's JVM, which its local procs share");
+    assertThat(LOCAL.table(WAIT, 2)).isEmpty();
+    assertThat(json(LOCAL.topRanks(CPU, 1)))
+        .startsWith("[{'ranks':'2','usage':{'cpu':0.988,'memory':314572800,")
+        .endsWith("'gc':null,'traffic':null,'wait':0,'shared':['memory','heap']}}]");
+  }
+
+  @Test
+  @DisplayName("US-36: the usage and the stacks of a rank make one outlier, the most telling first")
+  void mergesOutliers() {
+    List<UsageOutlier> usage =
+        List.of(
+            outlier(2, Kind.STRAGGLER, WAIT, "held up the others"),
+            outlier(5, Kind.MEMORY_GROWTH, MEMORY, "grew by 1 GiB"),
+            outlier(7, Kind.HIGH_CPU, CPU, "used 1 core"));
+    List<StacksReport.Outlier> stacks =
+        List.of(
+            new StacksReport.Outlier(rank(0), false, "does not reply"),
+            new StacksReport.Outlier(rank(2), true, "trainer: busy at load"));
+
+    assertThat(Outlier.merge(Scenes.TRAIN, usage, stacks))
+        .extracting(Outlier::line)
+        .containsExactly(
+            "SLOW  train[2] held up the others; trainer: busy at load",
+            "MEMORY  train[5] grew by 1 GiB",
+            "SLOW  train[0]: does not reply",
+            "SLOW  train[7] used 1 core");
+  }
+
+  @Test
+  @DisplayName("US-36: the overview has the totals, the outliers and the top ranks of a world")
+  void extendsTheOverview() {
+    Report overview =
+        new OverviewReport(
+                Scenes.snapshot(Scenes.UNHEALTHY), Map.of(), Map.of(Scenes.TRAIN, LOCAL), NOW)
+            .report();
+
+    assertThat(overview.text())
+        .contains("  CPU 139%, memory 400 MiB*\n", "\nSLOW  train[2] held up the others\n")
+        .containsPattern("WAIT\ntrain\\[2] +99%");
+    assertThat(json(overview.json()))
+        .contains("'kind':'STRAGGLER'", "'usage':{'cpu':{'total':1.388,", "'topRanks':[{");
+  }
+
+  @Test
+  @DisplayName("US-35, US-37: a timeline has an array for each statistic; a world its last events")
+  void showsATimeline() {
+    List<TimelineEntry> entries =
+        IntStream.range(0, 12)
+            .mapToObj(
+                i ->
+                    new TimelineEntry(
+                        NOW, NOW.plusSeconds(i), TimelineEntry.Kind.FAILURE, rank(i), "exited"))
+            .toList();
+    Series.Point point = new Series.Point(Instant.ofEpochMilli(7), 0, 0.12345, 1, 2.5, 3, 4);
+    WorldTimeline timeline =
+        new WorldTimeline(Scenes.TRAIN, entries, 3, List.of(new Series(CPU, List.of(point))));
+
+    assertThat(json(TimelineReport.of(timeline).json()))
+        .endsWith(
+            "'omitted':3,'series':{'cpu':{'at':[7],'min':[0],'median':[0.123],'max':[1],"
+                + "'total':[2.5],'minRank':[3],'maxRank':[4]}}}");
+    assertThat(HistoryReport.extend(WorldReport.of(Scenes.UNHEALTHY), LOCAL, timeline).text())
+        .contains("FAILURE  11     exited (11s)\nand 5 earlier events", "all ranks: CPU 139%")
+        .doesNotContain("FAILURE  1 ")
+        .endsWith("SLOW  train[2] held up the others");
+  }
+}
