@@ -10,7 +10,6 @@ import io.rankmesh.internal.os.ProcessTable;
 import io.rankmesh.internal.proc.inspection.ActorCpuMeter;
 import io.rankmesh.internal.proc.inspection.JvmMeter;
 import io.rankmesh.internal.proc.inspection.WaitMeter;
-import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
@@ -38,16 +37,6 @@ final class LocalSampler implements AutoCloseable {
   private final WaitMeter waits = new WaitMeter();
   private final Future<?> observations;
 
-  /** The values of one rank. */
-  private record Own(Optional<Double> cores, Optional<Double> waiting) {
-    Usage of(List<ProcId> procs) {
-      Map<Measure, Double> values = new EnumMap<>(Measure.class);
-      cores.ifPresent(value -> values.put(Measure.CPU, value));
-      waiting.ifPresent(value -> values.put(Measure.WAIT, value));
-      return new Usage(ranks(procs), false, values);
-    }
-  }
-
   LocalSampler(ActorSystem<?> system, ScheduledExecutorService thread) {
     this.localProcs = LocalProcs.get(system);
     this.thread = thread;
@@ -62,10 +51,8 @@ final class LocalSampler implements AutoCloseable {
         .read(ProcessHandle.current().pid())
         .ifPresent(self -> shared.put(Measure.MEMORY, (double) self.residentBytes()));
     Optional<Map<ProcId, Double>> cores = cpu.sample();
-    List<LocalProc> running = new ArrayList<>();
-    procs.forEach(proc -> localProcs.find(proc).ifPresent(running::add));
     return waits
-        .sample(running)
+        .sample(localProcs.all())
         .thenApplyAsync(
             waiting -> {
               Map<WorldId, List<Usage>> worlds = new HashMap<>();
@@ -83,14 +70,24 @@ final class LocalSampler implements AutoCloseable {
       Optional<Map<ProcId, Double>> cores,
       Map<ProcId, Double> waiting) {
     List<Usage> all = new ArrayList<>(List.of(new Usage(ranks(procs), true, shared)));
-    procs.stream()
-        .collect(
-            groupingBy(
-                proc ->
-                    new Own(
-                        cores.map(used -> round(used.getOrDefault(proc, 0.0), 1000)),
-                        Optional.ofNullable(waiting.get(proc)).map(value -> round(value, 100)))))
-        .forEach((own, equal) -> all.add(own.of(equal)));
+    Map<Measure, Double> idle = cores.isPresent() ? Map.of(Measure.CPU, 0.0) : Map.of();
+    Map<ProcId, Double> busy = cores.orElse(Map.of());
+    List<ProcId> idleProcs = new ArrayList<>();
+    Map<Map<Measure, Double>, List<ProcId>> equal = new HashMap<>(Map.of(idle, idleProcs));
+    for (ProcId proc : procs) {
+      if (busy.containsKey(proc) || waiting.containsKey(proc)) {
+        Map<Measure, Double> values = new HashMap<>(idle);
+        Optional.ofNullable(busy.get(proc))
+            .ifPresent(used -> values.put(Measure.CPU, round(used, 1000)));
+        Optional.ofNullable(waiting.get(proc))
+            .ifPresent(part -> values.put(Measure.WAIT, round(part, 100)));
+        equal.computeIfAbsent(values, none -> new ArrayList<>()).add(proc);
+      } else {
+        idleProcs.add(proc);
+      }
+    }
+    equal.values().removeIf(List::isEmpty);
+    equal.forEach((values, its) -> all.add(new Usage(ranks(its), false, values)));
     return all;
   }
 

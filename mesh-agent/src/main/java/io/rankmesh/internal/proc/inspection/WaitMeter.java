@@ -4,9 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
-import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,7 +33,7 @@ public final class WaitMeter {
   private CompletableFuture<Map<ProcId, Double>> latest = completedFuture(Map.of());
   private int skipped;
   private Optional<Long> readAt = Optional.empty(); // accessed only by the reader
-  private volatile Optional<ActorId> reading = Optional.empty();
+  private volatile Optional<ProcId> reading = Optional.empty();
 
   /**
    * Returns the fraction of the time since the previous call in which each proc waited. The result
@@ -45,7 +43,7 @@ public final class WaitMeter {
     if (!latest.isDone()) {
       if (++skipped == 2) {
         reading.ifPresent(
-            actor -> LOG.warn("{}: its progress report blocks, so waits are not measured", actor));
+            proc -> LOG.warn("{}: a progress report blocks, so waits are not measured", proc));
       }
       return completedFuture(Map.of());
     }
@@ -62,15 +60,11 @@ public final class WaitMeter {
     readAt = Optional.of(now);
     Map<ProcId, Double> fractions = new HashMap<>();
     for (LocalProc proc : procs) {
-      for (GuardedActor actor : proc.actors()) {
-        reading = Optional.of(actor.id());
-        actor
-            .runtime()
-            .takeWaited()
-            .flatMap(
-                waited -> interval.map(nanos -> Math.min(1, (double) waited.toNanos() / nanos)))
-            .ifPresent(fraction -> fractions.merge(proc.id(), fraction, Math::max));
-      }
+      reading = Optional.of(proc.id());
+      proc.waited()
+          .takeNanos()
+          .flatMap(waited -> interval.map(nanos -> Math.min(1, (double) waited / nanos)))
+          .ifPresent(fraction -> fractions.put(proc.id(), fraction));
     }
     reading = Optional.empty();
     return fractions;

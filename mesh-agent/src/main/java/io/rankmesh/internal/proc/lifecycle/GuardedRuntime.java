@@ -8,15 +8,11 @@ import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,13 +28,9 @@ public final class GuardedRuntime implements ActorRuntime {
   private final ActorSystem<?> system;
   private final BlockingTasks pool;
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
-  private final List<Report> reports = new CopyOnWriteArrayList<>();
-
-  /** The waits of withdrawn reports that {@link #takeWaited} has not returned yet. */
-  private final AtomicReference<Optional<Duration>> withdrawn =
-      new AtomicReference<>(Optional.empty());
-
   private final CheckpointReports checkpoints;
+  private final List<ProgressReport> reports = new CopyOnWriteArrayList<>();
+  private final WaitedTime waited;
   private volatile boolean hasEnded;
 
   public GuardedRuntime(
@@ -51,6 +43,11 @@ public final class GuardedRuntime implements ActorRuntime {
     this.system = system;
     this.pool = LocalProcs.get(system).blockingTasks();
     this.checkpoints = new CheckpointReports(sendCheckpoint, system);
+    this.waited =
+        LocalProcs.get(system)
+            .find(actor.owner())
+            .map(LocalProc::waited)
+            .orElseGet(WaitedTime::new);
   }
 
   @Override
@@ -100,11 +97,15 @@ public final class GuardedRuntime implements ActorRuntime {
 
   @Override
   public Runnable reportProgress(Supplier<PeerProgress> progress) {
-    Report report = new Report(Objects.requireNonNull(progress, "progress"));
+    ProgressReport report = new ProgressReport(actor, progress);
     reports.add(report);
+    waited.add(report);
+    if (hasEnded) { // after the additions, so that either this thread or end() removes the report
+      waited.remove(report);
+    }
     return () -> {
       if (reports.remove(report)) {
-        report.takeWaited().ifPresent(rest -> withdrawn.updateAndGet(sum -> plus(sum, rest)));
+        waited.withdraw(report);
       }
     };
   }
@@ -120,57 +121,6 @@ public final class GuardedRuntime implements ActorRuntime {
   }
 
   /**
-   * Returns how long the actor has waited for peers since the previous call; empty if no report
-   * tells. Current reports overlap in time, so the longest wait counts. Calls the suppliers.
-   */
-  public Optional<Duration> takeWaited() {
-    Optional<Duration> ended = withdrawn.getAndSet(Optional.empty());
-    if (reports.isEmpty()) {
-      return ended;
-    }
-    return reports.stream()
-        .flatMap(report -> report.takeWaited().stream())
-        .max(Duration::compareTo)
-        .map(longest -> plus(ended, longest))
-        .orElse(ended);
-  }
-
-  private static Optional<Duration> plus(Optional<Duration> sum, Duration more) {
-    return Optional.of(sum.orElse(Duration.ZERO).plus(more));
-  }
-
-  /** A call of {@link #reportProgress}. */
-  private final class Report {
-    private final Supplier<PeerProgress> supplier;
-    private final AtomicLong takenNanos = new AtomicLong();
-    private volatile boolean hasFailed;
-
-    Report(Supplier<PeerProgress> supplier) {
-      this.supplier = supplier;
-    }
-
-    Optional<PeerProgress> read() {
-      try {
-        return Optional.of(Objects.requireNonNull(supplier.get(), "progress"));
-      } catch (RuntimeException | Error e) {
-        if (!hasFailed) {
-          hasFailed = true;
-          LOG.warn("{}: can't report its progress", actor, e);
-        }
-        return Optional.empty();
-      }
-    }
-
-    Optional<Duration> takeWaited() {
-      return read()
-          .flatMap(PeerProgress::waited)
-          .map(TimeUnit.NANOSECONDS::convert)
-          .map(total -> total - takenNanos.getAndAccumulate(total, Math::max))
-          .map(nanos -> Duration.ofNanos(Math.max(0, nanos)));
-    }
-  }
-
-  /**
    * Cancels all current and later tasks. Called only by the agent.
    *
    * @param stopTimeout time after which tasks that are still running are logged
@@ -181,6 +131,7 @@ public final class GuardedRuntime implements ActorRuntime {
     }
     hasEnded = true;
     checkpoints.flush();
+    reports.forEach(waited::remove);
     tasks.forEach(task -> task.result().cancel(true));
     if (!tasks.isEmpty()) {
       Runnable check = () -> tasks.forEach(task -> warn(task, stopTimeout));

@@ -32,6 +32,7 @@ public final class LocalProc {
   private final ActorRef<Command> commands;
   private final ActorLifecycle actors;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private final WaitedTime waited = new WaitedTime();
   private volatile boolean hasTerminated;
 
   public LocalProc(
@@ -110,6 +111,10 @@ public final class LocalProc {
   /** Returns the actors of this proc that have not terminated. */
   public List<GuardedActor> actors() {
     return actors.running();
+  }
+
+  public WaitedTime waited() {
+    return waited;
   }
 
   /** Returns the actor of this proc that terminated most recently. */
