@@ -72,6 +72,7 @@ final class Endpoint {
   private final boolean isSingleThreaded;
   private final Matching matching;
   private final WaitTime waitTime = new WaitTime();
+  private volatile boolean isClosing;
   private final Map<String, Long> entered = new HashMap<>(); // collectives, by group
   private final CompletableFuture<Channel<Packet>> channel = new CompletableFuture<>();
   private final CompletableFuture<Done> closed = new CompletableFuture<>();
@@ -102,7 +103,11 @@ final class Endpoint {
     Channel<Packet> channel = spawn.ports().channel(name, Packet.class, endpoint::onPacket);
     endpoint.channel.complete(channel);
     Runnable withdraw = spawn.runtime().reportProgress(endpoint::progress);
-    channel.whenClosed().thenRun(withdraw).thenRun(endpoint::onClosed);
+    channel
+        .whenClosed()
+        .thenRun(() -> endpoint.isClosing = true)
+        .thenRun(withdraw)
+        .thenRun(endpoint::onClosed);
     return endpoint;
   }
 
@@ -369,9 +374,14 @@ final class Endpoint {
         });
   }
 
-  /** Empty for a rank that has ended, which waits for nobody but is no straggler. */
+  /**
+   * Empty for a rank that has ended, which waits for nobody but is no straggler. The last report
+   * has the total again, or the waits of a job between two samples would be lost.
+   */
   private Optional<Duration> waited() {
-    return matching.hasEnded() ? Optional.empty() : Optional.of(waitTime.total(System.nanoTime()));
+    return matching.hasEnded() && !isClosing
+        ? Optional.empty()
+        : Optional.of(waitTime.total(System.nanoTime()));
   }
 
   private PeerWait describe(Wait wait) {
