@@ -11,9 +11,10 @@ package io.rankmesh.internal.history;
 final class Growth {
   private static final int STEPS = 4;
   private static final long MIN_STEP_MILLIS = 4_500;
-  private static final double MIN_STEP_SHARE = 0.02;
+  private static final double MIN_STEP_BYTES = 3 * Units.MB;
+private static final double MIN_STEP_SHARE = 0.02;
 
-  private final float minStepBytes;
+  
   private final long startedAt;
   private final long[] times = new long[STEPS + 1];
   private final float[] levels = new float[STEPS + 1];
@@ -25,8 +26,7 @@ final class Growth {
   private long from;
   private float fromLevel;
 
-  Growth(long now, double minStepBytes) {
-    this.minStepBytes = (float) minStepBytes;
+  Growth(long now) {
     this.startedAt = now;
   }
 
@@ -50,7 +50,7 @@ final class Growth {
   }
 
   private boolean isStep(long now, float bytes) {
-    double height = Math.max(Math.max(minStepBytes, largestFall / 2), MIN_STEP_SHARE * bytes);
+    double height = Math.max(Math.max(MIN_STEP_BYTES, largestFall / 2), MIN_STEP_SHARE * bytes);
     return now - times[count - 1] >= MIN_STEP_MILLIS && bytes - levels[count - 1] >= height;
   }
 

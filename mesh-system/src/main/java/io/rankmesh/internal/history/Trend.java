@@ -26,8 +26,8 @@ final class Trend {
 
   Trend(long now, Usage first) {
     Arrays.fill(averages, Float.NaN);
-    memory = new Growth(now, 5 * Units.MB);
-    heap = new Growth(now, 8 * Units.MB);
+    memory = new Growth(now);
+    heap = new Growth(now);
     usage = first;
     at = now;
   }

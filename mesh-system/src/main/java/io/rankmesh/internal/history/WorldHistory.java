@@ -36,7 +36,8 @@ public final class WorldHistory {
   private boolean isOver;
   private long now;
   private long setBackMillis;
-  private long sampledAt;
+  private long firstSampledAt;
+private long sampledAt;
 
   public WorldHistory(WorldId world) {
     this.world = world;
@@ -107,7 +108,8 @@ public final class WorldHistory {
     }
     advance(at);
     now = Math.max(now, sampledAt + 1);
-    sampledAt = now;
+    firstSampledAt = sampledAt == 0 ? now : firstSampledAt;
+sampledAt = now;
     List<Usage> samples = new ArrayList<>(ranks.size());
     ranks.stream().filter(WorldHistory::isValid).forEach(usage -> split(usage, samples));
     series.add(now, samples);
@@ -140,15 +142,18 @@ public final class WorldHistory {
   public WorldUsage usage() {
     if (usage.isEmpty()) {
       List<UsageOutlier> outliers = new ArrayList<>(trends.outliers(isOver));
-      if (isOver && longestStraggler.isPresent()) {
+      if (isOver && longestStraggler.filter(this::isSignificant).isPresent()) {
         outliers.removeIf(outlier -> outlier.kind() == UsageOutlier.Kind.STRAGGLER);
         outliers.add(0, longestStraggler.get().outlier());
       }
       Instant at = sampledAt == 0 ? Instant.EPOCH : instant(sampledAt);
       usage = Optional.of(new WorldUsage(world, at, trends.usage(isOver), outliers));
     }
-    return usage.get();
-  }
+    return usage.get(); }
+
+private boolean isSignificant(Outliers.Period period) {
+return period.to() - period.from() >= (sampledAt - firstSampledAt) / 10;
+}
 
   /**
    * Returns the timeline.

@@ -1,0 +1,230 @@
+package io.rankmesh.internal.history;
+
+import static io.rankmesh.admin.Measure.CPU;
+import static io.rankmesh.admin.Measure.GC;
+import static io.rankmesh.admin.Measure.HEAP;
+import static io.rankmesh.admin.Measure.MEMORY;
+import static io.rankmesh.admin.Measure.WAIT;
+import static io.rankmesh.internal.history.Job.MB;
+import static io.rankmesh.internal.history.Job.START;
+import static io.rankmesh.internal.history.Job.WORLD;
+import static io.rankmesh.internal.history.Job.exit;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.Series;
+import io.rankmesh.admin.TimelineEntry;
+import io.rankmesh.admin.TimelineEntry.Kind;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.LongToDoubleFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OutliersTest {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 16})
+  @DisplayName("US-14: a slow rank is named within 30 s, also if all ranks wait for a core")
+  void namesAStraggler(int size) {
+    for (double[] waits : new double[][] {{0.05, 0.8}, {0.3, 0.7}, {0.05, 0.4}}) {
+      Job job = new Job(size, size);
+      job.run(60, rank -> Map.of(WAIT, job.about(0.3, 0.15)));
+      assertThat(job.alarms).isEmpty();
+
+      job.run(30, rank -> Map.of(WAIT, job.about(waits[rank == 1 ? 0 : 1], 0.1)));
+      assertThat(job.alarms).containsExactly("1 STRAGGLER");
+    }
+  }
+
+  @Test
+  @DisplayName("US-14: a straggler's period stays in the timeline, and explains the finished world")
+  void remembersAStraggler() {
+    Job job = new Job(4, 1).run(120, rank -> Map.of(WAIT, rank == 2 ? 0.03 : 0.82));
+    job.run(60, rank -> Map.of(WAIT, 0.1));
+    assertThat(job.outliers()).isEmpty();
+    job.record(new WorldEvent.Completed(WORLD));
+
+    String text =
+        "held up the others in collectives for 118 s: they waited 82 % of the time, against 3 %";
+    RankSet slow = RankSet.range(2, 3);
+    assertThat(job.outliers())
+        .containsExactly(new UsageOutlier(slow, UsageOutlier.Kind.STRAGGLER, WAIT, text));
+    assertThat(job.entries())
+        .filteredOn(entry -> entry.kind() == Kind.STRAGGLER)
+        .containsExactly(
+            new TimelineEntry(START.plusSeconds(2), START.plusSeconds(120), Kind.STRAGGLER, slow, text));
+  }
+
+  @Test
+  void namesAStragglerWhoseStepsAreLongerThanASample() {
+    Job job = new Job(4, 1);
+    job.run(600, rank -> Map.of(WAIT, rank != 3 && job.seconds % 30 >= 10 ? 1.0 : 0.0));
+
+    assertThat(job.alarms).containsExactly("3 STRAGGLER");
+    assertThat(job.entries()).filteredOn(entry -> entry.kind() == Kind.STRAGGLER).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("US-16: pauses, noise and ranks that take turns in being slow are no stragglers")
+  void ignoresShortWaits() {
+    Job pauses = new Job(4, 1);
+    pauses.run(600, rank -> Map.of(WAIT, rank != 0 && pauses.seconds % 60 < 8 ? 1.0 : 0.05));
+    Job turns = new Job(2, 1);
+    turns.run(600, rank -> Map.of(WAIT, turns.seconds / 4 % 2 == rank ? 0.05 : 0.8));
+    Job noise = new Job(8, 1);
+    noise.run(1800, rank -> Map.of(WAIT, noise.about(0.5, 0.35), CPU, noise.about(0.3, 0.3)));
+
+    assertThat(List.of(pauses, turns, noise)).allSatisfy(job -> assertThat(job.alarms).isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 16})
+  @DisplayName("US-15: a leak is named within 30 s, also if it begins late")
+  void namesALeak(int size) {
+    Job job = new Job(size, size);
+    job.run(300, rank -> Map.of(MEMORY, job.about(210 * MB, MB / 4)));
+    job.run(30, rank -> Map.of(MEMORY, (rank == 1 ? 210 + 2.0 * (job.seconds - 300) : 210) * MB));
+
+    assertThat(job.alarms).containsExactly("1 MEMORY_GROWTH");
+    assertThat(job.outliers().get(0).text())
+        .isEqualTo("grew by 120 MB/min for 24 s, to 270 MB of memory (median of the others: 210 MB)");
+  }
+
+  @Test
+  @DisplayName("US-15: a leak is found over hours, below an early peak, and under a sawtooth")
+  void namesHiddenLeaks() {
+    assertThat(oneOfFour(MEMORY, 4 * 3600, t -> 500 + t / 60.0)).containsExactly("1 MEMORY_GROWTH");
+    assertThat(oneOfFour(MEMORY, 90, t -> t < 10 ? 2000 : 100 + t)).containsExactly("1 MEMORY_GROWTH");
+    assertThat(oneOfFour(HEAP, 300, t -> 100 + t + t % 20 * 3)).containsExactly("1 MEMORY_GROWTH");
+  }
+
+  @Test
+  @DisplayName("US-15: a leak in a heap that is already committed is named within 30 s")
+  void namesAHeapLeak() {
+    Job job = new Job(4, 1);
+    job.run(30, rank -> Map.of(MEMORY, 900 * MB, HEAP, job.about((20 + (rank == 1 ? job.seconds : 0)) * MB, MB)));
+
+    assertThat(job.outliers()).extracting(UsageOutlier::measure).containsExactly(HEAP);
+    assertThat(job.alarms).containsExactly("1 MEMORY_GROWTH");
+  }
+
+  @Test
+  @DisplayName("US-16: warm-up, a load of data, a sawtooth and noise are no leaks")
+  void ignoresHealthyGrowth() {
+    Job noise = new Job(8, 1);
+    noise.run(1800, rank -> Map.of(HEAP, noise.about(300 * MB, 200 * MB)));
+    Job jvms = new Job(4, 1);
+    jvms.run(600, rank -> Map.of(HEAP, 20 * MB, MEMORY, (100 + (rank == 0 ? 10 : 1) * Math.min(jvms.seconds, 90)) * MB));
+
+    assertThat(noise.alarms).isEmpty();
+    assertThat(jvms.alarms).isEmpty();
+    assertThat(oneOfFour(MEMORY, 600, t -> 500 - 400 * Math.exp(-t / 15.0))).isEmpty();
+    assertThat(oneOfFour(MEMORY, 600, t -> 100 + 50 * Math.log(t))).isEmpty();
+    assertThat(oneOfFour(MEMORY, 600, t -> 100 + 200 * Math.min(14, Math.max(0, t - 100)))).isEmpty();
+    assertThat(oneOfFour(HEAP, 900, t -> 100 + (t + 50) % 60 * 5)).isEmpty();
+  }
+
+  /** Returns the alarms of a world in which rank 1 has these megabytes over time. */
+  private static List<String> oneOfFour(Measure size, long seconds, LongToDoubleFunction megabytes) {
+    Job job = new Job(4, seconds);
+    job.interval = seconds > 3600 ? 20 : 2;
+    job.run(seconds, rank -> Map.of(size, job.about(MB * (rank == 1 ? megabytes.applyAsDouble(job.seconds) : 100), MB)));
+    return List.copyOf(job.alarms);
+  }
+
+  @Test
+  @DisplayName("US-15: growth of all ranks counts only when it is long and large, and comes last")
+  void reportsCommonGrowthLast() {
+    Job job = new Job(4, 1);
+    job.run(50, rank -> Map.of(MEMORY, job.about((100 + 5 * job.seconds) * MB, 3 * MB)));
+    assertThat(job.alarms).isEmpty();
+
+    job.run(30, rank -> Map.of(MEMORY, (100 + 5 * job.seconds) * MB, CPU, rank == 2 ? 1 : 0.1));
+    assertThat(job.alarms).containsExactlyInAnyOrder("2 HIGH_CPU", "0-3 MEMORY_GROWTH");
+    assertThat(job.outliers().get(1).text()).contains("all ranks grow");
+  }
+
+  @Test
+  @DisplayName("US-15: a leak in a shared JVM names all its ranks")
+  void namesASharedJvm() {
+    Job job = new Job(8, 1);
+    job.sample(30, () -> List.of(
+        new Usage(RankSet.range(0, 4), true, Map.of(HEAP, 50 * MB)),
+        new Usage(RankSet.range(4, 8), true, Map.of(HEAP, (50 + 3 * job.seconds) * MB))));
+
+    assertThat(job.alarms).containsExactly("4-7 MEMORY_GROWTH");
+    assertThat(job.outliers().get(0).text()).contains("shared JVM");
+  }
+
+  @Test
+  @DisplayName("US-17: a rank that was killed keeps its memory and its outlier until it restarts")
+  void explainsADeadRank() {
+    Job job = new Job(2, 1);
+    job.run(60, rank -> Map.of(CPU, 1.0, MEMORY, (100 + rank * 10 * job.seconds) * MB));
+    job.run(2, rank -> rank == 1 ? Map.of(CPU, 0.5) : Map.of(CPU, 1.0, MEMORY, 100 * MB));
+    job.lose(1, exit(137));
+    job.run(600, rank -> rank == 1 ? Map.of() : Map.of(MEMORY, 100 * MB));
+
+    assertThat(job.history.usage().ranks().get(1).values()).isEqualTo(Map.of(MEMORY, 700 * MB));
+    assertThat(job.outliers()).extracting(UsageOutlier::ranks).containsExactly(RankSet.range(1, 2));
+
+    job.join(1, "a");
+    job.alarms.clear();
+    assertThat(job.run(60, rank -> Map.of(MEMORY, 100 * MB)).alarms).isEmpty();
+  }
+
+  @Test
+  @DisplayName("US-17: a finished world has the last sample of each rank, and its outliers")
+  void explainsAFinishedWorld() {
+    Job job = new Job(2, 1);
+    job.run(60, rank -> Map.of(CPU, 1.0, MEMORY, (100 + rank * 10 * job.seconds) * MB));
+    job.record(new WorldEvent.ProcCompleted(WORLD.proc(1)));
+    job.run(10, rank -> rank == 1 ? Map.of() : Map.of(MEMORY, 100 * MB));
+    assertThat(job.history.usage().ranks()).hasSize(1);
+    assertThat(job.outliers()).isEmpty();
+
+    job.record(new WorldEvent.Stopped(WORLD));
+    job.run(10, rank -> Map.of(MEMORY, MB));
+    assertThat(job.history.usage().ranks())
+        .extracting(Usage::values)
+        .containsExactly(Map.of(MEMORY, 100 * MB), Map.of(CPU, 1.0, MEMORY, 700 * MB));
+    assertThat(job.outliers()).extracting(UsageOutlier::ranks).containsExactly(RankSet.range(1, 2));
+  }
+
+  @Test
+  @DisplayName("US-18: CPU usage stands out only in a minority without rank 0 and collectives")
+  void comparesCpuAndGc() {
+    assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.18 : 0.02))).containsExactly("2 HIGH_CPU");
+    assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.2 : 0.9))).containsExactly("2 LOW_CPU");
+    assertThat(alarms(2, rank -> Map.of(GC, rank * 0.4))).containsExactly("1 HIGH_GC");
+    assertThat(alarms(4, rank -> Map.of(CPU, rank == 0 ? 0.0 : 1.0))).isEmpty();
+    assertThat(alarms(4, rank -> Map.of(CPU, rank == 0 ? 1.0 : 0.0))).isEmpty();
+    assertThat(alarms(4, rank -> Map.of(CPU, rank % 2 * 1.0))).isEmpty();
+    assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.06 : 0.0))).isEmpty();
+    assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 1.0 : 0.1, WAIT, 0.1))).isEmpty();
+  }
+
+  private static List<String> alarms(int size, IntFunction<Map<Measure, Double>> values) {
+    return List.copyOf(new Job(size, 1).run(24, values).alarms);
+  }
+}

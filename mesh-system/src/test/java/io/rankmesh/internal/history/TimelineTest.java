@@ -1,0 +1,166 @@
+package io.rankmesh.internal.history;
+
+import static io.rankmesh.admin.Measure.CPU;
+import static io.rankmesh.admin.Measure.GC;
+import static io.rankmesh.admin.Measure.HEAP;
+import static io.rankmesh.admin.Measure.MEMORY;
+import static io.rankmesh.admin.Measure.WAIT;
+import static io.rankmesh.internal.history.Job.MB;
+import static io.rankmesh.internal.history.Job.START;
+import static io.rankmesh.internal.history.Job.WORLD;
+import static io.rankmesh.internal.history.Job.exit;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.Series;
+import io.rankmesh.admin.TimelineEntry;
+import io.rankmesh.admin.TimelineEntry.Kind;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongToDoubleFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TimelineTest {
+  @Test
+  @DisplayName("US-12: a start is one entry, and a cascade a few, with the cause first")
+  void groupsStartsAndFailures() {
+    Job job = new Job(1000, 1);
+    job.seconds = 60;
+    job.lose(0, exit(1, "ConnectionError: connection closed by peer"));
+    job.lose(3, exit(137));
+    IntStream.range(4, 1000).forEach(rank -> job.lose(rank, exit(1, "ConnectionError: connection closed by peer")));
+    List<String> before = job.lines();
+    job.record(new WorldEvent.Evicted(WORLD, List.of()));
+
+    assertThat(job.lines()).hasSize(5).startsWith(before.toArray(String[]::new));
+    assertThat(job.lines().get(1)).isEqualTo("START [0-999] started");
+    assertThat(job.lines().get(2)).isEqualTo("FAILURE [3] was killed by signal 9");
+    assertThat(job.lines().get(3)).startsWith("FAILURE [0, 4-999] then exited with code 1");
+    assertThat(job.history.timeline(Optional.of(RankSet.range(5, 6))).entries())
+        .extracting(entry -> entry.kind() + " " + entry.ranks())
+        .containsExactly("WORLD ", "START 5", "FAILURE 5", "WORLD ");
+  }
+
+  @Test
+  @DisplayName("US-12: restarts, moves, resizes and checkpoints are told apart from failures")
+  void namesPlannedChanges() {
+    Job job = new Job(4, 1);
+    job.lose(0, new ProcHealth.Restarting());
+    job.join(0, "a");
+    job.lose(1, new ProcHealth.Restarting());
+    job.join(1, "b");
+    job.record(new WorldEvent.Resized(WORLD, Shape.of(3)));
+    job.lose(3, new ProcHealth.Removed());
+    job.record(new WorldEvent.Live(WORLD));
+    job.record(new WorldEvent.Checkpointed(WORLD.proc(0), "step-7"));
+    job.seconds = 60;
+    job.lose(1, new ProcHealth.Expired(true));
+    job.seconds = 65;
+    job.join(1, "a");
+    job.seconds = 66;
+    job.record(new WorldEvent.Live(WORLD));
+
+    assertThat(job.lines().subList(2, job.lines().size()))
+        .containsExactly(
+            "RESTART [0] restarted on request",
+            "MOVE [1] moved to another host",
+            "WORLD [] resized to shape " + Shape.of(3),
+            "CHECKPOINT [] committed checkpoint step-7",
+            "FAILURE [1] lost: node b was removed from the cluster",
+            "RESTART [1] restarted on another host",
+            "WORLD [] recovered");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 60})
+  @DisplayName("US-13: a crash loop with checkpoints is merged, except for the first failure")
+  void mergesRepetitions(int period) {
+    Job job = new Job(2, 1);
+    for (int i = 0; i < 300; i++) {
+      job.seconds += period;
+      job.record(new WorldEvent.Checkpointed(WORLD.proc(0), "step-" + i));
+      job.lose(1, exit(1));
+      job.join(1, "a");
+      job.record(new WorldEvent.Live(WORLD));
+    }
+    job.record(new WorldEvent.Stopped(WORLD));
+
+    assertThat(job.lines())
+        .hasSizeLessThanOrEqualTo(period == 1 ? 8 : Entries.MAX_ENTRIES)
+        .startsWith("WORLD [] created with shape " + Shape.of(2))
+        .anyMatch(line -> line.startsWith("CHECKPOINT [] committed checkpoint step-299"))
+        .anyMatch(line -> line.startsWith("FAILURE [1] exited with code 1 (latest of "))
+        .endsWith("WORLD [] stopped");
+    assertThat(job.entries()).filteredOn(entry -> entry.kind() == Kind.FAILURE).first()
+        .extracting(TimelineEntry::to).isEqualTo(START.plusSeconds(period));
+    assertThat(job.history.timeline(Optional.empty()).omitted()).isZero();
+  }
+
+  @Test
+  @DisplayName("US-13: if nothing repeats, entries between the first and the latest are omitted")
+  void omitsTheMiddle() {
+    Job job = new Job(2, 1);
+    for (int i = 0; i < 30; i++) {
+      job.seconds += 60;
+      job.record(new WorldEvent.Resized(WORLD, Shape.of(3 + i)));
+      job.join(2 + i, "a");
+    }
+    for (int i = 0; i < 250; i++) {
+      job.seconds += 60;
+      FailedActor failed = new FailedActor(WORLD.proc(1).actor("a", 0), "Error: " + "x".repeat(i), job.now());
+      job.record(new WorldEvent.ActorFailed(failed, new Incarnation(2, 1)));
+    }
+    job.record(new WorldEvent.Stopped(WORLD));
+
+    assertThat(job.lines())
+        .hasSize(Entries.MAX_ENTRIES)
+        .startsWith("WORLD [] created with shape " + Shape.of(2))
+        .contains("FAILURE [1] actor a failed: Error: ")
+        .endsWith("WORLD [] stopped");
+    assertThat(job.history.timeline(Optional.empty()).omitted()).isEqualTo(84);
+  }
+
+  @Test
+  @DisplayName("US-12: a state reveals the failures and restarts that were missed, once")
+  void catchesUpFromAState() {
+    RankFailure failure = RankFailure.ofProc(WORLD.proc(0), exit(3), START.plusSeconds(10), "a", 1);
+    WorldSnapshot.ProcInfo restarted =
+        new WorldSnapshot.ProcInfo(WORLD.proc(0), new Incarnation(9, 1), "a", 1, Job.ADDRESS, Labels.none(), new ProcHealth.Alive(), Optional.empty(), List.of());
+    WorldSnapshot state =
+        new WorldSnapshot(WORLD, Shape.of(1), new WorldStatus.Live(), Labels.none(), List.of(), List.of(restarted), List.of(), RootCauses.of(List.of(failure)));
+    Job job = new Job(1, 1);
+    WorldHistory late = new WorldHistory(WORLD);
+    for (int seconds : List.of(60, 120)) {
+      job.history.observe(START.plusSeconds(seconds), state);
+      late.observe(START.plusSeconds(seconds), state);
+    }
+
+    assertThat(job.lines())
+        .hasSize(5)
+        .endsWith("FAILURE [0] exited with code 3", "RESTART [0] restarted", "WORLD [] recovered");
+    assertThat(job.entries().get(2).from()).isEqualTo(failure.at());
+    assertThat(late.timeline(Optional.empty()).entries())
+        .extracting(TimelineEntry::kind)
+        .containsExactly(Kind.FAILURE, Kind.WORLD, Kind.WORLD);
+  }
+}

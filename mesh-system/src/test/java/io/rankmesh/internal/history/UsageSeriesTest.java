@@ -1,0 +1,116 @@
+package io.rankmesh.internal.history;
+
+import static io.rankmesh.admin.Measure.CPU;
+import static io.rankmesh.admin.Measure.GC;
+import static io.rankmesh.admin.Measure.HEAP;
+import static io.rankmesh.admin.Measure.MEMORY;
+import static io.rankmesh.admin.Measure.WAIT;
+import static io.rankmesh.internal.history.Job.MB;
+import static io.rankmesh.internal.history.Job.START;
+import static io.rankmesh.internal.history.Job.WORLD;
+import static io.rankmesh.internal.history.Job.exit;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.rankmesh.admin.FailedActor;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.Series;
+import io.rankmesh.admin.TimelineEntry;
+import io.rankmesh.admin.TimelineEntry.Kind;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongToDoubleFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UsageSeriesTest {
+  private static final Optional<RankSet> ALL = Optional.empty();
+
+  @Test
+  @DisplayName("US-10: a long life has few points, with its peaks and its recent samples")
+  void keepsPeaksAndRecentSamples() {
+    Job job = new Job(3, 1);
+    job.run(8000, rank -> Map.of(CPU, job.seconds == 1002 ? rank * 4.0 : 1.0));
+
+    List<Series.Point> points = job.points(CPU, ALL);
+    assertThat(points).hasSizeBetween(200, UsageSeries.MAX_POINTS);
+    assertThat(points.get(0).at()).isBefore(START.plusSeconds(100));
+    assertThat(points.get(points.size() - 101).at()).isEqualTo(job.now().minusSeconds(200));
+    assertThat(points)
+        .filteredOn(point -> point.max() > 1)
+        .singleElement()
+        .extracting(Series.Point::max, Series.Point::maxRank, Series.Point::min, Series.Point::minRank)
+        .containsExactly(8.0, 2, 0.0, 0);
+    assertThat(points.get(0).total()).isCloseTo(3, within(1e-9));
+  }
+
+  @Test
+  @DisplayName("US-10: a shared JVM counts once, and a sample of several ranks once for each")
+  void countsASharedJvmOnce() {
+    Job job = new Job(8, 1);
+    job.sample(2, () -> List.of(
+        new Usage(RankSet.range(0, 4), true, Map.of(MEMORY, 100.0)),
+        new Usage(RankSet.range(4, 8), true, Map.of(MEMORY, 300.0)),
+        new Usage(RankSet.range(0, 8), false, Map.of(CPU, 0.5))));
+
+    Optional<RankSet> slice = Optional.of(RankSet.range(2, 7));
+    assertThat(job.points(MEMORY, ALL)).containsExactly(new Series.Point(job.now(), 100, 200, 300, 400, 0, 4));
+    assertThat(job.points(MEMORY, slice)).containsExactly(new Series.Point(job.now(), 100, 200, 300, 400, 2, 4));
+    assertThat(job.points(CPU, ALL).get(0).total()).isEqualTo(4);
+    assertThat(job.points(CPU, slice).get(0).total()).isEqualTo(2.5);
+  }
+
+  @Test
+  @DisplayName("US-11: the series of single ranks stay within their budget when a world grows")
+  void boundsTheSeriesOfRanks() {
+    UsageSeries series = new UsageSeries();
+    Map<Measure, Double> values = Map.of(CPU, 1.0, MEMORY, 5.0);
+    Usage first = new Usage(RankSet.range(0, 1), false, values);
+    long at = 0;
+    while (at < 500) {
+      series.add(++at, List.of(first));
+    }
+    assertThat(series.bytes()).isLessThan(150_000);
+
+    while (at < 600) {
+      series.add(++at, List.of(first, new Usage(RankSet.range(99_999, 100_000), false, values)));
+      assertThat(series.bytes()).isLessThan(8_200_000);
+    }
+    assertThat(series.of(Optional.of(RankSet.range(99_999, 100_000)), Instant::ofEpochMilli))
+        .hasSize(2)
+        .allSatisfy(one -> assertThat(one.points()).hasSizeGreaterThan(2).allMatch(point -> point.maxRank() == 99_999));
+  }
+
+  @Test
+  @DisplayName("US-19: a clock that is set back changes neither the order nor the age of the past")
+  void survivesAClockChange() {
+    Job job = new Job(1, 1);
+    job.run(20, rank -> Map.of(CPU, 1.0));
+    job.seconds -= 3600;
+    job.run(20, rank -> Map.of(CPU, 2.0));
+    job.record(new WorldEvent.Stopped(WORLD));
+
+    List<Series.Point> points = job.points(CPU, ALL);
+    assertThat(points).extracting(Series.Point::at).hasSize(20).isSorted().doesNotHaveDuplicates();
+    assertThat(points.get(19).at()).isEqualTo(job.now());
+    assertThat(job.entries().get(0).from()).isBetween(job.now().minusSeconds(40), points.get(0).at());
+    assertThat(job.lines()).endsWith("WORLD [] stopped");
+  }
+}
