@@ -12,7 +12,8 @@ import java.util.List;
  *     that has failed keeps its last memory and heap until it starts again; other ranks without a
  *     current sample are missing. Once the world has finished, each rank has its last sample.
  * @param outliers the most important first. A failed rank remains an outlier until it starts again.
- *     A finished world has those of its ranks' last samples, and the straggler of the longest period if that was a tenth of its life or more.
+ *     A finished world has those of its ranks' last samples, and the straggler of the longest
+ *     period if that was a tenth of its life or more.
  */
 public record WorldUsage(
     WorldId world, Instant at, List<Usage> ranks, List<UsageOutlier> outliers) {

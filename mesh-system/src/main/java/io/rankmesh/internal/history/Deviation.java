@@ -38,12 +38,15 @@ final class Deviation {
         case STRAGGLER -> others - own >= 0.2 && own <= 0.6 * others;
         case HIGH_GC -> own >= 0.25;
         case HIGH_CPU -> isFarAbove(own, others);
-        case LOW_CPU -> isFarAbove(others, own); }; }
+        case LOW_CPU -> isFarAbove(others, own);
+      };
+    }
 
-/** On an overloaded machine, a busy rank gets only a fraction of a core. */
-private static boolean isFarAbove(double cores, double fewer) {
-return cores - fewer >= 0.25 && cores >= 3 * fewer || cores - fewer >= 0.1 && cores >= 5 * fewer;
-}
+    /** On an overloaded machine, a busy rank gets only a fraction of a core. */
+    private static boolean isFarAbove(double cores, double fewer) {
+      return cores - fewer >= 0.25 && cores >= 3 * fewer
+          || cores - fewer >= 0.1 && cores >= 5 * fewer;
+    }
   }
 
   private final Rule rule;

@@ -12,9 +12,8 @@ final class Growth {
   private static final int STEPS = 4;
   private static final long MIN_STEP_MILLIS = 4_500;
   private static final double MIN_STEP_BYTES = 3 * Units.MB;
-private static final double MIN_STEP_SHARE = 0.02;
+  private static final double MIN_STEP_SHARE = 0.02;
 
-  
   private final long startedAt;
   private final long[] times = new long[STEPS + 1];
   private final float[] levels = new float[STEPS + 1];
@@ -62,7 +61,9 @@ private static final double MIN_STEP_SHARE = 0.02;
     }
     times[count] = now;
     levels[count++] = bytes;
+
     if (!isGrowing && count > STEPS && isSteady()) {
+
       isGrowing = true;
       from = times[0];
       fromLevel = levels[0];

@@ -136,8 +136,10 @@ final class Outliers {
           && isLarge;
     }
     boolean isFast = growth.bytes() * 60_000 / growth.millis() >= 10 * Units.MB;
-boolean isApart = usual.filter(bytes -> trend.value(size) - bytes >= growth.bytes() / 2).isPresent();
-return isApart && growth.bytes() >= (isFast ? 16 : 64) * Units.MB || isLarge && growth.millis() >= LONG_GROWTH_MILLIS;
+    boolean isApart =
+        usual.filter(bytes -> trend.value(size) - bytes >= growth.bytes() / 2).isPresent();
+    return isApart && growth.bytes() >= (isFast ? 16 : 64) * Units.MB
+        || isLarge && growth.millis() >= LONG_GROWTH_MILLIS;
   }
 
   private static String growthText(Trend trend, Measure size) {

@@ -28,6 +28,9 @@ final class Timeline {
 
   private static final int START_BYTES = 80;
 
+  /**
+   * @param node the node of the rank's host
+   */
   private record Start(long number, String node) {}
 
   private final Entries entries = new Entries();

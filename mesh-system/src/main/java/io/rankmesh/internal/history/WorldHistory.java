@@ -12,7 +12,9 @@ import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -37,7 +39,7 @@ public final class WorldHistory {
   private long now;
   private long setBackMillis;
   private long firstSampledAt;
-private long sampledAt;
+  private long sampledAt;
 
   public WorldHistory(WorldId world) {
     this.world = world;
@@ -72,11 +74,16 @@ private long sampledAt;
       timeline.world(now, "found", "recording began; earlier events may be missing");
     }
     timeline.failures(now, at, state.problems().groups());
+    Map<Integer, String> hosts = new HashMap<>();
+    state
+        .hosts()
+        .forEach(host -> host.ranks().stream().forEach(rank -> hosts.put(rank, host.node())));
     for (WorldSnapshot.ProcInfo proc : state.procs()) {
       int rank = proc.proc().rank().value();
+      String host = hosts.getOrDefault(rank, proc.node());
       if (!isKnown) {
-        timeline.running(rank, proc.incarnation(), proc.node());
-      } else if (timeline.joined(now, rank, proc.incarnation(), proc.node())) {
+        timeline.running(rank, proc.incarnation(), host);
+      } else if (timeline.joined(now, rank, proc.incarnation(), host)) {
         trends.reset(rank);
       }
       changed(rank, proc.health());
@@ -109,7 +116,7 @@ private long sampledAt;
     advance(at);
     now = Math.max(now, sampledAt + 1);
     firstSampledAt = sampledAt == 0 ? now : firstSampledAt;
-sampledAt = now;
+    sampledAt = now;
     List<Usage> samples = new ArrayList<>(ranks.size());
     ranks.stream().filter(WorldHistory::isValid).forEach(usage -> split(usage, samples));
     series.add(now, samples);
@@ -149,11 +156,12 @@ sampledAt = now;
       Instant at = sampledAt == 0 ? Instant.EPOCH : instant(sampledAt);
       usage = Optional.of(new WorldUsage(world, at, trends.usage(isOver), outliers));
     }
-    return usage.get(); }
+    return usage.get();
+  }
 
-private boolean isSignificant(Outliers.Period period) {
-return period.to() - period.from() >= (sampledAt - firstSampledAt) / 10;
-}
+  private boolean isSignificant(Outliers.Period period) {
+    return period.to() - period.from() >= (sampledAt - firstSampledAt) / 10;
+  }
 
   /**
    * Returns the timeline.

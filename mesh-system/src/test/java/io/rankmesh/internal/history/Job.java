@@ -59,7 +59,9 @@ final class Job {
   }
 
   void join(int rank, String node) {
-    record(new WorldEvent.ProcJoined(WORLD.proc(rank), new Incarnation(++starts, 1), node, 1, ADDRESS));
+    record(
+        new WorldEvent.ProcJoined(
+            WORLD.proc(rank), new Incarnation(++starts, 1), node, 1, ADDRESS));
   }
 
   void lose(int rank, ProcHealth health) {
@@ -76,7 +78,8 @@ final class Job {
         duration,
         () ->
             IntStream.range(0, size)
-                .mapToObj(rank -> new Usage(RankSet.range(rank, rank + 1), false, values.apply(rank)))
+                .mapToObj(
+                    rank -> new Usage(RankSet.range(rank, rank + 1), false, values.apply(rank)))
                 .filter(usage -> !usage.values().isEmpty())
                 .toList());
   }

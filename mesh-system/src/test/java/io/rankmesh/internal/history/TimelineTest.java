@@ -1,26 +1,15 @@
 package io.rankmesh.internal.history;
 
-import static io.rankmesh.admin.Measure.CPU;
-import static io.rankmesh.admin.Measure.GC;
-import static io.rankmesh.admin.Measure.HEAP;
-import static io.rankmesh.admin.Measure.MEMORY;
-import static io.rankmesh.admin.Measure.WAIT;
-import static io.rankmesh.internal.history.Job.MB;
 import static io.rankmesh.internal.history.Job.START;
 import static io.rankmesh.internal.history.Job.WORLD;
 import static io.rankmesh.internal.history.Job.exit;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import io.rankmesh.admin.FailedActor;
-import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.Series;
 import io.rankmesh.admin.TimelineEntry;
 import io.rankmesh.admin.TimelineEntry.Kind;
-import io.rankmesh.admin.Usage;
-import io.rankmesh.admin.UsageOutlier;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
@@ -29,11 +18,8 @@ import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongToDoubleFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -48,7 +34,8 @@ class TimelineTest {
     job.seconds = 60;
     job.lose(0, exit(1, "ConnectionError: connection closed by peer"));
     job.lose(3, exit(137));
-    IntStream.range(4, 1000).forEach(rank -> job.lose(rank, exit(1, "ConnectionError: connection closed by peer")));
+    IntStream.range(4, 1000)
+        .forEach(rank -> job.lose(rank, exit(1, "ConnectionError: connection closed by peer")));
     List<String> before = job.lines();
     job.record(new WorldEvent.Evicted(WORLD, List.of()));
 
@@ -111,8 +98,11 @@ class TimelineTest {
         .anyMatch(line -> line.startsWith("CHECKPOINT [] committed checkpoint step-299"))
         .anyMatch(line -> line.startsWith("FAILURE [1] exited with code 1 (latest of "))
         .endsWith("WORLD [] stopped");
-    assertThat(job.entries()).filteredOn(entry -> entry.kind() == Kind.FAILURE).first()
-        .extracting(TimelineEntry::to).isEqualTo(START.plusSeconds(period));
+    assertThat(job.entries())
+        .filteredOn(entry -> entry.kind() == Kind.FAILURE)
+        .first()
+        .extracting(TimelineEntry::to)
+        .isEqualTo(START.plusSeconds(period));
     assertThat(job.history.timeline(Optional.empty()).omitted()).isZero();
   }
 
@@ -127,7 +117,8 @@ class TimelineTest {
     }
     for (int i = 0; i < 250; i++) {
       job.seconds += 60;
-      FailedActor failed = new FailedActor(WORLD.proc(1).actor("a", 0), "Error: " + "x".repeat(i), job.now());
+      FailedActor failed =
+          new FailedActor(WORLD.proc(1).actor("a", 0), "Error: " + "x".repeat(i), job.now());
       job.record(new WorldEvent.ActorFailed(failed, new Incarnation(2, 1)));
     }
     job.record(new WorldEvent.Stopped(WORLD));
@@ -145,9 +136,26 @@ class TimelineTest {
   void catchesUpFromAState() {
     RankFailure failure = RankFailure.ofProc(WORLD.proc(0), exit(3), START.plusSeconds(10), "a", 1);
     WorldSnapshot.ProcInfo restarted =
-        new WorldSnapshot.ProcInfo(WORLD.proc(0), new Incarnation(9, 1), "a", 1, Job.ADDRESS, Labels.none(), new ProcHealth.Alive(), Optional.empty(), List.of());
+        new WorldSnapshot.ProcInfo(
+            WORLD.proc(0),
+            new Incarnation(9, 1),
+            "a",
+            1,
+            Job.ADDRESS,
+            Labels.none(),
+            new ProcHealth.Alive(),
+            Optional.empty(),
+            List.of());
     WorldSnapshot state =
-        new WorldSnapshot(WORLD, Shape.of(1), new WorldStatus.Live(), Labels.none(), List.of(), List.of(restarted), List.of(), RootCauses.of(List.of(failure)));
+        new WorldSnapshot(
+            WORLD,
+            Shape.of(1),
+            new WorldStatus.Live(),
+            Labels.none(),
+            List.of(),
+            List.of(restarted),
+            List.of(),
+            RootCauses.of(List.of(failure)));
     Job job = new Job(1, 1);
     WorldHistory late = new WorldHistory(WORLD);
     for (int seconds : List.of(60, 120)) {

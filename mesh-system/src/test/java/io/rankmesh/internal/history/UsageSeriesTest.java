@@ -1,44 +1,23 @@
 package io.rankmesh.internal.history;
 
 import static io.rankmesh.admin.Measure.CPU;
-import static io.rankmesh.admin.Measure.GC;
-import static io.rankmesh.admin.Measure.HEAP;
 import static io.rankmesh.admin.Measure.MEMORY;
-import static io.rankmesh.admin.Measure.WAIT;
-import static io.rankmesh.internal.history.Job.MB;
 import static io.rankmesh.internal.history.Job.START;
 import static io.rankmesh.internal.history.Job.WORLD;
-import static io.rankmesh.internal.history.Job.exit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.Series;
-import io.rankmesh.admin.TimelineEntry;
-import io.rankmesh.admin.TimelineEntry.Kind;
 import io.rankmesh.admin.Usage;
-import io.rankmesh.admin.UsageOutlier;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldStatus;
-import io.rankmesh.rootcause.RootCauses;
-import io.rankmesh.topology.Incarnation;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongToDoubleFunction;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class UsageSeriesTest {
   private static final Optional<RankSet> ALL = Optional.empty();
@@ -56,7 +35,8 @@ class UsageSeriesTest {
     assertThat(points)
         .filteredOn(point -> point.max() > 1)
         .singleElement()
-        .extracting(Series.Point::max, Series.Point::maxRank, Series.Point::min, Series.Point::minRank)
+        .extracting(
+            Series.Point::max, Series.Point::maxRank, Series.Point::min, Series.Point::minRank)
         .containsExactly(8.0, 2, 0.0, 0);
     assertThat(points.get(0).total()).isCloseTo(3, within(1e-9));
   }
@@ -65,14 +45,19 @@ class UsageSeriesTest {
   @DisplayName("US-10: a shared JVM counts once, and a sample of several ranks once for each")
   void countsASharedJvmOnce() {
     Job job = new Job(8, 1);
-    job.sample(2, () -> List.of(
-        new Usage(RankSet.range(0, 4), true, Map.of(MEMORY, 100.0)),
-        new Usage(RankSet.range(4, 8), true, Map.of(MEMORY, 300.0)),
-        new Usage(RankSet.range(0, 8), false, Map.of(CPU, 0.5))));
+    job.sample(
+        2,
+        () ->
+            List.of(
+                new Usage(RankSet.range(0, 4), true, Map.of(MEMORY, 100.0)),
+                new Usage(RankSet.range(4, 8), true, Map.of(MEMORY, 300.0)),
+                new Usage(RankSet.range(0, 8), false, Map.of(CPU, 0.5))));
 
     Optional<RankSet> slice = Optional.of(RankSet.range(2, 7));
-    assertThat(job.points(MEMORY, ALL)).containsExactly(new Series.Point(job.now(), 100, 200, 300, 400, 0, 4));
-    assertThat(job.points(MEMORY, slice)).containsExactly(new Series.Point(job.now(), 100, 200, 300, 400, 2, 4));
+    assertThat(job.points(MEMORY, ALL))
+        .containsExactly(new Series.Point(job.now(), 100, 200, 300, 400, 0, 4));
+    assertThat(job.points(MEMORY, slice))
+        .containsExactly(new Series.Point(job.now(), 100, 200, 300, 400, 2, 4));
     assertThat(job.points(CPU, ALL).get(0).total()).isEqualTo(4);
     assertThat(job.points(CPU, slice).get(0).total()).isEqualTo(2.5);
   }
@@ -95,7 +80,11 @@ class UsageSeriesTest {
     }
     assertThat(series.of(Optional.of(RankSet.range(99_999, 100_000)), Instant::ofEpochMilli))
         .hasSize(2)
-        .allSatisfy(one -> assertThat(one.points()).hasSizeGreaterThan(2).allMatch(point -> point.maxRank() == 99_999));
+        .allSatisfy(
+            one ->
+                assertThat(one.points())
+                    .hasSizeGreaterThan(2)
+                    .allMatch(point -> point.maxRank() == 99_999));
   }
 
   @Test
@@ -110,7 +99,8 @@ class UsageSeriesTest {
     List<Series.Point> points = job.points(CPU, ALL);
     assertThat(points).extracting(Series.Point::at).hasSize(20).isSorted().doesNotHaveDuplicates();
     assertThat(points.get(19).at()).isEqualTo(job.now());
-    assertThat(job.entries().get(0).from()).isBetween(job.now().minusSeconds(40), points.get(0).at());
+    assertThat(job.entries().get(0).from())
+        .isBetween(job.now().minusSeconds(40), points.get(0).at());
     assertThat(job.lines()).endsWith("WORLD [] stopped");
   }
 }
