@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.testing.Waiting;
@@ -42,7 +43,7 @@ class MovedControlPlaneTest {
 
   @Test
   @DisplayName(
-      "SA-19: after a takeover, calls get replies and events continue without"
+      "SA-19, US-23: after a takeover, calls get replies, and events and history continue without"
           + " duplicates or losses")
   void callsAndEventsContinueAfterATakeover() {
     Mesh mesh = Mesh.get(client);
@@ -51,6 +52,10 @@ class MovedControlPlaneTest {
     Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
     EventSubscription subscription = get(mesh.events(SnapshotFilter.all(), events::add));
     assertThat(next(events)).isInstanceOf(WorldEvent.Current.class);
+    get(mesh.createWorld(WorldSpec.named("other").shape("slot=1")));
+    get(mesh.stop(new WorldId("other")));
+    FinishedWorld earlier = get(mesh.admin().finishedWorlds()).get(0);
+    Waiting.until("its end", () -> next(events) instanceof WorldEvent.Stopped);
 
     CoordinatedShutdown.get(first).runAll(CoordinatedShutdown.clusterLeavingReason());
     var other = mesh.createWorld(WorldSpec.named("other").shape("slot=2"));
@@ -77,6 +82,11 @@ class MovedControlPlaneTest {
             "Live other",
             "Stopped other",
             "Stopped moved");
+    assertThat(get(mesh.admin().finishedWorlds()))
+        .hasSize(3)
+        .last()
+        .extracting(FinishedWorld::id)
+        .isEqualTo(earlier.id());
     assertThat(subscription.whenTerminated().toCompletableFuture()).isNotDone();
     assertThat(echo.whenFailed().toCompletableFuture()).isNotDone();
   }

@@ -123,10 +123,9 @@ class RankOutputsTest {
     lines.clear();
     get(read("slice[3]", 1, false).whenTerminated());
     assertThat(lines).containsExactly("slice[3] three");
-    assertThatThrownBy(() -> get(read("slice[host=1]", 1, false).whenTerminated()))
-        .isInstanceOf(MeshException.class)
-        .hasMessageEndingWith(
-            "so the ranks of slice[host=1] are unknown; select all ranks or a single one, such as slice[0]");
+    lines.clear();
+    get(read("slice[host=1]", 1, false).whenTerminated());
+    assertThat(lines).containsExactlyInAnyOrder("slice[2] three", "slice[3] three");
   }
 
   @Test
@@ -141,5 +140,20 @@ class RankOutputsTest {
     assertThatThrownBy(() -> get(read("nowhere", 0, true).whenTerminated()))
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith("world nowhere: there is no such world");
+  }
+
+  @Test
+  @DisplayName("US-25: the output of a finished world excludes an earlier one on other hosts")
+  void omitsAnEarlierWorldOfTheSameName() {
+    for (String hosts : List.of("host=2", "host=1")) {
+      WorldSpec spec = WorldSpec.named("again").shape(hosts + ",slot=1").program("echo", hosts);
+      World world = get(LOCAL.mesh().createWorld(spec));
+      get(world.exits());
+      get(world.stop());
+    }
+
+    get(read("again", 0, false).whenTerminated());
+
+    assertThat(lines).containsExactly("again[0] host=1");
   }
 }

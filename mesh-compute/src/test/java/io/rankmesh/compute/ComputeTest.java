@@ -4,11 +4,13 @@ import static io.rankmesh.compute.Failures.failureOf;
 import static io.rankmesh.testing.Waiting.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.MeshSerializable;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -291,5 +293,29 @@ class ComputeTest {
     var job = Compute.on(world.at(0)).execute(r -> CompletableFuture.runAsync(r::barrier).join());
 
     assertThat(failureOf(job)).hasMessageContaining("only the thread that runs the function");
+  }
+
+  @Test
+  @DisplayName("US-22: a world that is stopped after a failed job has failed, unless one succeeds")
+  void recordsTheResultOfTheLastJob(TestMesh mesh) {
+    for (boolean retries : List.of(false, true)) {
+      World own = mesh.world(WorldSpec.named("last").shape("slot=2"));
+      var failing = Compute.on(own).run(rank -> 1 / (1 - rank.index()));
+      assertThatThrownBy(() -> get(failing)).isInstanceOf(RankException.class);
+      if (retries) {
+        get(Compute.on(own).run(RankContext::index));
+      }
+      get(own.stop());
+    }
+
+    List<FinishedWorld> finished =
+        get(mesh.mesh().admin().finishedWorlds()).stream()
+            .filter(one -> one.world().name().equals("last"))
+            .toList();
+    assertThat(finished)
+        .extracting(FinishedWorld::outcome)
+        .containsExactly(FinishedWorld.Outcome.STOPPED, FinishedWorld.Outcome.FAILED);
+    assertThat(finished.get(1).last().problems().first().orElseThrow().rank()).isEqualTo(1);
+    assertThat(finished.get(1).causes().get(0)).contains("last[1]", "ArithmeticException");
   }
 }

@@ -11,6 +11,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.feed.SharedRequest;
 import io.rankmesh.report.HostsReport;
+import io.rankmesh.report.KnownWorld;
 import io.rankmesh.report.LinksReport;
 import io.rankmesh.report.OverviewReader;
 import io.rankmesh.report.OverviewReport;
@@ -18,7 +19,6 @@ import io.rankmesh.report.RankReport;
 import io.rankmesh.report.Report;
 import io.rankmesh.report.StacksReport;
 import io.rankmesh.report.TimelineReport;
-import io.rankmesh.report.UsageReader;
 import io.rankmesh.report.UsageReport;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.report.WorldStopReport;
@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 
 /**
@@ -71,51 +72,55 @@ final class ApiHandlers {
     return links.get().thenApply(LinksReport::of);
   }
 
-  CompletableFuture<Report> world(String world) {
-    return find(world).thenApply(WorldReport::of);
+  CompletableFuture<Report> world(String world, Parameters query) {
+    return findOrFinished(world, query).thenApply(KnownWorld::report);
+  }
+
+  CompletableFuture<Report> overview(String world, Parameters query) {
+    return withUsage(world, query, KnownWorld::overview);
   }
 
   CompletableFuture<Report> ranks(String world, Parameters query) {
     SliceName name = slice(world, query);
     int after = query.integer("after", 0, Integer.MAX_VALUE).orElse(-1);
     int limit = query.integer("limit", 1, MAX_RANKS).orElse(DEFAULT_LIMIT);
-    return find(world)
-        .thenCombine(
-            usageIfKnown(world),
-            (found, usage) -> {
-              IntPredicate slice = selection(name, found);
-              return RankReport.list(
-                  found,
-                  usage,
-                  rank -> rank > after && slice.test(rank),
-                  query.text("state"),
-                  limit);
-            });
+    return withUsage(
+        world,
+        query,
+        (found, usage) -> {
+          IntPredicate slice = selection(name, found.state());
+          return RankReport.list(
+              found.state(),
+              usage,
+              rank -> rank > after && slice.test(rank),
+              query.text("state"),
+              limit);
+        });
   }
 
-  CompletableFuture<Report> rank(String world, String rank) {
+  CompletableFuture<Report> rank(String world, String rank, Parameters query) {
     ProcId proc = proc(world, rank);
-    return find(world)
-        .thenCombine(
-            usageIfKnown(world),
-            (found, usage) ->
-                RankReport.of(found, usage, proc.rank().value())
-                    .orElseThrow(
-                        () ->
-                            HttpProblem.notFound(
-                                proc + ": does not exist; the shape is " + found.shape())));
+    return withUsage(
+        world,
+        query,
+        (found, usage) ->
+            RankReport.of(found.state(), usage, proc.rank().value())
+                .orElseThrow(
+                    () ->
+                        HttpProblem.notFound(
+                            proc + ": does not exist; the shape is " + found.state().shape())));
   }
 
-  private CompletableFuture<UsageReport> usageIfKnown(String name) {
-    WorldId world = new WorldId(name);
-    return new UsageReader(mesh, SnapshotFilter.world(world))
-        .read()
-        .thenApply(known -> known.getOrDefault(world, UsageReport.unknown(world)));
+  private CompletableFuture<Report> withUsage(
+      String world, Parameters query, BiFunction<KnownWorld, UsageReport, Report> report) {
+    return findOrFinished(world, query)
+        .thenCompose(found -> found.usage(mesh).thenApply(usage -> report.apply(found, usage)));
   }
 
   CompletableFuture<Report> usage(String world, Parameters query) {
     SliceName name = slice(world, query);
     return findOrFinished(world, query)
+        .thenApply(KnownWorld::state)
         .thenCompose(
             found -> {
               IntPredicate slice = selection(name, found);
@@ -129,7 +134,7 @@ final class ApiHandlers {
   CompletableFuture<Report> timeline(String world, Parameters query) {
     SliceName name = slice(world, query);
     return findOrFinished(world, query)
-        .thenAccept(found -> selection(name, found))
+        .thenAccept(found -> selection(name, found.state()))
         .thenCompose(valid -> mesh.admin().timeline(name, query.text("id")))
         .thenApply(TimelineReport::of);
   }
@@ -141,11 +146,32 @@ final class ApiHandlers {
 
   CompletableFuture<Report> log(String world, String rank, Parameters query) {
     int lines = query.integer("lines", 1, MAX_LINES).orElse(DEFAULT_LIMIT);
+    ProcId proc = proc(world, rank);
+    if (query.text("id").isEmpty()) {
+      return log(proc, lines);
+    }
+    return findOrFinished(world, query)
+        .thenCombine(
+            KnownWorld.find(mesh, proc.world(), Optional.empty()),
+            (found, newest) -> log(found, newest.flatMap(KnownWorld::id), proc, lines))
+        .thenCompose(log -> log);
+  }
+
+  /** Hosts have only the output of the newest world of a name, and only for a while. */
+  private CompletableFuture<Report> log(
+      KnownWorld world, Optional<String> newestId, ProcId proc, int lines) {
+    Report kept = RankLog.ofExited(proc, world.lastLines(proc), lines);
+    return world.id().equals(newestId)
+        ? log(proc, lines).exceptionally(gone -> kept)
+        : CompletableFuture.completedFuture(kept);
+  }
+
+  private CompletableFuture<Report> log(ProcId proc, int lines) {
     RankLog log = new RankLog(lines);
     return refusedWith(
         StatusCodes.NOT_FOUND,
         mesh.admin()
-            .output(slice(proc(world, rank)), lines, false, log)
+            .output(slice(proc), lines, false, log)
             .thenCompose(EventSubscription::whenTerminated)
             .thenApply(done -> log.report()));
   }
@@ -184,7 +210,8 @@ final class ApiHandlers {
                 refusedWith(
                     StatusCodes.CONFLICT,
                     mesh.admin().resize(found.world(), dimension.get(), size.get())))
-        .thenCompose(resized -> world(world));
+        .thenCompose(resized -> find(world))
+        .thenApply(WorldReport::of);
   }
 
   CompletableFuture<Report> stop(String world, Parameters body) {
@@ -215,19 +242,10 @@ final class ApiHandlers {
   }
 
   /** Returns the finished world with the query's id, or else the newest world of this name. */
-  private CompletableFuture<WorldSnapshot> findOrFinished(String world, Parameters query) {
-    Optional<String> id = query.text("id");
-    WorldId name = new WorldId(world);
-    String missing = "world " + world + ": does not exist, and is not in the history";
-    return mesh.snapshot(SnapshotFilter.world(name))
-        .thenCompose(
-            existing ->
-                id.isEmpty() && !existing.worlds().isEmpty()
-                    ? CompletableFuture.completedFuture(existing.worlds().get(0))
-                    : mesh.admin()
-                        .finishedWorld(name, id)
-                        .thenApply(
-                            one -> one.orElseThrow(() -> HttpProblem.notFound(missing)).last()));
+  private CompletableFuture<KnownWorld> findOrFinished(String world, Parameters query) {
+    String missing = "world " + world + ": does not exist; api/v1/worlds lists the worlds";
+    return KnownWorld.find(mesh, new WorldId(world), query.text("id"))
+        .thenApply(found -> found.orElseThrow(() -> HttpProblem.notFound(missing)));
   }
 
   private static ProcId proc(String world, String rank) {

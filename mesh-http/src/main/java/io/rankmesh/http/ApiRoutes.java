@@ -50,10 +50,11 @@ final class ApiRoutes {
 
   private Route world(String world) {
     return concat(
-        pathEnd(() -> read(query -> api.world(world))),
+        pathEnd(() -> read(query -> api.world(world, query), "id")),
+        path("overview", () -> read(query -> api.overview(world, query), "id")),
         path(
             "ranks",
-            () -> read(query -> api.ranks(world, query), "state", "slice", "limit", "after")),
+            () -> read(query -> api.ranks(world, query), "state", "slice", "limit", "after", "id")),
         pathPrefix(segment("ranks").slash(segment()), rank -> rank(world, rank)),
         path("stacks", () -> read(query -> api.stacks(world, query), "slice")),
         path("usage", () -> read(query -> api.usage(world, query), "slice", "id")),
@@ -64,8 +65,8 @@ final class ApiRoutes {
 
   private Route rank(String world, String rank) {
     return concat(
-        pathEnd(() -> read(query -> api.rank(world, rank))),
-        path("log", () -> read(query -> api.log(world, rank, query), "lines")),
+        pathEnd(() -> read(query -> api.rank(world, rank, query), "id")),
+        path("log", () -> read(query -> api.log(world, rank, query), "lines", "id")),
         path("restart", () -> change(body -> api.restart(world, rank))),
         path("move", () -> change(body -> api.move(world, rank, body), "node")));
   }

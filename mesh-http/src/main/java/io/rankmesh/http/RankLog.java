@@ -46,13 +46,22 @@ final class RankLog implements Consumer<RankOutput> {
   }
 
   private LineDecoder decoder(ProcId proc, Stream stream) {
-    return new LineDecoder(
-        line -> {
-          lines.addLast(Report.ofLine(proc, stream, line).json());
-          if (lines.size() > maxLines) {
-            lines.removeFirst();
-          }
-        });
+    return new LineDecoder(line -> add(proc, stream, line));
+  }
+
+  private void add(ProcId proc, Stream stream, String line) {
+    lines.addLast(Report.ofLine(proc, stream, line).json());
+    if (lines.size() > maxLines) {
+      lines.removeFirst();
+    }
+  }
+
+  /** Returns the log of a rank of which only these lines of standard error are left. */
+  static Report ofExited(ProcId proc, List<String> stderr, int maxLines) {
+    RankLog log = new RankLog(maxLines);
+    stderr.forEach(line -> log.add(proc, Stream.STDERR, line));
+    log.hasExited = true;
+    return log.report();
   }
 
   Report report() {

@@ -15,4 +15,9 @@ public final class Json {
     entries.put(key, value);
     return this;
   }
+
+  Json without(String key) {
+    entries.remove(key);
+    return this;
+  }
 }

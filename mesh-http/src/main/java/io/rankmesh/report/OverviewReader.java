@@ -1,6 +1,7 @@
 package io.rankmesh.report;
 
 import io.rankmesh.Mesh;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
@@ -25,6 +26,7 @@ public final class OverviewReader {
   private final Mesh mesh;
   private final SnapshotFilter filter;
   private final UsageReader usage;
+  private final LatestReply<FinishedWorld> finished;
   private volatile Map<WorldId, WorldStacks> stacks = Map.of();
   private CompletableFuture<?> reading = CompletableFuture.completedFuture(null); // guarded by this
   private long readAt = System.nanoTime() - STACKS_INTERVAL; // guarded by this
@@ -34,6 +36,7 @@ public final class OverviewReader {
     this.mesh = mesh;
     this.filter = filter;
     this.usage = new UsageReader(mesh, filter);
+    this.finished = new LatestReply<>(mesh.admin()::finishedWorlds);
   }
 
   /** Returns the current overview, with what the ranks were doing up to 30 s ago, if known. */
@@ -44,7 +47,8 @@ public final class OverviewReader {
             (system, used) -> {
               readStacks(system);
               return new OverviewReport(system, stacks, used, WallClock.now());
-            });
+            })
+        .thenCombine(finished.read(), this::withFinished);
   }
 
   /** Returns the current overview with what the ranks are doing, if their hosts reply. */
@@ -53,7 +57,13 @@ public final class OverviewReader {
         .thenCompose(system -> readStacks(system).thenApply(done -> system))
         .thenCombine(
             usage.await(),
-            (system, used) -> new OverviewReport(system, stacks, used, WallClock.now()));
+            (system, used) -> new OverviewReport(system, stacks, used, WallClock.now()))
+        .thenCombine(finished.await(), this::withFinished);
+  }
+
+  private OverviewReport withFinished(OverviewReport overview, List<FinishedWorld> all) {
+    return overview.withFinished(
+        all.stream().filter(one -> filter.matchesWorld(one.world(), one.last().labels())).toList());
   }
 
   private synchronized CompletableFuture<?> readStacks(SystemSnapshot system) {

@@ -1,5 +1,6 @@
 package io.rankmesh.report;
 
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
@@ -47,6 +48,7 @@ public final class OverviewReport {
   private final SystemSnapshot system;
   private final Map<WorldId, WorldStacks> stacks;
   private final Map<WorldId, UsageReport> usage;
+  private final List<FinishedWorld> finished;
   private final Instant now;
 
   /**
@@ -67,10 +69,30 @@ public final class OverviewReport {
       Map<WorldId, WorldStacks> stacks,
       Map<WorldId, UsageReport> usage,
       Instant now) {
+    this(system, stacks, usage, List.of(), now);
+  }
+
+  private OverviewReport(
+      SystemSnapshot system,
+      Map<WorldId, WorldStacks> stacks,
+      Map<WorldId, UsageReport> usage,
+      List<FinishedWorld> finished,
+      Instant now) {
+    this.finished = finished;
     this.usage = usage;
     this.system = system;
     this.stacks = stacks;
     this.now = now;
+  }
+
+  /** Returns the same overview with these finished worlds, newest first. */
+  public OverviewReport withFinished(List<FinishedWorld> worlds) {
+    return new OverviewReport(system, stacks, usage, worlds, now);
+  }
+
+  /** Returns the table of finished worlds on at most this number of lines; empty without any. */
+  public List<String> finished(int rows) {
+    return FinishedReport.lines(finished, rows, now);
   }
 
   /** Returns the overview as text and JSON, with the ranks that use the most CPU. */
@@ -85,6 +107,7 @@ public final class OverviewReport {
       blocks.add(String.join("\n", world.lines()));
       blocks.add(String.join("\n", usage(world.world()).table(order, TOP_RANKS + 2)));
     }
+    blocks.add(String.join("\n", finished(Integer.MAX_VALUE)));
     blocks.add(summary());
     blocks.add(
         system.drainingHosts().stream()
@@ -144,7 +167,8 @@ public final class OverviewReport {
    * versions.
    */
   public String summary() {
-    String worlds = system.worlds().isEmpty() ? "there are no worlds; " : "";
+    String none = finished.isEmpty() ? "there are no worlds; " : "all worlds have finished; ";
+    String worlds = system.worlds().isEmpty() ? none : "";
     int idle = system.idleHosts().size();
     String idleHosts = idle == 0 ? "" : ", " + idle + " idle";
     int draining = system.drainingHosts().size();
@@ -388,7 +412,22 @@ public final class OverviewReport {
                 .with("count", hosts().size())
                 .with("idle", system.idleHosts().size())
                 .with("draining", system.drainingHosts().size()))
-        .with("worlds", worstFirst().stream().map(world -> json(world, order)).toList());
+        .with("worlds", worstFirst().stream().map(world -> json(world, order)).toList())
+        .with(
+            "finished",
+            finished.stream()
+                .map(
+                    world ->
+                        FinishedReport.entry(world, UsageReport.unknown(world.world()), now)
+                            .without("hosts"))
+                .toList());
+  }
+
+  /** Returns the entry that a world would have in an overview. */
+  static Json entry(WorldSnapshot world, UsageReport usage, Instant now) {
+    SystemSnapshot alone = new SystemSnapshot(List.of(world), List.of(), "", 0);
+    return new OverviewReport(alone, Map.of(), Map.of(world.world(), usage), now)
+        .json(world, Measure.CPU);
   }
 
   private Json json(WorldSnapshot world, Measure order) {

@@ -14,6 +14,8 @@ enum RankState {
   /** It has not joined, or was stopped on request. */
   PENDING("starting", "▲"),
   ALIVE("alive", "■"),
+  /** It ran until its world was stopped. */
+  STOPPED("stopped", "□"),
   /** Its program has exited with code 0. */
   COMPLETED("completed", "✓");
 
@@ -27,9 +29,18 @@ enum RankState {
 
   /** Returns the state of a rank that has joined. */
   static RankState of(ProcInfo proc) {
-    ProcHealth health = proc.health();
+    RankState state = of(proc.health());
+    return (state == ALIVE || state == STOPPED) && proc.failure().isPresent()
+        ? ACTOR_FAILED
+        : state;
+  }
+
+  static RankState of(ProcHealth health) {
     if (health instanceof ProcHealth.Alive) {
-      return proc.failure().isPresent() ? ACTOR_FAILED : ALIVE;
+      return ALIVE;
+    }
+    if (health instanceof ProcHealth.Stopped) {
+      return STOPPED;
     }
     if (health instanceof ProcHealth.Completed) {
       return COMPLETED;
@@ -44,7 +55,7 @@ enum RankState {
   }
 
   boolean isHealthy() {
-    return this == ALIVE || this == COMPLETED;
+    return this == ALIVE || this == STOPPED || this == COMPLETED;
   }
 
   String word() {

@@ -7,7 +7,6 @@ import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -15,35 +14,21 @@ import java.util.stream.Collectors;
  * recorder does not reply, the result is empty. Thread-safe.
  */
 public final class UsageReader {
-  /** How long a view that refreshes itself waits. A later reply is used by the next refresh. */
-  private static final long PATIENCE_MS = 1000;
-
-  private final Mesh mesh;
-  private final SnapshotFilter filter;
-  private volatile Map<WorldId, UsageReport> latest = Map.of();
-  private CompletableFuture<?> reading = CompletableFuture.completedFuture(null); // guarded by this
+  private final LatestReply<WorldUsage> usage;
 
   /** Creates a reader for the matching worlds. */
   public UsageReader(Mesh mesh, SnapshotFilter filter) {
-    this.mesh = mesh;
-    this.filter = filter;
+    this.usage = new LatestReply<>(() -> mesh.admin().usage(filter));
   }
 
   /** Returns the usage within a second. If the recorder takes longer, it is the previous result. */
   public CompletableFuture<Map<WorldId, UsageReport>> read() {
-    return await().completeOnTimeout(latest, PATIENCE_MS, TimeUnit.MILLISECONDS);
+    return usage.read().thenApply(UsageReader::reports);
   }
 
   /** Returns the usage when the recorder has replied, or the request has timed out. */
-  public synchronized CompletableFuture<Map<WorldId, UsageReport>> await() {
-    if (reading.isDone()) {
-      reading =
-          mesh.admin()
-              .usage(filter)
-              .exceptionally(noReply -> List.of())
-              .thenAccept(worlds -> latest = reports(worlds));
-    }
-    return reading.thenApply(done -> latest);
+  public CompletableFuture<Map<WorldId, UsageReport>> await() {
+    return usage.await().thenApply(UsageReader::reports);
   }
 
   private static Map<WorldId, UsageReport> reports(List<WorldUsage> worlds) {

@@ -84,7 +84,7 @@ public final class WorldReport {
         .with("worlds", snapshot.worlds().stream().map(WorldReport::json).toList());
   }
 
-  private static Json json(WorldSnapshot world) {
+  static Json json(WorldSnapshot world) {
     return head(world)
         .with("hosts", world.hosts().stream().map(WorldReport::json).toList())
         .with("procs", world.procs().stream().map(WorldReport::json).toList())
@@ -131,9 +131,18 @@ public final class WorldReport {
   }
 
   private static String text(WorldSnapshot world) {
+    String status = "is " + world.status() + since(world).map(when -> " since " + when).orElse("");
+    return text(world, status, problems(world));
+  }
+
+  /**
+   * @param status follows the name of the world
+   * @param summary precedes the hosts and ranks
+   */
+  static String text(WorldSnapshot world, String status, String summary) {
     List<String> blocks = new ArrayList<>();
-    blocks.add(heading(world));
-    blocks.add(problems(world));
+    blocks.add(heading(world, status));
+    blocks.add(summary);
     Map<String, RankSet> lost = LostHosts.of(world);
     if (!world.hosts().isEmpty() || !lost.isEmpty()) {
       Table hosts = new Table("HOST", "NODE");
@@ -167,9 +176,8 @@ public final class WorldReport {
             .anyMatch(problem -> problem.first().proc().equals(proc.proc()));
   }
 
-  private static String heading(WorldSnapshot world) {
-    String heading = "world " + world.world() + " is " + world.status();
-    heading += since(world).map(when -> " since " + when).orElse("") + "\nshape " + world.shape();
+  private static String heading(WorldSnapshot world, String status) {
+    String heading = "world " + world.world() + " " + status + "\nshape " + world.shape();
     if (world.shape().isKnown()) {
       heading += ", " + world.shape().size() + " ranks";
     }
@@ -220,9 +228,7 @@ public final class WorldReport {
     if (health instanceof ProcHealth.Exited exited) {
       return Optional.of(new ProcExit(exited.exit().outcome(), List.of()).toString());
     }
-    return Optional.of(health)
-        .filter(any -> !(any instanceof ProcHealth.Alive || any instanceof ProcHealth.Completed))
-        .map(Object::toString);
+    return Optional.of(health).filter(any -> !RankState.of(any).isHealthy()).map(Object::toString);
   }
 
   /** Returns the last stderr lines of a proc that has exited. */

@@ -79,9 +79,42 @@ class ApiTest extends HttpTest {
             stop);
     assertSucceeds(api, restart, post(path(world, "/ranks/0/restart"), ""));
     assertSucceeds(api, stop, post(path(world, "/stop"), "{\"timeoutSeconds\": 120}"));
-    HttpResponse<String> missing = get(path(world, ""));
+    for (String path : List.of("", "/overview", "/ranks")) {
+      JsonNode operation = api.get("paths").get("/api/v1/worlds/{world}" + path).get("get");
+      assertValid(api, content(operation, "200"), get(path(world, path)));
+    }
+    JsonNode overview = api.get("paths").get("/api/v1/overview").get("get");
+    Waiting.until(
+        "the end",
+        () -> json(get("/api/v1/overview")).get("finished").toString().contains("described"));
+    assertValid(api, content(overview, "200"), get("/api/v1/overview"));
+    HttpResponse<String> missing = get(path(world, "?id=other"));
     assertThat(missing.statusCode()).isEqualTo(404);
     assertValid(api, api.at("/components/responses/Problem/content"), missing);
+  }
+
+  @Test
+  @DisplayName("US-21, US-25: serves a finished world by its id, also if its name is in use again")
+  void servesAFinishedWorld() {
+    String script = "[ $RANK = 0 ] && exec sleep 600; echo out; echo no data >&2; exit 3";
+    World world = mesh.world(WorldSpec.named("over").shape("slot=2").program("sh", "-c", script));
+    Waiting.until("the exit", () -> get(path(world, "/ranks/1")).body().contains("EXITED"));
+    Waiting.get(world.stop());
+
+    JsonNode finished = json(get(path(world, "/overview")));
+    assertThat(finished.get("outcome").asText()).isEqualTo("FAILED");
+    assertThat(finished.at("/hosts/0/states").asText()).isEqualTo("□×");
+    assertThat(finished.get("exits").findValuesAsText("text"))
+        .containsExactly("was stopped with its world", "exited with code 3");
+    String id = "?id=" + finished.get("id").asText();
+    assertThat(json(get(path(world, "/ranks/1/log" + id))).findValuesAsText("text"))
+        .containsExactlyInAnyOrder("out", "no data");
+
+    mesh.world(WorldSpec.named("over").shape("slot=2"));
+    assertThat(json(get(path(world, ""))).get("status").asText()).isEqualTo("LIVE");
+    assertThat(json(get(path(world, "/ranks/1" + id))).get("health").asText()).isEqualTo("EXITED");
+    assertThat(json(get(path(world, "/ranks/1/log" + id))).findValuesAsText("text"))
+        .containsExactly("no data");
   }
 
   private static void assertSucceeds(JsonNode api, String route, HttpResponse<String> response) {

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param id identifies it among finished worlds, which may have the same name. Consists of letters,
  *     digits and hyphens.
- * @param last its last state before the remaining ranks were stopped, with its failures and exits
+ * @param last its last state. The status is the one before the remaining ranks were stopped.
  * @param exits how its ranks have ended, by lowest rank. Ranks that had not joined are missing.
  * @param causes why it has failed or was evicted, the probable cause first; empty otherwise
  * @param finishedAt when its programs had all exited, or else when it was removed
@@ -62,18 +62,13 @@ public record FinishedWorld(
   /**
    * Ranks that have ended in the same way.
    *
-   * @param health without output; alive if the ranks ran until their world was stopped
+   * @param health without output
    */
   public record Exit(RankSet ranks, ProcHealth health) {
 
     /** Returns text that follows the name of a rank, such as {@code exited with code 1}. */
     public String text() {
-      if (health instanceof ProcHealth.Completed) {
-        return "exited with code 0";
-      }
-      return health instanceof ProcHealth.Alive || health.isStoppedOnRequest()
-          ? "was stopped"
-          : health.summary();
+      return health instanceof ProcHealth.Completed ? "exited with code 0" : health.summary();
     }
   }
 

@@ -135,6 +135,14 @@ public sealed interface ProcHealth {
     }
   }
 
+  /** The proc ran until its world was stopped, which is not a failure. Only in finished worlds. */
+  record Stopped() implements ProcHealth {
+    @Override
+    public String toString() {
+      return "was stopped with its world";
+    }
+  }
+
   /** The process of the proc has exited. */
   record Exited(ProcExit exit) implements ProcHealth {
     @Override

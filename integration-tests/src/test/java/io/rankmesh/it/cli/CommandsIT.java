@@ -92,8 +92,8 @@ class CommandsIT {
     assertThat(shown.json().at("/procs/0/health").asText()).isEqualTo("ALIVE");
 
     mesh.run("world", "stop", "red", "blue").succeeds();
-    mesh.run("world", "show", "red")
-        .fails("mesh world show: world red: there is no such world; no worlds exist");
+    assertThat(mesh.run("world", "show", "red").succeeds().stdout().get(0))
+        .startsWith("world red has finished: STOPPED");
   }
 
   @Test

@@ -67,8 +67,8 @@ class RunIT {
 
       assertThat(program.awaitExit()).isEqualTo(Signal.INT.exitCode());
       assertThat(program.left()).isEmpty();
-      mesh.run("world", "show", "hello")
-          .fails("mesh world show: world hello: there is no such world; no worlds exist");
+      assertThat(mesh.run("world", "show", "hello").succeeds().stdout().get(0))
+          .startsWith("world hello has finished: STOPPED");
     }
   }
 

@@ -9,6 +9,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.NodeOptions;
+import io.rankmesh.report.KnownWorld;
 import io.rankmesh.report.Report;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
@@ -130,16 +131,36 @@ public abstract class MeshCommand implements Callable<Integer> {
         if (finished.isPresent()) {
           throw new MeshException(finished.get().noLongerExists());
         }
-        String existing =
-            Await.value(mesh.snapshot(SnapshotFilter.all())).worlds().stream()
-                .map(world -> world.world().name())
-                .collect(Collectors.joining(", "));
-        throw new MeshException(
-            "world %s: there is no such world; %s"
-                .formatted(
-                    name, existing.isEmpty() ? "no worlds exist" : "existing worlds: " + existing));
+        throw unknown(mesh, name);
       }
     }
     return found;
+  }
+
+  /**
+   * Returns a world that exists or has finished.
+   *
+   * @param id of a finished world; empty for the newest world of this name
+   * @throws MeshException if there is none
+   */
+  protected static KnownWorld findOrFinished(Mesh mesh, WorldId name, Optional<String> id) {
+    String noId = "world %s: no finished world has id %s; without --id, the others are listed";
+    return Await.value(KnownWorld.find(mesh, name, id))
+        .orElseThrow(
+            () ->
+                id.isEmpty()
+                    ? unknown(mesh, name)
+                    : new MeshException(noId.formatted(name, id.get())));
+  }
+
+  private static MeshException unknown(Mesh mesh, WorldId name) {
+    String existing =
+        Await.value(mesh.snapshot(SnapshotFilter.all())).worlds().stream()
+            .map(world -> world.world().name())
+            .collect(Collectors.joining(", "));
+    return new MeshException(
+        "world %s: there is no such world; %s"
+            .formatted(
+                name, existing.isEmpty() ? "no worlds exist" : "existing worlds: " + existing));
   }
 }

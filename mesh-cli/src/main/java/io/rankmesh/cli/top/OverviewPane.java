@@ -9,6 +9,7 @@ import io.rankmesh.report.UsageReport;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import org.jline.utils.AttributedStyle;
 /**
  * The overview of a mesh on a limited number of lines, with a selected world and rank. Each world
  * gets one line. The remaining lines go to the selected world first, then to the others in order.
- * What is left shows the top ranks of the selected world.
+ * What is left shows the top ranks of the selected world. Finished worlds come last.
  */
 final class OverviewPane {
   private static final String INDENT = "    ";
@@ -147,6 +148,18 @@ final class OverviewPane {
 
   /** Returns at most this number of lines. */
   List<AttributedString> lines(int rows) {
+    List<String> finished = overview.finished(worlds.isEmpty() ? rows : rows / 4);
+    int gap = worlds.isEmpty() || finished.isEmpty() ? 0 : 1;
+    List<AttributedString> lines = existing(rows - finished.size() - gap);
+    lines.addAll(Collections.nCopies(gap, AttributedString.EMPTY));
+    for (int i = 0; i < finished.size(); i++) {
+      AttributedStyle style = i == 0 ? AttributedStyle.BOLD : AttributedStyle.DEFAULT;
+      lines.add(new AttributedString("  " + finished.get(i), style));
+    }
+    return lines;
+  }
+
+  private List<AttributedString> existing(int rows) {
     int maxWorlds = Math.max(1, rows / 2);
     int shown = Math.min(worlds.size(), maxWorlds);
     int first = Math.max(0, Math.min(worlds.size() - shown, selectedIndex() - shown / 2));

@@ -8,7 +8,6 @@ import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.report.OverviewReader;
 import io.rankmesh.topology.WorldId;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -38,7 +37,7 @@ public final class TopCommand extends MeshCommand {
   @Override
   protected int run(Connection connection) {
     Mesh mesh = connection.attach();
-    world.ifPresent(name -> find(mesh, List.of(name)));
+    world.ifPresent(name -> findOrFinished(mesh, name, Optional.empty()));
     SnapshotFilter worlds = world.map(SnapshotFilter::world).orElseGet(SnapshotFilter::all);
     if (!once && !isJson()) {
       Optional<FullScreen> terminal = FullScreen.open();

@@ -10,8 +10,6 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.client.StopProgress;
-import io.rankmesh.report.HistoryReport;
-import io.rankmesh.report.Report;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.report.WorldStopReport;
 import io.rankmesh.topology.Dimension;
@@ -56,11 +54,18 @@ public final class WorldCommand {
     @Parameters(paramLabel = "NAME", description = "Name of the world.")
     private WorldId world;
 
+    @Option(
+        names = "--id",
+        paramLabel = "ID",
+        description =
+            "Show this finished world. Default: the existing world, or else the newest finished"
+                + " one of this name.")
+    private Optional<String> id = Optional.empty();
+
     @Override
     protected int run(Connection connection) {
       Mesh mesh = connection.attach();
-      Report state = WorldReport.of(find(mesh, List.of(world)).get(0));
-      return print(Await.value(HistoryReport.extend(state, mesh, world, Optional.empty())));
+      return print(Await.value(findOrFinished(mesh, world, id).reportWithHistory(mesh)));
     }
   }
 

@@ -56,7 +56,7 @@ public final class WorldSubscription<C> {
   record Progressed() implements Message {}
 
   /** The next renewal is due. All other messages come from the control plane. */
-  record Renew() implements Message {}
+  public record Renew() implements Message {}
 
   /**
    * What an event has changed.

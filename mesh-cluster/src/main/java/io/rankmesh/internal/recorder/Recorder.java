@@ -6,9 +6,11 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.ClusterEvent.MemberEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Subscribe;
 import io.rankmesh.MeshRoles;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.ControlPlaneClient;
@@ -53,6 +55,8 @@ public final class Recorder {
 
   private record Received(WorldSubscription.Message message) implements Command {}
 
+  private record MemberChanged(MemberEvent event) implements Command {}
+
   private record Ending(LastState last) implements Command {}
 
   private record Reported(ReportResult result) implements Command {}
@@ -78,6 +82,11 @@ public final class Recorder {
     this.replies = new LargeReplies(LinkTransport.get(client.system()));
     this.history = new MeshHistory(settings, this::onDiscarded);
     this.rounds = new SamplingRounds(worlds -> history.sample(WallClock.now(), worlds));
+    Cluster.get(client.system())
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(MemberEvent.class, MemberChanged::new), MemberEvent.class));
     settings
         .sampleInterval()
         .ifPresent(interval -> timers.startTimerWithFixedDelay(new Sample(interval), interval));
@@ -106,6 +115,7 @@ public final class Recorder {
   private Behavior<Command> running() {
     return Behaviors.receive(Command.class)
         .onMessage(Received.class, this::onReceived)
+        .onMessage(MemberChanged.class, changed -> onMember(changed.event().member()))
         .onMessage(Ending.class, this::onEnding)
         .onMessage(Reported.class, reported -> onResult(reported.result()))
         .onMessage(Queried.class, queried -> onQuery(queried.request()))
@@ -116,6 +126,14 @@ public final class Recorder {
 
   private Behavior<Command> onReceived(Received received) {
     subscription.on(received.message()).ifPresent(update -> onUpdate(update, WallClock.now()));
+    return Behaviors.same();
+  }
+
+  /** Renews early, because the control plane may have failed over, and short jobs are missed. */
+  private Behavior<Command> onMember(Member member) {
+    if (member.hasRole(MeshRoles.SYSTEM)) {
+      subscription.on(new WorldSubscription.Renew());
+    }
     return Behaviors.same();
   }
 

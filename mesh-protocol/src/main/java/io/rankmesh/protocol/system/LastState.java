@@ -9,6 +9,6 @@ import io.rankmesh.admin.WorldSnapshot;
  * the recorder keeps what the events have told it.
  *
  * @param id the id of the request that has created the world
- * @param state the ranks as they were when the stop began, and all failures that are known
+ * @param state the world when its stop began, with all failures that are known
  */
 public record LastState(String id, WorldSnapshot state) implements MeshSerializable {}

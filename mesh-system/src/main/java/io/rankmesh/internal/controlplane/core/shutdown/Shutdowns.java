@@ -19,6 +19,7 @@ import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.WorldRecord.Ending;
+import io.rankmesh.protocol.system.WorldRequest;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -358,7 +359,10 @@ public final class Shutdowns {
 
   /** The hosts that have stopped with the world are forgotten, unless a drain still awaits them. */
   private void remove(WorldState world, WorldShutdown shutdown) {
-    world.request().ifPresent(request -> archive(request.id(), world, shutdown));
+    for (WorldRequest request : world.request().stream().toList()) {
+      WorldSnapshot last = LastStates.of(shutdown.before(), snapshots.apply(world));
+      state.emit(new Effect.Archive(new LastState(request.id(), last)));
+    }
     routing.worldRemoved(world);
     state.remove(world);
     if (!shutdown.isEviction()) {
@@ -367,17 +371,6 @@ public final class Shutdowns {
           .forEach(host -> state.hosts().remove(host.node()));
     }
     world.publish(shutdown.end());
-  }
-
-  /**
-   * The exits of stopped ranks look like failures, so the ranks are those from before the stop.
-   * They are unknown if another control plane has begun it.
-   */
-  private void archive(String id, WorldState world, WorldShutdown shutdown) {
-    WorldSnapshot now = snapshots.apply(world);
-    WorldSnapshot before =
-        shutdown.before().orElseGet(() -> now.with(now.hosts(), List.of(), List.of()));
-    state.emit(new Effect.Archive(new LastState(id, before.with(now.problems()))));
   }
 
   private void replyToWaiters() {

@@ -1,0 +1,122 @@
+package io.rankmesh.internal.recorder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.FinishedWorld.Outcome;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.Usage;
+import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.protocol.system.HistoryQuery;
+import io.rankmesh.protocol.system.HistoryReply;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class MeshHistoryTest {
+  private static final Instant START = Instant.parse("2026-03-04T05:06:07Z");
+  private static final WorldId TRAIN = new WorldId("train");
+  private static final long MAX_BYTES = 1 << 20;
+
+  private final List<WorldId> discarded = new ArrayList<>();
+  private final MeshHistory history =
+      new MeshHistory(new HistorySettings(Optional.empty(), 10, MAX_BYTES), discarded::add);
+  private Instant now = START;
+
+  private void record(WorldEvent.Change... events) {
+    for (WorldEvent.Change event : events) {
+      now = now.plusSeconds(1);
+      history.record(now, event);
+    }
+  }
+
+  private void run(String name, boolean fails) {
+    WorldId world = new WorldId(name);
+    record(
+        new WorldEvent.Created(world, Shape.parse("slot=2")),
+        fails ? new WorldEvent.Failed(world, List.of("why")) : new WorldEvent.Completed(world),
+        new WorldEvent.Stopped(world));
+  }
+
+  private List<FinishedWorld> finished() {
+    return ((HistoryReply.Finished) history.answer(new HistoryQuery.AllFinished())).worlds();
+  }
+
+  @Test
+  @DisplayName("US-24: neither many successes nor many failures displace the other kind")
+  void sharesThePlaces() {
+    run("failure", true);
+    IntStream.range(0, 200).forEach(i -> run("success" + i, false));
+    assertThat(finished()).hasSize(10).last().matches(FinishedWorld::hasFailed);
+    assertThat(finished().get(0).world().name()).isEqualTo("success199");
+
+    IntStream.range(0, 200).forEach(i -> run("failure" + i, true));
+    assertThat(finished()).hasSize(10).filteredOn(FinishedWorld::hasFailed).hasSize(5);
+  }
+
+  @Test
+  @DisplayName("US-24: existing worlds count toward the memory, but leave room for a failure")
+  void limitsTheMemory() {
+    run("failure", true);
+    List<Usage> ranks =
+        IntStream.range(0, 500)
+            .mapToObj(
+                rank -> new Usage(RankSet.range(rank, rank + 1), false, Map.of(Measure.CPU, 1.0)))
+            .toList();
+    Map<WorldId, List<Usage>> worlds = new HashMap<>();
+    for (int i = 0; i < 200 && discarded.isEmpty(); i++) {
+      WorldId world = new WorldId("w" + i);
+      record(new WorldEvent.Created(world, Shape.parse("slot=500")));
+      worlds.put(world, ranks);
+      history.sample(now, worlds);
+    }
+
+    assertThat(discarded).isNotEmpty();
+    assertThat(finished()).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("US-21: a world whose programs have exited keeps that time and outcome")
+  void keepsTheEndOfThePrograms() {
+    record(new WorldEvent.Created(TRAIN, Shape.parse("slot=2")), new WorldEvent.Completed(TRAIN));
+    now = now.plusSeconds(3600);
+    record(new WorldEvent.Evicted(TRAIN, List.of("its creator has terminated")));
+
+    assertThat(finished().get(0).outcome()).isEqualTo(Outcome.COMPLETED);
+    assertThat(finished().get(0).finishedAt()).isEqualTo(START.plusSeconds(2));
+  }
+
+  @Test
+  @DisplayName("US-23: a world that disappears during a gap finishes with its last known causes")
+  void finishesAWorldAfterAGap() {
+    record(
+        new WorldEvent.Created(TRAIN, Shape.parse("slot=2")),
+        new WorldEvent.Unhealthy(TRAIN, List.of("proc train[1] was killed by signal 9")));
+
+    history.observe(now, List.of());
+
+    assertThat(finished().get(0).outcome()).isEqualTo(Outcome.FAILED);
+    assertThat(finished().get(0).causes()).containsExactly("proc train[1] was killed by signal 9");
+    assertThat(history.hasRunningWorlds()).isFalse();
+  }
+
+  @Test
+  @DisplayName("US-21: a world that has recovered before its stop has not failed")
+  void forgetsARecoveredFailure() {
+    record(
+        new WorldEvent.Unhealthy(TRAIN, List.of("lost")),
+        new WorldEvent.Live(TRAIN),
+        new WorldEvent.Stopped(TRAIN));
+
+    assertThat(finished().get(0).outcome()).isEqualTo(Outcome.STOPPED);
+  }
+}

@@ -1,0 +1,61 @@
+package io.rankmesh.internal.controlplane.core.shutdown;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.topology.ProcId;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Tells the ranks that a stop has ended from those that have failed: their exits look alike. */
+final class LastStates {
+  private LastStates() {}
+
+  /**
+   * Returns the state in which a world has ended.
+   *
+   * @param before the state when the stop began; empty if another control plane has begun it. Only
+   *     the ranks that have failed are known then.
+   * @param after the state when the stop is complete
+   */
+  static WorldSnapshot of(Optional<WorldSnapshot> before, WorldSnapshot after) {
+    BitSet failedSince = lost(after);
+    before.ifPresent(state -> failedSince.andNot(lost(state)));
+    Map<ProcId, ProcInfo> procs = new TreeMap<>();
+    before.ifPresent(state -> state.procs().forEach(proc -> procs.put(proc.proc(), stopped(proc))));
+    after.procs().stream()
+        .filter(proc -> failedSince.get(proc.proc().rank().value()))
+        .forEach(proc -> procs.put(proc.proc(), proc));
+    WorldSnapshot state = before.orElseGet(() -> after.with(after.hosts(), List.of(), List.of()));
+    return state
+        .with(state.hosts(), List.copyOf(procs.values()), state.pending())
+        .with(after.problems());
+  }
+
+  private static BitSet lost(WorldSnapshot world) {
+    BitSet ranks = new BitSet();
+    world.problems().groups().stream()
+        .filter(group -> group.first().actor().isEmpty() && !world.status().isUp())
+        .forEach(group -> group.ranks().stream().forEach(ranks::set));
+    return ranks;
+  }
+
+  private static ProcInfo stopped(ProcInfo proc) {
+    boolean isRunning =
+        proc.health() instanceof ProcHealth.Alive || proc.health().isStoppedOnRequest();
+    return new ProcInfo(
+        proc.proc(),
+        proc.incarnation(),
+        proc.node(),
+        proc.pid(),
+        proc.address(),
+        proc.labels(),
+        isRunning ? new ProcHealth.Stopped() : proc.health(),
+        proc.failure(),
+        proc.failedActors(),
+        proc.lostStart());
+  }
+}
