@@ -11,6 +11,7 @@ package io.rankmesh.internal.history;
 final class Growth {
   private static final int STEPS = 4;
   private static final long MIN_STEP_MILLIS = 4_500;
+  private static final long MIN_PEAK_MILLIS = 30_000;
   private static final double MIN_STEP_BYTES = 3 * Units.MB;
   private static final double MIN_STEP_SHARE = 0.02;
 
@@ -31,7 +32,7 @@ final class Growth {
 
   void add(long now, float bytes) {
     // A peak that does not recur, such as one at startup, must not hide a leak below it.
-    if (count == 0 || now - nearPeakAt > 2 * Math.max(nearPeakAt - startedAt, 10_000)) {
+    if (count == 0 || now - nearPeakAt > 2 * Math.max(nearPeakAt - startedAt, MIN_PEAK_MILLIS)) {
       count = 0;
       peak = bytes;
       largestFall = 0;

@@ -102,7 +102,7 @@ class OutliersTest {
   @DisplayName("US-15: a leak is found over hours, below an early peak, and under a sawtooth")
   void namesHiddenLeaks() {
     assertThat(oneOfFour(MEMORY, 4 * 3600, t -> 500 + t / 60.0)).containsExactly("1 MEMORY_GROWTH");
-    assertThat(oneOfFour(MEMORY, 90, t -> t < 10 ? 2000 : 100 + t))
+    assertThat(oneOfFour(MEMORY, 110, t -> t < 10 ? 2000 : 100 + t))
         .containsExactly("1 MEMORY_GROWTH");
     assertThat(oneOfFour(HEAP, 300, t -> 100 + t + t % 20 * 3)).containsExactly("1 MEMORY_GROWTH");
   }
