@@ -199,8 +199,8 @@ public final class ProcReport {
     List<Json> worlds = new ArrayList<>();
     for (WorldSnapshot world : inspection.system().worlds()) {
       List<Proc> procs = procs(world);
-      blocks.add(WorldReport.problems(world));
       blocks.add(tree(world, procs).text());
+      blocks.add(WorldReport.problems(world));
       worlds.add(
           new Json()
               .with("name", world.world())

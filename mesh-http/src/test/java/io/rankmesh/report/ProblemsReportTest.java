@@ -2,6 +2,9 @@ package io.rankmesh.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.SystemSnapshot;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rankmesh.admin.ProcExit;
@@ -39,6 +42,16 @@ class ProblemsReportTest {
               then 7 more ranks within 800 ms:
                 7 × exited with code 1: java.io.IOException: Broken pipe (train[0-4, 6-7])
               3 of 3 restarts used in 5m 0s; the world will be evicted at 12:00:30 unless it recovers""");
+  }
+
+  @Test
+  @DisplayName("FA-4: in a tree, the failures of a world follow its heading")
+  void showsFailuresBelowTheTree() {
+    SystemSnapshot system = Scenes.snapshot(world(new WorldStatus.Unhealthy(NOON)));
+
+    assertThat(ProcReport.tree(new Inspection(system, Map.of(), Map.of(), Inspections.TIMEOUT)).text())
+        .startsWith("world train is UNHEALTHY")
+        .contains("FIRST FAILURE");
   }
 
   @Test
