@@ -58,7 +58,7 @@ public final class SystemProjection {
       Change change = (Change) event;
       worlds.computeIfAbsent(change.world(), World::new).apply(change, at);
       if (change instanceof WorldEvent.ProcJoined joined) {
-        hosts.add(joined.node());
+        hosts.add(joined.host().orElse(joined.node()));
       } else if (change instanceof WorldEvent.ProcLost lost && isWithoutHost(lost.health())) {
         lost.health().lostHost().ifPresent(hosts::remove);
       }
@@ -169,7 +169,7 @@ public final class SystemProjection {
     private void join(WorldEvent.ProcJoined joined) {
       int rank = joined.proc().rank().value();
       pending.remove(rank);
-      nodes.put(rank, joined.node());
+      nodes.put(rank, joined.host().orElse(joined.node()));
       procs.put(
           rank,
           new ProcInfo(
@@ -200,7 +200,7 @@ public final class SystemProjection {
               lost.proc(),
               health,
               at,
-              nodes.getOrDefault(rank, ""),
+              proc.map(ProcInfo::node).orElse(nodes.getOrDefault(rank, "")),
               proc.map(ProcInfo::pid).orElse(0L));
       boolean mayReturn =
           health instanceof ProcHealth.ConnectionFailure
@@ -225,7 +225,7 @@ public final class SystemProjection {
               failed.actor(),
               new StackTrace(failed.cause(), Optional.empty()),
               failed.at(),
-              nodes.getOrDefault(rank, ""),
+              proc.map(ProcInfo::node).orElse(nodes.getOrDefault(rank, "")),
               proc.map(ProcInfo::pid).orElse(0L)));
       proc.ifPresent(
           known ->

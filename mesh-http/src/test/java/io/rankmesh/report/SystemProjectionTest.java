@@ -2,6 +2,7 @@ package io.rankmesh.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
@@ -67,6 +68,20 @@ class SystemProjectionTest {
 
   private WorldSnapshot train() {
     return state.snapshot().worlds().get(0);
+  }
+
+  @Test
+  @DisplayName("SY-6: procs with their own JVM count as ranks of their host, not as hosts")
+  void countsNoJvmProcAsAHost() {
+    for (int rank = 0; rank < 2; rank++) {
+      String node = "akka://mesh@jvm:" + rank;
+      apply(
+          new WorldEvent.ProcJoined(
+              TRAIN.proc(rank), new Incarnation(9, 1), node, 7, new ProcAddress(node + "/a#1"), Optional.of(NODE)));
+    }
+
+    assertThat(train().hosts()).extracting(host -> host.node()).containsExactly(NODE);
+    assertThat(state.snapshot().idleHosts()).noneMatch(node -> node.contains("jvm"));
   }
 
   @Test

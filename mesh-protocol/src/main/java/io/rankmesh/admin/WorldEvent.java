@@ -1,5 +1,6 @@
 package io.rankmesh.admin;
 
+import java.util.Optional;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
@@ -37,10 +38,20 @@ public sealed interface WorldEvent extends MeshSerializable {
     }
   }
 
-  /** A rank has joined. */
+  /**
+   * A rank has joined.
+   *
+   * @param host the node of its host, if the proc has a node of its own and the host is known
+   */
   record ProcJoined(
-      ProcId proc, Incarnation incarnation, String node, long pid, ProcAddress address)
+      ProcId proc, Incarnation incarnation, String node, long pid, ProcAddress address, Optional<String> host)
       implements Change {
+    /** Creates the event for a proc on the node of its host, or without a known host. */
+    public ProcJoined(
+        ProcId proc, Incarnation incarnation, String node, long pid, ProcAddress address) {
+      this(proc, incarnation, node, pid, address, Optional.empty());
+    }
+
     @Override
     public WorldId world() {
       return proc.world();

@@ -41,8 +41,8 @@ class WorldEventsTest {
     assertThat(scene.events())
         .containsExactly(
             new WorldEvent.Created(TRAIN, Shape.of(2)),
-            joined(FIRST, start),
-            joined(SECOND, start),
+            joined(FIRST, start, Optional.of("p")),
+            joined(SECOND, start, Optional.of("p")),
             new WorldEvent.Live(TRAIN),
             new WorldEvent.ProcLost(SECOND, new ProcHealth.Exited(exit(9))),
             new WorldEvent.Unhealthy(TRAIN, List.of("proc train[1] exited with code 9")),
@@ -115,11 +115,15 @@ class WorldEventsTest {
   }
 
   private static WorldEvent.ProcJoined joined(ProcId proc, long start) {
+    return joined(proc, start, Optional.empty());
+  }
+
+  private static WorldEvent.ProcJoined joined(ProcId proc, long start, Optional<String> host) {
     return new WorldEvent.ProcJoined(
         proc,
         new Incarnation(start, 1),
         ownNode(proc),
         100 + proc.rank().value(),
-        Given.address(proc, start));
+        Given.address(proc, start), host);
   }
 }
