@@ -80,9 +80,11 @@ public final class StackAnalysis {
   private static List<RankActivity> sorted(List<RankActivity> activities, ActorWaits waits) {
     int all = ranks(activities);
     List<ActorId> deadlock = waits.deadlock();
+    ProgramWaits programs = new ProgramWaits(activities);
     return activities.stream()
         .sorted(
             Comparator.<RankActivity, Boolean>comparing(one -> !isIn(deadlock, one))
+                .thenComparing(one -> !programs.isAwaited(one))
                 .thenComparing(
                     one ->
                         isCommon(one, all)
@@ -119,16 +121,19 @@ public final class StackAnalysis {
   /**
    * Returns the activities of a minority of ranks that may hold up the others, because they have
    * lasted 10 s or longer or have a long queue, and those of ranks that peers have been waiting for
-   * as long. Ranks that only wait for another rank are omitted.
+   * as long, or that {@linkplain ProgramWaits programs wait for}. Ranks that only wait for another
+   * rank are omitted.
    */
   public static List<RankActivity> outliers(WorldStacks stacks) {
     int all = ranks(stacks.activities());
     ActorWaits waits = ActorWaits.of(stacks);
     List<ActorId> deadlock = waits.deadlock();
+    ProgramWaits programs = new ProgramWaits(stacks.activities());
     return stacks.activities().stream()
         .filter(
             one ->
-                waits.peers().awaitedFor(one).compareTo(LONG) >= 0
+                programs.isAwaited(one)
+                    || waits.peers().awaitedFor(one).compareTo(LONG) >= 0
                     || !isCommon(one, all)
                         && needsAttention(one, LONG)
                         && !isCommonTask(one, stacks))
@@ -195,27 +200,60 @@ public final class StackAnalysis {
     List<RankActivity> all = List.copyOf(same);
     return new RankActivity(
         RankSet.of(all.stream().flatMapToInt(one -> one.ranks().stream())),
-        all.get(0).activity(),
+        common(all.stream().map(RankActivity::activity).toList()),
         all.stream().map(RankActivity::shortest).min(Duration::compareTo).orElseThrow(),
         all.stream().map(RankActivity::longest).max(Duration::compareTo).orElseThrow(),
         all.stream().mapToInt(RankActivity::minMessages).min().orElseThrow(),
         all.stream().mapToInt(RankActivity::maxMessages).max().orElseThrow());
   }
 
+  /** Returns the activity that stands for those with the same {@link #key}. */
+  private static Activity common(List<Activity> same) {
+    if (same.get(0) instanceof Activity.Program first) {
+      boolean isSimilar =
+          same.stream().map(one -> outputPattern((Activity.Program) one)).distinct().count() == 1;
+      return isSimilar ? first : first.withLastLine("");
+    }
+    if (same.get(0) instanceof Activity.Actor first) {
+      List<Activity.Actor> actors = same.stream().map(Activity.Actor.class::cast).toList();
+      return first.with(
+          actors.stream()
+              .map(Activity.Actor::frames)
+              .filter(frames -> !frames.isEmpty())
+              .collect(
+                  Collectors.groupingBy(
+                      frames -> frames, LinkedHashMap::new, Collectors.counting()))
+              .entrySet()
+              .stream()
+              .max(Map.Entry.comparingByValue())
+              .map(Map.Entry::getKey)
+              .orElse(List.of()),
+          actors.stream()
+              .flatMap(actor -> actor.task().stream())
+              .flatMap(task -> task.details().stream())
+              .toList());
+    }
+    return same.get(0);
+  }
+
+  private static String outputPattern(Activity.Program program) {
+    return program.lastLine().replaceAll("\\d+", "0");
+  }
+
   /**
    * Returns what ranks must have in common to be merged. Mailboxes are similar if their lengths
-   * have the same number of digits. Output may differ in its numbers.
+   * have the same number of digits. Output may differ in its numbers, and entirely if the stacks
+   * are equal. The frames of actors that go from message to message may differ, as may the details
+   * of tasks.
    */
   private static Object key(RankActivity one) {
-    Activity activity = one.activity();
-    Object kind =
-        activity instanceof Activity.Program program
-            ? new Activity.Program(
-                program.command(),
-                program.activity(),
-                program.isSuspended(),
-                program.lastLine().replaceAll("\\d+", "0"))
-            : activity;
+    Activity kind = one.activity();
+    if (kind instanceof Activity.Program program) {
+      kind = program.withLastLine(program.stack().isPresent() ? "" : outputPattern(program));
+    } else if (kind instanceof Activity.Actor actor) {
+      boolean isMoving = one.hasLongQueue() && actor.state() == Activity.State.WORKING;
+      kind = actor.with(isMoving ? List.of() : actor.frames(), List.of());
+    }
     return List.of(kind, one.hasLongQueue() ? Integer.toString(one.maxMessages()).length() : 0);
   }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** An actor that hangs on one rank when it is asked to. */
@@ -26,6 +27,8 @@ public final class Hanging extends AbstractBehavior<Hanging.Command> {
 
   /** Ends the hangs in this JVM. */
   static final CountDownLatch RELEASE = new CountDownLatch(1);
+
+  private static final long FLOOD_HANDLER_NANOS = 200_000;
 
   private static final ReentrantLock CACHE = new ReentrantLock();
   private static final CountDownLatch CACHE_IS_LOCKED = new CountDownLatch(1);
@@ -49,6 +52,7 @@ public final class Hanging extends AbstractBehavior<Hanging.Command> {
     ANSWER,
     LOOP,
     MAILBOX,
+    FLOOD,
     NOT_AT_ALL
   }
 
@@ -79,9 +83,18 @@ public final class Hanging extends AbstractBehavior<Hanging.Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Update.class, update -> this)
+        .onMessage(Update.class, update -> onUpdate())
         .onMessage(Step.class, this::onStep)
         .build();
+  }
+
+  /** In a flood, the culprit is slow, and its mailbox never gets shorter. */
+  private Behavior<Command> onUpdate() {
+    if (params.way() == Way.FLOOD && rank == params.culprit()) {
+      LockSupport.parkNanos(FLOOD_HANDLER_NANOS);
+      getContext().getSelf().tell(new Update());
+    }
+    return this;
   }
 
   private Behavior<Command> onStep(Step step) throws IOException {

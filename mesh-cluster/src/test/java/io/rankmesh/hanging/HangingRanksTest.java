@@ -280,6 +280,36 @@ class HangingRanksTest {
   }
 
   @Test
+  @DisplayName("ST-1: an actor that falls behind with short handlers has frames in each report")
+  void showsTheFramesOfAFloodedActor() {
+    flood(WorldSpec.named("flood").shape("slot=2"));
+  }
+
+  @Test
+  @Tag("faults")
+  @DisplayName("ST-1: a flooded actor has frames, also in a JVM of its own")
+  void showsTheFramesOfAFloodedJvm() {
+    flood(WorldSpec.named("floodedjvm").shape("slot=1").jvm());
+  }
+
+  private static void flood(WorldSpec spec) {
+    World world = Waiting.get(local.mesh().createWorld(spec));
+    ActorMesh<Command> actors =
+        Waiting.get(world.spawn("worker", Hanging.TYPE, new Params(Way.FLOOD, 0, "")));
+    for (int i = 0; i < 150; i++) {
+      actors.at(0).cast(new Update());
+    }
+
+    // A starved thread may be missed now and then, but five times in a row is no accident.
+    Waiting.untilAsserted(
+        () ->
+            assertThat(Stream.generate(() -> stacks(spec).activities().get(0)).limit(5))
+                .allMatch(RankActivity::hasLongQueue)
+                .allMatch(one -> frames(one).toString().contains("Hanging.onUpdate(")));
+    kill(spec);
+  }
+
+  @Test
   @DisplayName("ST-3: a program that hangs is described as the operating system sees it")
   void describesPrograms() {
     String script =
@@ -299,7 +329,7 @@ class HangingRanksTest {
                                 && program.lastLine().equals("step 1")));
 
     assertThat(first.ranks()).isEqualTo(RankSet.range(1, 2));
-    assertThat(((Activity.Program) first.activity()).activity()).startsWith("waits");
+    assertThat(((Activity.Program) first.activity()).activity()).isIn("sleeps", "waits");
     assertThat(StackAnalysis.outliers(stacks(spec))).isEmpty();
     kill(spec);
   }

@@ -5,6 +5,7 @@ import io.rankmesh.compute.TaskWorker.Report;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The items that a {@link TaskWorker} shares with the thread that runs them. Thread-safe. */
@@ -44,6 +45,11 @@ final class TaskBatch {
     if (resultBytes >= MAX_BYTES || Thread.currentThread().isInterrupted()) {
       end = finished;
     }
+  }
+
+  /** Returns the position in the batch of the item that is running. */
+  synchronized Optional<Integer> current() {
+    return hasEnded() ? Optional.empty() : Optional.of(finished);
   }
 
   synchronized boolean hasEnded() {

@@ -158,15 +158,18 @@ final class TaskFarm<R> {
   }
 
   private Behavior<Command> advance() {
-    scheduler.dispatch().forEach(request -> ask(request.worker(), ++requests, request.items()));
+    scheduler.dispatch().forEach(request -> ask(request, ++requests));
     return scheduler.isFinished() ? finish() : Behaviors.same();
   }
 
-  private void ask(int worker, long number, List<byte[]> items) {
+  private void ask(TaskScheduler.Request request, long number) {
+    int worker = request.worker();
     CompletableFuture<Reply<Report>> reply =
         workers
             .at(worker)
-            .ask(Report.class, replyTo -> new TaskWorker.Run(number, items, replyTo))
+            .ask(
+                Report.class,
+                replyTo -> new TaskWorker.Run(number, request.items(), request.indices(), replyTo))
             .within(POLL)
             .gather()
             .thenApply(gathered -> gathered.replies().get(0));
@@ -201,7 +204,7 @@ final class TaskFarm<R> {
     Reply.Failure<Report> failure = (Reply.Failure<Report>) replied.reply();
     return switch (failure.kind()) {
       case NO_REPLY -> {
-        ask(worker, replied.number(), List.of());
+        ask(new TaskScheduler.Request(worker, List.of(), List.of()), replied.number());
         yield Behaviors.same();
       }
       case WORLD_TERMINATED -> abort(failure.cause());

@@ -34,7 +34,7 @@ final class TaskScheduler<R> {
   static final int FIRST_BATCH = 100;
 
   /** A request for a worker. One without items waits until the worker is idle. */
-  record Request(int worker, List<byte[]> items) {}
+  record Request(int worker, List<byte[]> items, List<Integer> indices) {}
 
   private enum State {
     IDLE,
@@ -116,7 +116,8 @@ final class TaskScheduler<R> {
       }
       if (worker.state == State.UNCONFIRMED || !batch.isEmpty()) {
         worker.state = State.ASKED;
-        requests.add(new Request(index, batch));
+        requests.add(
+            new Request(index, batch, batch.isEmpty() ? List.of() : List.copyOf(worker.items)));
       }
     }
     return requests;

@@ -33,8 +33,11 @@ final class TaskWorker {
    * Runs a batch of serialized items, and replies when it has ended or its time slice is over.
    * Without items, replies when no task is running. A request with the number of the previous one
    * has no effect, except that it gets the reply to that one.
+   *
+   * @param indices the positions of the items in the list that is mapped
    */
-  record Run(long number, List<byte[]> items, ActorRef<Report> replyTo) implements Command {}
+  record Run(long number, List<byte[]> items, List<Integer> indices, ActorRef<Report> replyTo)
+      implements Command {}
 
   private record Ended() implements Command {}
 
@@ -96,10 +99,10 @@ final class TaskWorker {
       return Behaviors.same();
     }
     reply = Optional.empty();
-    return run.items().isEmpty() ? replyIfEnded() : start(run.items());
+    return run.items().isEmpty() ? replyIfEnded() : start(run.items(), run.indices());
   }
 
-  private Behavior<Command> start(List<byte[]> items) {
+  private Behavior<Command> start(List<byte[]> items, List<Integer> indices) {
     TaskBatch started = new TaskBatch(items);
     ActorRef<Command> self = context.getSelf();
     Runnable tasks =
@@ -108,7 +111,9 @@ final class TaskWorker {
           self.tell(new Ended());
         };
     batch = started;
-    spawn.runtime().runBlocking("its task", tasks);
+    spawn
+        .runtime()
+        .runBlocking("its task", () -> started.current().map(i -> "item " + indices.get(i)), tasks);
     if (items.size() > 1) {
       timers.startSingleTimer(new TimeSliceExpired(), TIME_SLICE);
     }

@@ -255,7 +255,8 @@ class ComputeTest {
     var stacks = get(mesh.mesh().admin().stacks(SliceName.parse("hanging[0]")));
     job.cancel(true);
 
-    assertThat(stacks.asks()).map(ask -> ask.missing().toString()).containsExactly("0");
+    assertThat(stacks.activities()).map(one -> one.ranks().toString()).containsOnly("0");
+    assertThat(stacks.asks()).isEmpty();
   }
 
   @Test

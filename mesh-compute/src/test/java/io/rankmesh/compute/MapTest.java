@@ -9,11 +9,15 @@ import io.rankmesh.MeshException;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.actor.ValueCodec;
+import io.rankmesh.admin.Activity;
+import io.rankmesh.admin.RankActivity;
+import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.compute.TaskWorker.Report;
 import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
+import io.rankmesh.topology.SliceName;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -356,9 +360,35 @@ class MapTest {
     get(world.stop());
   }
 
+  @Test
+  @DisplayName("ST-11: the stacks name the item of a stuck worker, and no message of the map")
+  void namesTheItemOfAStuckWorker() {
+    WorldSpec spec = WorldSpec.named("stuck").shape("slot=3");
+    var results =
+        Compute.on(mesh.world(spec)).map(items(50), item -> item == 17 ? block(item) : item);
+    awaitBlocked(1);
+
+    Waiting.untilAsserted(
+        () -> {
+          WorldStacks stacks = get(mesh.mesh().admin().stacks(SliceName.all(spec.id())));
+          assertThat(stacks.asks()).isEmpty();
+          assertThat(stacks.activities())
+              .map(RankActivity::activity)
+              .filteredOn(Activity.Actor.class::isInstance)
+              .map(Activity.Actor.class::cast)
+              .allMatch(actor -> actor.message().isEmpty() && actor.pendingAsk().isEmpty())
+              .flatMap(actor -> actor.task().map(Activity.Task::details).orElse(List.of()))
+              .containsExactly("item 17");
+        });
+    gate.countDown();
+    get(results);
+  }
+
   private static CompletableFuture<Report> run(
       ActorMesh<TaskWorker.Command> worker, List<byte[]> items) {
-    return worker.ask(Report.class, replyTo -> new TaskWorker.Run(1, items, replyTo)).one();
+    return worker
+        .ask(Report.class, replyTo -> new TaskWorker.Run(1, items, items(items.size()), replyTo))
+        .one();
   }
 
   private static int block(int item) throws InterruptedException {

@@ -8,15 +8,11 @@ import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.stacks.ActorWaits;
 import io.rankmesh.stacks.StackAnalysis;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** The report of what the ranks of a world are doing, the most suspicious first. */
 public final class StacksReport {
@@ -24,18 +20,17 @@ public final class StacksReport {
   private static final int ACTIVITIES = 15;
   private static final int ASKS = 5;
 
-  /** Maximum number of actors in a deadlock that is described step by step. */
-  private static final int STEPS = 5;
-
   private final WorldStacks stacks;
-  private final ActorWaits waits;
+  private final ActorWaitsText waits;
+  private final ProgramsText programs;
   private final PeerWaitsText peers;
   private final boolean full;
 
   private StacksReport(WorldStacks stacks, boolean full) {
     this.stacks = stacks;
-    this.waits = ActorWaits.of(stacks);
-    this.peers = new PeerWaitsText(waits.peers(), full);
+    this.waits = new ActorWaitsText(stacks.world(), ActorWaits.of(stacks));
+    this.programs = new ProgramsText(stacks);
+    this.peers = new PeerWaitsText(waits.graph().peers(), full);
     this.full = full;
   }
 
@@ -47,11 +42,8 @@ public final class StacksReport {
   public static Report of(WorldStacks stacks, boolean full) {
     StacksReport report = new StacksReport(stacks, full);
     Json json =
-        new Json()
-            .with("world", stacks.world())
-            .with("activities", stacks.activities().stream().map(report::json).toList())
-            .with("asks", stacks.asks().stream().map(StacksReport::json).toList())
-            .with("deadlock", report.waits.deadlock().stream().map(StacksReport::name).toList())
+        new StacksJson(report.waits, report.peers, report.programs)
+            .of(stacks)
             .with("slowest", StackAnalysis.slowest(stacks).map(StacksReport::json));
     return new Report(Words.printable(report.text()), json);
   }
@@ -66,66 +58,11 @@ public final class StacksReport {
     }
     return Words.blocks(
         List.of(
-            deadlock(),
+            waits.deadlock(),
             String.join("\n", activities),
             String.join("\n", asks()),
-            StackAnalysis.slowest(stacks).map(this::text).orElse("")));
-  }
-
-  /** Returns which actors wait for each other, such as {@code a waits for b, which waits for a}. */
-  private String deadlock() {
-    List<ActorId> actors = waits.deadlock();
-    if (actors.isEmpty()) {
-      return "";
-    }
-    if (actors.size() > STEPS) {
-      return "deadlock: " + names(actors) + " wait for each other";
-    }
-    List<String> others = new ArrayList<>(actors.stream().skip(1).map(StacksReport::name).toList());
-    others.add(name(actors.get(0)));
-    return "deadlock: "
-        + name(actors.get(0))
-        + " waits for "
-        + String.join(", which waits for ", others);
-  }
-
-  private static String name(ActorId actor) {
-    return actor.owner() + "." + actor.name();
-  }
-
-  /** Returns the names of some actors of the world, such as {@code train[0-3].trainer}. */
-  private String names(Collection<ActorId> actors) {
-    return actors.stream()
-        .collect(
-            Collectors.groupingBy(
-                ActorId::name,
-                TreeMap::new,
-                Collectors.mapping(actor -> actor.owner().rank().value(), Collectors.toList())))
-        .entrySet()
-        .stream()
-        .map(same -> stacks.world() + "[" + RankSet.of(same.getValue()) + "]." + same.getKey())
-        .collect(Collectors.joining(", "));
-  }
-
-  private Optional<String> optionalNames(Collection<ActorId> actors) {
-    return actors.isEmpty() ? Optional.empty() : Optional.of(names(actors));
-  }
-
-  /** Returns whose replies these actors are waiting for, or else who is waiting for them. */
-  private String dependencies(RankActivity group, Activity.Actor actor) {
-    return awaitedReplies(group, actor)
-        .map(others -> "\n    waits for a reply from " + others)
-        .orElseGet(() -> heldUp(group));
-  }
-
-  private String heldUp(RankActivity group) {
-    return optionalNames(waits.heldUpBy(group)).map("\n    holds up "::concat).orElse("");
-  }
-
-  private Optional<String> awaitedReplies(RankActivity group, Activity.Actor actor) {
-    return actor.state() == State.BLOCKED
-        ? Optional.empty()
-        : optionalNames(waits.awaitedBy(group));
+            StackAnalysis.slowest(stacks).map(this::text).orElse(""),
+            String.join("\n", programs.notes())));
   }
 
   private String text(RankActivity group) {
@@ -133,11 +70,12 @@ public final class StacksReport {
     String who = stacks.world() + "[" + group.ranks() + "]";
     Activity activity = group.activity();
     if (activity instanceof Activity.UserThread thread) {
-      boolean isChild = thread.name().contains("/");
+      boolean isChild = !programs.exist() && thread.name().contains("/");
       String name = (isChild ? "actor " : "thread ") + thread.name();
-      return "%s in the JVM of %s: %s%s%s"
+      return "%s %s %s: %s%s%s"
           .formatted(
               name,
+              programs.exist() ? "of" : "in the JVM of",
               who,
               doing(thread.state()),
               waiting(thread.waitsFor(), thread.blocksOthers()),
@@ -153,12 +91,15 @@ public final class StacksReport {
     }
     if (group.activity() instanceof Activity.Program program) {
       String line = program.lastLine().isEmpty() ? "" : "\n    last output: " + program.lastLine();
-      return ": " + program.command() + " " + program.activity() + line;
+      return ": "
+          + programs.summary(group, program)
+          + frames(program.stack().map(Activity.Stack::frames).orElse(List.of()))
+          + line;
     }
     return ": "
         + ((Activity.Other) group.activity()).what()
         + peers.notEntered(group).map(", has not entered "::concat).orElse("")
-        + heldUp(group);
+        + waits.heldUp(group);
   }
 
   /** A few ranks that differ from the rest and may hold them up, described in one line. */
@@ -201,7 +142,7 @@ public final class StacksReport {
           peers
               .callAndRanks(group)
               .map(" in "::concat)
-              .or(() -> actor.task().map(task -> " with " + task.name()))
+              .or(() -> actor.task().map(task -> " with " + text(task, group)))
               .orElse(message.isEmpty() ? " during startup" : " with " + message);
       parts.add(doing(actor.state()) + " for " + time + what);
     }
@@ -213,8 +154,9 @@ public final class StacksReport {
     if (isIdle) {
       String last = message.isEmpty() ? "" : ", last message " + message;
       boolean hasTime = actor.pendingAsk().isEmpty() && actor.state() == State.IDLE;
-      String task = actor.task().map(its -> " on " + its.name()).orElse("");
-      parts.add(doing(actor.state()) + task + last + (hasTime ? " " + time + " ago" : ""));
+      String task = actor.task().map(its -> " on " + text(its, group)).orElse("");
+      String since = message.isEmpty() ? " for " + time : " " + time + " ago";
+      parts.add(doing(actor.state()) + task + last + (hasTime ? since : ""));
     }
     if (isCancelled(actor)) {
       parts.add("still running after it was cancelled");
@@ -227,11 +169,18 @@ public final class StacksReport {
     }
     return String.join(", ", parts)
         + waiting(actor.waitsFor(), actor.blocksOthers())
-        + dependencies(group, actor)
+        + waits.dependencies(group, actor)
         + frames(actor.frames());
   }
 
-  private static boolean isCancelled(Activity.Actor actor) {
+  /** Returns text such as {@code its task (item 3, item 7, ...)}. */
+  private static String text(Activity.Task task, RankActivity group) {
+    String more = task.details().size() < group.ranks().size() ? ", ..." : "";
+    return task.name()
+        + (task.details().isEmpty() ? "" : " (" + String.join(", ", task.details()) + more + ")");
+  }
+
+  static boolean isCancelled(Activity.Actor actor) {
     return actor.task().filter(Activity.Task::isCancelled).isPresent();
   }
 
@@ -276,27 +225,11 @@ public final class StacksReport {
 
   private List<String> asks() {
     List<AskProgress> missing =
-        stacks.asks().stream()
-            .filter(ask -> !ask.missing().isEmpty())
-            .filter(ask -> full || !isTaskOfOneRank(ask))
-            .toList();
+        stacks.asks().stream().filter(ask -> !ask.missing().isEmpty()).toList();
     return missing.stream()
         .skip(full ? 0 : Math.max(0, missing.size() - ASKS))
         .map(this::text)
         .toList();
-  }
-
-  /** A job has one such ask for each rank. They add nothing to the entries of the tasks. */
-  private boolean isTaskOfOneRank(AskProgress ask) {
-    return ask.isOpen()
-        && ask.asked() == 1
-        && stacks.activities().stream()
-            .anyMatch(
-                group ->
-                    group.activity() instanceof Activity.Actor actor
-                        && actor.task().isPresent()
-                        && actor.name().equals(ask.actor())
-                        && ask.missing().stream().allMatch(group.ranks()::contains));
   }
 
   private String text(AskProgress ask) {
@@ -306,7 +239,7 @@ public final class StacksReport {
             ask.message(),
             ask.actor(),
             time(ask.age()),
-            ask.caller().map(caller -> " by " + name(caller)).orElse(""),
+            ask.caller().map(caller -> " by " + ActorWaitsText.name(caller)).orElse(""),
             ask.isOpen() ? "" : ", timed out",
             ask.asked() - missing.size(),
             ask.asked(),
@@ -328,63 +261,6 @@ public final class StacksReport {
 
   private static String millis(Duration time) {
     return time.toMillis() + " ms";
-  }
-
-  private Json json(RankActivity group) {
-    Json json =
-        new Json()
-            .with("ranks", group.ranks().toString())
-            .with("count", group.ranks().size())
-            .with("kind", Words.constant(group.activity()));
-    if (group.activity() instanceof Activity.Actor actor) {
-      json.with("actor", actor.name())
-          .with("state", actor.state())
-          .with("message", actor.message())
-          .with("task", actor.task().map(Activity.Task::name))
-          .with("cancelled", isCancelled(actor))
-          .with("waitsIn", peers.call(group))
-          .with("awaitsRanks", peers.awaitedRanks(group).map(RankSet::toString))
-          .with("notEntered", peers.notEntered(group))
-          .with("pendingAsk", actor.pendingAsk())
-          .with("awaitsReplyFrom", awaitedReplies(group, actor))
-          .with("holdsUp", optionalNames(waits.heldUpBy(group)))
-          .with("waitsFor", actor.waitsFor())
-          .with("blocksOthers", actor.blocksOthers())
-          .with("frames", actor.frames())
-          .with("shortestMs", group.shortest().toMillis())
-          .with("longestMs", group.longest().toMillis())
-          .with("minMessages", group.minMessages())
-          .with("maxMessages", group.maxMessages());
-    } else if (group.activity() instanceof Activity.UserThread thread) {
-      json.with("thread", thread.name())
-          .with("state", thread.state())
-          .with("waitsFor", thread.waitsFor())
-          .with("blocksOthers", thread.blocksOthers())
-          .with("frames", thread.frames());
-    } else if (group.activity() instanceof Activity.Program program) {
-      json.with("command", program.command())
-          .with("activity", program.activity())
-          .with("lastLine", program.lastLine());
-    } else if (group.activity() instanceof Activity.Other other) {
-      json.with("activity", other.what())
-          .with("needsAttention", other.needsAttention())
-          .with("notEntered", peers.notEntered(group))
-          .with("holdsUp", optionalNames(waits.heldUpBy(group)));
-    }
-    return json;
-  }
-
-  private static Json json(AskProgress ask) {
-    return new Json()
-        .with("actor", ask.actor())
-        .with("message", ask.message())
-        .with("open", ask.isOpen())
-        .with("ageMs", ask.age().toMillis())
-        .with("asked", ask.asked())
-        .with("missing", ask.missing().toString())
-        .with("slowestRank", ask.slowest() < 0 ? Optional.empty() : ask.slowest())
-        .with("slowestMs", ask.slowestTime().toMillis())
-        .with("medianMs", ask.medianTime().toMillis());
   }
 
   static Json json(StackAnalysis.SlowestRank slow) {

@@ -111,8 +111,9 @@ class PeerWaitsReportTest {
             "\"waitsIn\":\"" + ALL_REDUCE + "\",\"awaitsRanks\":\"2\"");
     assertThat(StacksReport.outliers(stacks()))
         .singleElement()
+        .extracting(outlier -> outlier.ranks() + " " + outlier.text())
         .asString()
-        .startsWith("train[2].job: busy for 61 s with its function, has not entered allReduce");
+        .startsWith("2 job: busy for 61 s with its function, has not entered allReduce");
   }
 
   @Test

@@ -2,15 +2,14 @@ package io.rankmesh.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
-import io.rankmesh.admin.Inspection;
-import io.rankmesh.admin.SystemSnapshot;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
@@ -22,6 +21,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,8 @@ class ProblemsReportTest {
   void showsFailuresBelowTheTree() {
     SystemSnapshot system = Scenes.snapshot(world(new WorldStatus.Unhealthy(NOON)));
 
-    assertThat(ProcReport.tree(new Inspection(system, Map.of(), Map.of(), Inspections.TIMEOUT)).text())
+    assertThat(
+            ProcReport.tree(new Inspection(system, Map.of(), Map.of(), Inspections.TIMEOUT)).text())
         .startsWith("world train is UNHEALTHY")
         .contains("FIRST FAILURE");
   }

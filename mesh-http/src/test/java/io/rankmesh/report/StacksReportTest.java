@@ -13,6 +13,7 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -153,6 +154,92 @@ class StacksReportTest {
             2 ranks  train[0-1].trainer: idle, last message Step 58 s to 61 s ago
 
             Step to trainer, asked 61 s ago: 2 of 3 replied, missing train[2]""");
+  }
+
+  private static RankActivity python(int from, int to, State state, String... frames) {
+    Activity.Stack stack = new Activity.Stack(state, List.of(frames), frames[0]);
+    return new RankActivity(
+        RankSet.range(from, to),
+        new Activity.Program("python", "waits", false, "", Optional.of(stack), Optional.empty()));
+  }
+
+  private static List<String> outliers(RankActivity... activities) {
+    WorldId world = new WorldId("train");
+    WorldStacks read = new WorldStacks(world, List.of(activities), List.of());
+    return StacksReport.outliers(StackAnalysis.merge(world, List.of(read))).stream()
+        .map(outlier -> outlier.ranks() + ": " + outlier.text())
+        .toList();
+  }
+
+  @Test
+  @DisplayName("ST-10: only a Python rank that most others wait for is an outlier")
+  void findsThePythonRankThatOthersWaitFor() {
+    RankActivity root = python(0, 1, State.WAITING, "barrier(t.py:2)", "main(t.py:9)");
+    RankActivity most = python(1, 7, State.WAITING, "barrier(t.py:3)", "main(t.py:9)");
+    String[] elsewhere = {"load(t.py:5)", "main(t.py:8)"};
+    String named = "7: python waits at load(t.py:5), while train[1-6] wait at barrier(t.py:3)";
+
+    assertThat(outliers(root, most, python(7, 8, State.BUSY, elsewhere))).containsExactly(named);
+    assertThat(outliers(root, most, python(7, 8, State.WAITING, elsewhere))).containsExactly(named);
+    assertThat(outliers(root, most, python(7, 8, State.WORKING, elsewhere))).isEmpty();
+    assertThat(outliers(python(0, 7, State.BUSY, "f(t.py:1)"), python(7, 8, State.BUSY, elsewhere)))
+        .isEmpty();
+  }
+
+  private static RankActivity worker(
+      int rank, State state, String frame, int messages, Optional<Activity.Task> task) {
+    Activity actor =
+        new Activity.Actor(
+            "w",
+            state,
+            "",
+            List.of(frame),
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            task);
+    return new RankActivity(
+        RankSet.range(rank, rank + 1), actor, MINUTE, MINUTE, messages, messages);
+  }
+
+  @Test
+  @DisplayName("ST-11: workers on different items are one entry, which names the first items")
+  void mergesTasksWithDifferentItems() {
+    List<RankActivity> workers =
+        IntStream.range(0, 6)
+            .mapToObj(
+                rank ->
+                    worker(
+                        rank,
+                        State.BUSY,
+                        "a.B.c(B.java:1)",
+                        0,
+                        Optional.of(new Activity.Task("its task", false, List.of("item " + rank)))))
+            .toList();
+
+    assertThat(text(workers))
+        .startsWith(
+            "6 ranks  train[0-5].w: busy for 61 s with its task (item 0, item 1, item 2, item 3, ...)");
+  }
+
+  @Test
+  @DisplayName("ST-1: actors that are behind are one entry, with their most frequent frames")
+  void mergesFloodedActors() {
+    List<RankActivity> workers =
+        IntStream.range(0, 3)
+            .mapToObj(
+                rank ->
+                    worker(
+                        rank,
+                        State.WORKING,
+                        rank == 0 ? "rare" : "frequent",
+                        500,
+                        Optional.empty()))
+            .toList();
+
+    assertThat(text(workers))
+        .isEqualTo("3 ranks  train[0-2].w: working, 500 messages in its mailbox\n    at frequent");
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.rankmesh.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
@@ -77,7 +76,12 @@ class SystemProjectionTest {
       String node = "akka://mesh@jvm:" + rank;
       apply(
           new WorldEvent.ProcJoined(
-              TRAIN.proc(rank), new Incarnation(9, 1), node, 7, new ProcAddress(node + "/a#1"), Optional.of(NODE)));
+              TRAIN.proc(rank),
+              new Incarnation(9, 1),
+              node,
+              7,
+              new ProcAddress(node + "/a#1"),
+              Optional.of(NODE)));
     }
 
     assertThat(train().hosts()).extracting(host -> host.node()).containsExactly(NODE);

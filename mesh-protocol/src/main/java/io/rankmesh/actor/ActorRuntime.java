@@ -1,5 +1,6 @@
 package io.rankmesh.actor;
 
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
@@ -23,7 +24,17 @@ public interface ActorRuntime {
    *     is cancelled before it starts never runs; nor does code of an actor that has terminated or
    *     whose host has lost its lease.
    */
-  Future<?> runBlocking(String task, Runnable code);
+  default Future<?> runBlocking(String task, Runnable code) {
+    return runBlocking(task, Optional::empty, code);
+  }
+
+  /**
+   * Like {@link #runBlocking(String, Runnable)}, for code that works on one thing after another.
+   *
+   * @param detail what the code works on now, such as {@code item 17}. Called on any thread, and
+   *     only when stacks are requested. Must not block or throw.
+   */
+  Future<?> runBlocking(String task, Supplier<Optional<String>> detail, Runnable code);
 
   /**
    * Reports which collectives the actor has entered and which peers it waits for, until the actor

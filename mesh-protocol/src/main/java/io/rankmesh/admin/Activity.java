@@ -27,7 +27,7 @@ public sealed interface Activity {
    * The handlers of an actor, or one of its blocking tasks.
    *
    * @param message type of the message that it is handling or handled last; empty before the first,
-   *     and for a task
+   *     for a task, and for the messages of a compute job
    * @param frames innermost frame, then those of the user's code; empty for an idle actor
    * @param waitsFor the lock or condition that its thread waits for, and who holds the lock
    * @param lockedBy the actor that holds this lock, if known for certain
@@ -49,16 +49,43 @@ public sealed interface Activity {
     public Actor {
       frames = List.copyOf(frames);
     }
+
+    /** Returns this activity with other frames, and other details of its task. */
+    public Actor with(List<String> otherFrames, List<String> details) {
+      return new Actor(
+          name,
+          state,
+          message,
+          otherFrames,
+          waitsFor,
+          lockedBy,
+          blocksOthers,
+          pendingAsk,
+          task.map(its -> new Task(its.name(), its.isCancelled(), details)));
+    }
   }
 
   /**
    * A call of {@link io.rankmesh.actor.ActorRuntime#runBlocking}.
    *
    * @param isCancelled whether its code runs although it was cancelled or its actor has terminated
+   * @param details what it works on, such as {@code item 17}; at most one for each rank, and at
+   *     most {@link #MAX_DETAILS}
    */
-  record Task(String name, boolean isCancelled) {}
+  record Task(String name, boolean isCancelled, List<String> details) {
+    public static final int MAX_DETAILS = 4;
 
-  /** A thread that runs the user's code outside the actors of a mesh. */
+    public Task {
+      details = details.stream().limit(MAX_DETAILS).toList();
+    }
+
+    /** Describes a task without details. */
+    public Task(String name, boolean isCancelled) {
+      this(name, isCancelled, List.of());
+    }
+  }
+
+  /** A thread that runs the user's code outside actors, or beside the main thread of a program. */
   record UserThread(
       String name,
       State state,
@@ -78,9 +105,47 @@ public sealed interface Activity {
    * @param activity for example {@code reads /data/part-7}
    * @param isSuspended whether a signal or debugger has stopped it
    * @param lastLine the last line of its output; empty if there is none
+   * @param stack of the main thread of a Python program
+   * @param whyNoStack why a Python program has no stack, and how to get it
    */
-  record Program(String command, String activity, boolean isSuspended, String lastLine)
-      implements Activity {}
+  record Program(
+      String command,
+      String activity,
+      boolean isSuspended,
+      String lastLine,
+      Optional<Stack> stack,
+      Optional<String> whyNoStack)
+      implements Activity {
+    /** Describes a program that does not run Python. */
+    public Program(String command, String activity, boolean isSuspended, String lastLine) {
+      this(command, activity, isSuspended, lastLine, Optional.empty(), Optional.empty());
+    }
+
+    /** Returns this program with the reason why its stack could not be read. */
+    public Program withoutStack(String why) {
+      return new Program(
+          command, activity, isSuspended, lastLine, Optional.empty(), Optional.of(why));
+    }
+
+    /** Returns this program with another last line. */
+    public Program withLastLine(String line) {
+      return new Program(command, activity, isSuspended, line, stack, whyNoStack);
+    }
+  }
+
+  /**
+   * The most frequent stack of a program in the samples of about one second.
+   *
+   * @param state {@code WAITING} if it waited here for another thread or process in nearly all
+   *     samples, {@code BUSY} if it never waited, else {@code WORKING}
+   * @param frames innermost first, such as {@code load(train.py:88)}
+   * @param place the innermost frame of the user's code, or else the innermost one
+   */
+  record Stack(State state, List<String> frames, String place) {
+    public Stack {
+      frames = List.copyOf(frames);
+    }
+  }
 
   /**
    * Any other state of a rank, such as {@code has no actors}.

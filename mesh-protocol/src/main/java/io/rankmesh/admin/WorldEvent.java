@@ -1,6 +1,5 @@
 package io.rankmesh.admin;
 
-import java.util.Optional;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
@@ -8,6 +7,7 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
+import java.util.Optional;
 
 /** An event in the lifecycle of a world. */
 public sealed interface WorldEvent extends MeshSerializable {
@@ -44,7 +44,12 @@ public sealed interface WorldEvent extends MeshSerializable {
    * @param host the node of its host, if the proc has a node of its own and the host is known
    */
   record ProcJoined(
-      ProcId proc, Incarnation incarnation, String node, long pid, ProcAddress address, Optional<String> host)
+      ProcId proc,
+      Incarnation incarnation,
+      String node,
+      long pid,
+      ProcAddress address,
+      Optional<String> host)
       implements Change {
     /** Creates the event for a proc on the node of its host, or without a known host. */
     public ProcJoined(

@@ -15,12 +15,17 @@ public final class Prerequisites {
 
   /** Returns the path of a program on the PATH or in /usr/sbin, or skips or fails the test. */
   public static Path program(String name, String debianPackage) {
+    return programFrom(name, "Debian: " + debianPackage);
+  }
+
+  /** Like {@link #program}, for one that comes from another source. */
+  public static Path programFrom(String name, String source) {
     String directories = System.getenv("PATH") + File.pathSeparator + "/usr/sbin";
     return Stream.of(directories.split(File.pathSeparator))
         .map(directory -> Path.of(directory, name))
         .filter(Files::isExecutable)
         .findFirst()
-        .orElseThrow(() -> missing(name + " is not installed (Debian: " + debianPackage + ")"));
+        .orElseThrow(() -> missing(name + " is not installed (" + source + ")"));
   }
 
   /** Returns the exception that skips or fails the test. */

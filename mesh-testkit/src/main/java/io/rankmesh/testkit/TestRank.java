@@ -123,7 +123,7 @@ public final class TestRank {
 
   private final class ThreadRuntime implements ActorRuntime {
     @Override
-    public Future<?> runBlocking(String task, Runnable code) {
+    public Future<?> runBlocking(String task, Supplier<Optional<String>> detail, Runnable code) {
       FutureTask<Void> result =
           new FutureTask<>(code, null) {
             @Override

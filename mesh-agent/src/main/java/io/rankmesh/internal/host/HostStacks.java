@@ -13,6 +13,7 @@ import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.internal.proc.inspection.StackReader;
 import io.rankmesh.internal.process.ChildProcess;
 import io.rankmesh.internal.process.output.ProcessOutput;
+import io.rankmesh.internal.process.python.PythonSampler;
 import io.rankmesh.protocol.host.HostMessage.ReadStacks;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads what the procs of this host are doing. LOCAL procs are read directly. JVM procs are asked,
  * and processes that do not reply are described as the operating system sees them, like programs.
+ * Python programs are also sampled.
  *
  * @param executor threads that user code cannot block
  */
@@ -55,7 +57,11 @@ record HostStacks(
    * @param output the output of a program
    */
   private record HostProcess(
-      int rank, long pid, Optional<ActorRef<ProcMessage>> agent, Optional<ProcessOutput> output) {}
+      int rank, long pid, Optional<ActorRef<ProcMessage>> agent, Optional<ProcessOutput> output) {
+    RankSet ranks() {
+      return RankSet.range(rank, rank + 1);
+    }
+  }
 
   /** Replies when all processes have replied or the timeout has expired. */
   void read(ReadStacks request) {
@@ -102,7 +108,16 @@ record HostStacks(
 
   private CompletableFuture<WorldStacks> read(ReadStacks request, HostProcess process) {
     if (process.agent().isEmpty()) {
-      return probe(process).thenApply(activity -> report(request, process, activity));
+      long startNanos = System.nanoTime();
+      return probe(process)
+          .thenCompose(
+              seen ->
+                  seen instanceof Activity.Program program && process.output().isPresent()
+                      ? PythonSampler.describe(
+                          process.pid(), program, startNanos, request.timeout())
+                      : CompletableFuture.completedFuture(List.of(seen)))
+          .thenApply(activities -> report(request, process, activities))
+          .exceptionally(failure -> unreadable(request, process.ranks(), failure));
     }
     return AskPattern.<ProcMessage, WorldStacks>ask(
             process.agent().get(),
@@ -113,12 +128,16 @@ record HostStacks(
         .exceptionallyCompose(
             silence ->
                 probe(process)
-                    .thenApply(activity -> report(request, process, silent(process, activity))));
+                    .thenApply(
+                        activity -> report(request, process, List.of(silent(process, activity)))));
   }
 
-  private static WorldStacks report(ReadStacks request, HostProcess process, Activity activity) {
-    RankSet rank = RankSet.range(process.rank(), process.rank() + 1);
-    return new WorldStacks(request.world(), List.of(new RankActivity(rank, activity)), List.of());
+  private static WorldStacks report(
+      ReadStacks request, HostProcess process, List<Activity> activities) {
+    return new WorldStacks(
+        request.world(),
+        activities.stream().map(one -> new RankActivity(process.ranks(), one)).toList(),
+        List.of());
   }
 
   private static Activity silent(HostProcess process, Activity seen) {

@@ -1,15 +1,19 @@
 package io.rankmesh.internal.os;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * What the kernel reports about a process in {@code /proc}. Never reads files that block while the
- * process hangs.
+ * What the kernel reports about a process in {@code /proc}. Only methods that say so read files
+ * that block while the process hangs.
  *
  * @param pid process ID of the process or, if it waits for its only child, of that child
  * @param command name of its program
@@ -28,12 +32,74 @@ public record ProcessState(long pid, String command, char state, long ticks) {
   /** System calls whose first argument is a file, by number: those of x86-64, then of AArch64. */
   private static final Map<String, String> ON_FILES =
       "aarch64".equals(System.getProperty("os.arch"))
-          ? Map.of("63", "reads", "64", "writes", "67", "reads", "68", "writes", "32", "locks")
-          : Map.of("0", "reads", "1", "writes", "17", "reads", "18", "writes", "73", "locks");
+          ? Map.of(
+              "63", "reads", "64", "writes", "67", "reads", "68", "writes", "32", "locks", "207",
+              "reads", "206", "writes")
+          : Map.of(
+              "0", "reads", "1", "writes", "17", "reads", "18", "writes", "73", "locks", "45",
+              "reads", "44", "writes");
+
+  /** What the kernel's functions in {@code wchan} mean, by a pattern of their names. */
+  private static final Map<String, String> WAITS =
+      Map.of(
+          ".*nanosleep.*", "sleeps",
+          ".*futex.*", "waits for a lock or another thread",
+          "do_wait", "waits for a child process",
+          "wait_for_partner|fifo_open", "waits for the other end of a named pipe",
+          "inet_csk_accept", "waits for a connection");
 
   /** Returns the state of a process; empty if it has exited or the system has no {@code /proc}. */
   public static Optional<ProcessState> of(long pid) {
     return of(pid, MAX_DEPTH);
+  }
+
+  /** Like {@link #of}, but never returns a child. */
+  public static Optional<ProcessState> ofOnly(long pid) {
+    return of(pid, 0);
+  }
+
+  /** Returns a process and its descendants, level by level. */
+  public static List<Long> tree(long root) {
+    List<Long> tree = new ArrayList<>(List.of(root));
+    for (int i = 0; i < tree.size(); i++) {
+      long pid = tree.get(i);
+      String[] threads = new File("/proc/" + pid + "/task").list();
+      Stream.of(threads == null ? new String[0] : threads)
+          .flatMap(thread -> Stream.of(read(pid, "task/" + thread + "/children").split(" ")))
+          .filter(child -> !child.isEmpty())
+          .forEach(child -> tree.add(Long.parseLong(child)));
+    }
+    return tree;
+  }
+
+  /** Returns the file name of the program that a process runs, or else the name of the process. */
+  public static String executable(long pid) {
+    return link(pid, "exe")
+        .map(path -> new File(path).getName().replace(" (deleted)", ""))
+        .orElseGet(() -> read(pid, "comm"));
+  }
+
+  /**
+   * Returns the directory through which a program was started, such as that of a virtual
+   * environment, and the one that it is in. May block.
+   */
+  public static List<String> programDirectories(long pid) {
+    String started = read(pid, "cmdline").split("\0", 2)[0];
+    Optional<String> absolute =
+        started.startsWith("/")
+            ? Optional.of(started)
+            : link(pid, "cwd").filter(any -> started.contains("/")).map(cwd -> cwd + "/" + started);
+    return Stream.concat(absolute.stream(), link(pid, "exe").stream())
+        .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
+        .toList();
+  }
+
+  /** Returns a variable of the environment with which a process has started. May block. */
+  public static Optional<String> variable(long pid, String name) {
+    return Stream.of(read(pid, "environ").split("\0"))
+        .filter(variable -> variable.startsWith(name + "="))
+        .map(variable -> variable.substring(name.length() + 1))
+        .findFirst();
   }
 
   /** Returns whether a process is in this process group; false without {@code /proc}. */
@@ -69,7 +135,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
     if (state == 'S'
         && depth > 0
         && children.matches("\\d+")
-        && read(pid, "wchan").contains("wait")) {
+        && read(pid, "wchan").equals("do_wait")) {
       Optional<ProcessState> child = of(Long.parseLong(children), depth - 1);
       if (child.isPresent()) {
         return child;
@@ -110,23 +176,36 @@ public record ProcessState(long pid, String command, char state, long ticks) {
     return state == 'T' || state == 't';
   }
 
+  /** Returns whether the process waits for an event, other than a timer or the end of a child. */
+  public boolean isBlocked() {
+    return state == 'S' && !read(pid, "wchan").matches(".*nanosleep.*|do_wait");
+  }
+
   private Optional<String> onFile() {
     String[] call = read(pid, "syscall").split(" ");
     if (call.length < 2 || !ON_FILES.containsKey(call[0])) {
       return Optional.empty();
     }
-    try {
-      Path file = Path.of("/proc", Long.toString(pid), "fd", Integer.decode(call[1]).toString());
-      String name = Files.readSymbolicLink(file).toString().replaceFirst(":\\[\\d+\\]$", "");
-      return Optional.of(ON_FILES.get(call[0]) + " " + name);
-    } catch (IOException | NumberFormatException e) {
-      return Optional.empty();
-    }
+    return link(pid, "fd/" + Long.parseUnsignedLong(call[1].substring("0x".length()), 16))
+        .map(name -> ON_FILES.get(call[0]) + " " + name.replaceFirst(":\\[\\d+\\]$", ""));
   }
 
   private String sleeping() {
     String function = read(pid, "wchan");
-    return function.isEmpty() || function.equals("0") ? "waits" : "waits in " + function;
+    return WAITS.entrySet().stream()
+        .filter(known -> function.matches(known.getKey()))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse("waits");
+  }
+
+  private static Optional<String> link(long pid, String file) {
+    try {
+      Path link = Path.of("/proc", Long.toString(pid), file);
+      return Optional.of(Files.readSymbolicLink(link).toString());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   private static String read(long pid, String file) {

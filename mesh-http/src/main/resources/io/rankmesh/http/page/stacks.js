@@ -5,7 +5,7 @@ const MAX_ACTIVITIES = 15;
 const MAX_FRAMES = 5;
 
 /** Shows what the ranks of a world were doing at a time, the most suspicious first. */
-export function stacksReport({activities, asks, deadlock}, at) {
+export function stacksReport({activities, asks, deadlock, notes}, at) {
   const more = activities.length - MAX_ACTIVITIES;
   return [
     el('p', {}, 'At ' + time(at) + ':'),
@@ -42,7 +42,13 @@ export function stacksReport({activities, asks, deadlock}, at) {
         ),
     ),
     more > 0 && el('p', {}, 'And ' + count(more, 'other activity', 'other activities') + '.'),
+    ...notes.map((note) => el('p', {}, note + '.')),
   ];
+}
+
+function details({taskDetails, count: ranks}) {
+  const more = taskDetails.length < ranks ? ', ...' : '';
+  return taskDetails.length > 0 ? ` (${taskDetails.join(', ')}${more})` : '';
 }
 
 function describe(group) {
@@ -52,6 +58,7 @@ function describe(group) {
   if (kind === 'PROGRAM') {
     return (
       `${group.command} ${group.activity}` +
+      (holdsUp ? `, while ${holdsUp} wait` : '') +
       (group.lastLine && `, last output: ${group.lastLine}`)
     );
   }
@@ -60,12 +67,12 @@ function describe(group) {
   }
   const isIdle = state === 'IDLE' || state === 'WORKING';
   return [
-    `${actor ?? thread}: ${state.toLowerCase()}` +
+    `${actor ?? 'thread ' + thread}: ${state.toLowerCase()}` +
       (actor && !isIdle ? ' for ' + duration(longestMs) : ''),
     waitsIn && 'in ' + waitsIn,
     awaitsRanks && (/\D/.test(awaitsRanks) ? 'for ranks ' : 'for rank ') + awaitsRanks,
     !waitsIn && message && (isIdle ? 'last message ' : 'with ') + message,
-    !waitsIn && task && 'with ' + task,
+    !waitsIn && task && 'with ' + task + details(group),
     cancelled && 'still running after it was cancelled',
     notEntered && 'has not entered ' + notEntered,
     pendingAsk && 'has not replied to ' + pendingAsk,

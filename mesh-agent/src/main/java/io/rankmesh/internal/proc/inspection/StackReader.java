@@ -15,6 +15,7 @@ import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.lifecycle.ActorCells;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
+import io.rankmesh.internal.proc.lifecycle.ActorThread;
 import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
 import io.rankmesh.internal.proc.lifecycle.BlockingTasks;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
@@ -24,18 +25,17 @@ import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
-import java.lang.management.LockInfo;
-import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -48,22 +48,23 @@ import java.util.stream.Stream;
  */
 public final class StackReader {
   /** Actors that have been handling a message for less than this count as working normally. */
-  private static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
+  static final long LONG_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Main class of the mesh's own programs. */
   private static final String MAIN = "io.rankmesh.cli.Main";
 
+  /** The messages and asks of this package mean nothing to the user, who sees its tasks. */
+  private static final String COMPUTE = "io.rankmesh.compute";
+
   private final WorldId world;
+  private final Set<String> computeActors = new HashSet<>();
   private final List<Seen> actors = new ArrayList<>(); // of the requested ranks
   private final Map<ActorId, List<SeenTask>> tasks = new HashMap<>(); // of the requested ranks
   private final RankSet ranks; // those in this JVM
   private final List<AskProgress> asks;
-  private final Map<Long, ThreadInfo> threads = new HashMap<>();
   private final Map<Long, Observation> actorOn = new HashMap<>(); // by thread, of all worlds
-
-  /** Threads with a lock that actors wait for, and when the first of these became busy. */
-  private final Map<Long, Long> holders = new HashMap<>();
-
+  private final ThreadDump dump;
+  private final Map<ActorThread, List<String>> sampled; // of actors with long mailboxes
   private final List<RankActivity> ranksWithoutActors = new ArrayList<>();
   private final ActorClasses classes = new ActorClasses();
   private final ActorClasses classesOfOthers = new ActorClasses(); // of other worlds
@@ -71,7 +72,7 @@ public final class StackReader {
 
   private final long now;
 
-  private record Seen(GuardedActor actor, Observation observed, int rank) {}
+  private record Seen(GuardedActor actor, Observation observed, int rank, int messages) {}
 
   private record SeenTask(Activity.Task task, Observation observed) {}
 
@@ -92,12 +93,16 @@ public final class StackReader {
       for (GuardedActor actor : running) {
         if (proc.id().world().equals(world)) {
           classes.add(actor.messages());
+          if (actor.messages().getPackageName().equals(COMPUTE)) {
+            computeActors.add(actor.id().name());
+          }
         } else {
           classesOfOthers.add(actor.messages());
         }
         Observation observed = actor.guard().thread().observe();
         observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), observed));
-        Seen seen = new Seen(actor, observed, rank);
+        int messages = isRequested ? ActorCells.mailboxSize(Adapter.toClassic(actor.ref())) : 0;
+        Seen seen = new Seen(actor, observed, rank, messages);
         if (isRequested) {
           actors.add(seen);
         } else if (!othersHaveBusyChildren) {
@@ -111,14 +116,19 @@ public final class StackReader {
     this.asks =
         Casts.get(system).asks(world).stream()
             .filter(request -> !request.actor().equals(ActorLedger.AGENT))
+            .filter(request -> !computeActors.contains(request.actor()))
             .filter(
                 request ->
                     request.missing().isEmpty()
                         || request.missing().stream().anyMatch(requested::contains))
             .toList();
-    for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
-      threads.put(thread.getThreadId(), thread);
-    }
+    this.dump = new ThreadDump(actorOn, this::ranOn);
+    this.sampled =
+        HandlerSampler.frames(
+            actors.stream()
+                .filter(seen -> isBehind(seen.observed(), seen.messages()))
+                .map(seen -> seen.observed().source())
+                .toList());
   }
 
   private void observe(BlockingTasks.Task task) {
@@ -126,7 +136,9 @@ public final class StackReader {
     ActorId actor = task.thread().actor();
     observed.thread().ifPresent(thread -> actorOn.put(thread.getId(), observed));
     if (observed.isBusy() && actor.world().equals(world) && ranks.contains(rank(actor))) {
-      Activity.Task described = new Activity.Task(task.name(), task.result().isCancelled());
+      Activity.Task described =
+          new Activity.Task(
+              task.name(), task.result().isCancelled(), task.detail().get().stream().toList());
       tasks
           .computeIfAbsent(actor, none -> new ArrayList<>())
           .add(new SeenTask(described, observed));
@@ -147,7 +159,7 @@ public final class StackReader {
             actors.stream().map(Seen::observed),
             tasks.values().stream().flatMap(List::stream).map(SeenTask::observed))
         .filter(this::isStuck)
-        .forEach(this::noteHolder);
+        .forEach(dump::addWaiter);
     List<RankActivity> all = new ArrayList<>();
     List<ActorProgress> progress = new ArrayList<>();
     for (Seen seen : actors) {
@@ -164,26 +176,17 @@ public final class StackReader {
         StackAnalysis.merge(world, List.of(new WorldStacks(world, all, asks, progress))));
   }
 
-  private void noteHolder(Observation waiting) {
-    thread(waiting)
-        .ifPresent(info -> holders.merge(info.getLockOwnerId(), waiting.since(), Math::min));
-  }
-
   private boolean isStuck(Observation observed) {
     return observed.isBusy() && now - observed.since() >= LONG_NANOS;
   }
 
-  /** Returns the thread of an actor that is still doing the same as before the dump. */
-  private Optional<ThreadInfo> thread(Observation observed) {
-    return observed
-        .thread()
-        .filter(its -> observed.isCurrent())
-        .map(its -> threads.get(its.getId()));
+  /** Returns whether an actor goes from message to message, but has many more. */
+  private boolean isBehind(Observation observed, int messages) {
+    return messages >= RankActivity.LONG_QUEUE && !isStuck(observed);
   }
 
   private RankActivity handlers(Seen seen) {
-    int messages = ActorCells.mailboxSize(Adapter.toClassic(seen.actor().ref()));
-    return activity(seen.observed(), Optional.empty(), messages);
+    return activity(seen.observed(), Optional.empty(), seen.messages());
   }
 
   private RankActivity task(SeenTask seen) {
@@ -199,27 +202,28 @@ public final class StackReader {
     Optional<String> request = owed.map(AskProgress::message);
     Activity activity;
     if (isStuck(observed)) {
-      Optional<ThreadInfo> thread = thread(observed);
+      Optional<ThreadInfo> thread = dump.thread(observed);
       activity =
           new Activity.Actor(
               actor.name(),
-              thread.map(StackReader::state).orElse(State.BUSY),
+              thread.map(ThreadDump::state).orElse(State.BUSY),
               message,
-              frames(observed),
-              thread.flatMap(this::waitsFor),
-              thread.flatMap(this::lockedBy),
-              thread.filter(info -> holders.containsKey(info.getThreadId())).isPresent(),
+              dump.frames(observed),
+              thread.flatMap(dump::waitsFor),
+              thread.flatMap(dump::lockedBy),
+              thread.filter(dump::isHolder).isPresent(),
               request,
               task);
     } else {
       List<String> frames =
-          messages >= RankActivity.LONG_QUEUE || owed.isPresent() ? frames(observed) : List.of();
-      State state = observed.isBusy() ? State.WORKING : State.IDLE;
+          sampled.getOrDefault(
+              observed.source(), owed.isPresent() ? dump.frames(observed) : List.of());
+      State state = observed.isBusy() || !frames.isEmpty() ? State.WORKING : State.IDLE;
       activity =
           new Activity.Actor(
               actor.name(),
               state,
-              message,
+              computeActors.contains(actor.name()) ? "" : message,
               frames,
               Optional.empty(),
               Optional.empty(),
@@ -230,13 +234,6 @@ public final class StackReader {
     }
     return new RankActivity(
         RankSet.range(rank, rank + 1), activity, time, time, messages, messages);
-  }
-
-  /** Returns the stack of an actor; empty if it is idle. */
-  private List<String> frames(Observation observed) {
-    return thread(observed)
-        .map(thread -> UserCode.frames(thread.getStackTrace()))
-        .orElse(List.of());
   }
 
   /**
@@ -254,64 +251,6 @@ public final class StackReader {
             newestFirst.stream().takeWhile(request -> !request.missing().isEmpty()))
         .filter(request -> request.missing().contains(rank))
         .findFirst();
-  }
-
-  private static State state(ThreadInfo thread) {
-    boolean isSleeping =
-        thread.getThreadState() == Thread.State.TIMED_WAITING && thread.getLockInfo() == null;
-    if (thread.getThreadState() == Thread.State.RUNNABLE || isSleeping) {
-      return State.BUSY;
-    }
-    return thread.getLockOwnerId() == -1 ? State.WAITING : State.BLOCKED;
-  }
-
-  /** Describes the lock that a thread waits for, and what its holder is doing. */
-  private Optional<String> waitsFor(ThreadInfo thread) {
-    LockInfo lock = thread.getLockInfo();
-    ThreadInfo holder = threads.get(thread.getLockOwnerId());
-    if (lock == null || holder == null) {
-      return Optional.empty();
-    }
-    Observation actor = actorOn.get(holder.getThreadId());
-    String name =
-        actor == null ? "thread " + holder.getThreadName() : actor.source().actor().toString();
-    Optional<String> place = UserCode.firstOf(holder.getStackTrace());
-    boolean isMonitor = thread.getThreadState() == Thread.State.BLOCKED; // released on return
-    boolean mayBeOlder = place.isEmpty() || actor != null && isYoungerThanWaiters(holder, actor);
-    String earlier = isMonitor || !mayBeOlder ? "" : ranOn(holder);
-    String why;
-    if (place.isPresent()) {
-      String before = ", or not released by " + earlier + ", which was on this thread before";
-      why = " at " + place.get() + (earlier.isEmpty() ? "" : before);
-    } else {
-      why =
-          earlier.isEmpty()
-              ? ", which has not released it and is not running application code"
-              : ", not released by " + earlier;
-    }
-    String type = lock.getClassName().replaceFirst("^(java\\.util\\.concurrent\\..*)\\$.*", "$1");
-    return Optional.of(type + " held by " + name + why);
-  }
-
-  /** Returns the actor that holds the lock for which a thread waits, if this is certain. */
-  private Optional<ActorId> lockedBy(ThreadInfo thread) {
-    return Optional.ofNullable(threads.get(thread.getLockOwnerId()))
-        .flatMap(
-            holder ->
-                Optional.ofNullable(actorOn.get(holder.getThreadId()))
-                    .filter(
-                        actor ->
-                            thread.getThreadState() == Thread.State.BLOCKED
-                                || !isYoungerThanWaiters(holder, actor)))
-        .map(actor -> actor.source().actor());
-  }
-
-  /**
-   * If so, a lock may be left over from an earlier message on the thread, perhaps of another actor.
-   */
-  private boolean isYoungerThanWaiters(ThreadInfo holder, Observation actor) {
-    long waiting = holders.getOrDefault(holder.getThreadId(), now);
-    return actor.source().observe().since() - waiting >= LONG_NANOS;
   }
 
   /** Returns the idle actors whose last message was handled on this thread. */
@@ -347,14 +286,14 @@ public final class StackReader {
   private List<RankActivity> userThreads() {
     Map<String, RankSet> children = busyChildren(actors);
     List<RankActivity> all = new ArrayList<>();
-    for (ThreadInfo thread : threads.values()) {
+    for (ThreadInfo thread : dump.threads()) {
       List<String> frames = UserCode.frames(thread.getStackTrace());
-      boolean isHolder = holders.containsKey(thread.getThreadId());
-      boolean isActor = hasFrame(thread, "akka.dispatch.Mailbox");
+      boolean isHolder = dump.isHolder(thread);
+      boolean isActor = ThreadDump.hasFrame(thread, "akka.dispatch.Mailbox");
       boolean isOthers =
-          hasFrame(thread, ActorGuard.class.getName())
-              || hasFrame(thread, BlockingTasks.class.getName())
-              || hasFrame(thread, MAIN)
+          ThreadDump.hasFrame(thread, ActorGuard.class.getName())
+              || ThreadDump.hasFrame(thread, BlockingTasks.class.getName())
+              || ThreadDump.hasFrame(thread, MAIN)
               || isActor && children.isEmpty() && othersHaveBusyChildren
               || !isHolder && isOfOtherWorld(thread.getStackTrace());
       if (!ranks.isEmpty() && !isOthers && (isHolder || !frames.isEmpty())) {
@@ -362,10 +301,11 @@ public final class StackReader {
         String name = isChild ? String.join(" or ", children.keySet()) : thread.getThreadName();
         RankSet owners =
             isChild ? RankSet.of(children.values().stream().flatMapToInt(RankSet::stream)) : ranks;
-        State state = frames.isEmpty() ? State.IDLE : state(thread);
+        State state = frames.isEmpty() ? State.IDLE : ThreadDump.state(thread);
         all.add(
             new RankActivity(
-                owners, new Activity.UserThread(name, state, frames, waitsFor(thread), isHolder)));
+                owners,
+                new Activity.UserThread(name, state, frames, dump.waitsFor(thread), isHolder)));
       }
     }
     return all;
@@ -373,11 +313,6 @@ public final class StackReader {
 
   private boolean isOfOtherWorld(StackTraceElement[] stack) {
     return classesOfOthers.closeness(stack) > classes.closeness(stack);
-  }
-
-  private static boolean hasFrame(ThreadInfo thread, String className) {
-    return Arrays.stream(thread.getStackTrace())
-        .anyMatch(frame -> frame.getClassName().equals(className));
   }
 
   /** Returns the children of actors that are handling a message, by name, and their ranks. */

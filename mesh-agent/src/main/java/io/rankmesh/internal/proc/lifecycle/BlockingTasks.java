@@ -2,6 +2,7 @@ package io.rankmesh.internal.proc.lifecycle;
 
 import akka.actor.typed.ActorSystem;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -9,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Runs the blocking tasks of all actors of an ActorSystem, each on a thread of its own. The pool
@@ -26,7 +28,8 @@ public final class BlockingTasks {
   private final Set<Task> running = ConcurrentHashMap.newKeySet();
 
   /** A call of {@code runBlocking}. */
-  public record Task(String name, ActorThread thread, Future<?> result) {}
+  public record Task(
+      String name, Supplier<Optional<String>> detail, ActorThread thread, Future<?> result) {}
 
   BlockingTasks(ActorSystem<?> system) {
     threadPrefix = system.name() + "-mesh-blocking-";

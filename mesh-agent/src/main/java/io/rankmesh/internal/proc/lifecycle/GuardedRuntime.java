@@ -8,6 +8,7 @@ import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,11 +52,12 @@ public final class GuardedRuntime implements ActorRuntime {
   }
 
   @Override
-  public Future<?> runBlocking(String name, Runnable code) {
+  public Future<?> runBlocking(String name, Supplier<Optional<String>> detail, Runnable code) {
     Objects.requireNonNull(name, "task");
+    Objects.requireNonNull(detail, "detail");
     Objects.requireNonNull(code, "code");
     FutureTask<Void> result = new LoggedTask(name, code);
-    Task task = new Task(name, new ActorThread(actor), result);
+    Task task = new Task(name, detail, new ActorThread(actor), result);
     pool.start(task, () -> run(task, result));
     return result;
   }

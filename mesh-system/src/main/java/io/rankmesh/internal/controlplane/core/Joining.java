@@ -75,8 +75,14 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     if (slot.filter(before -> before.state() instanceof Unknown).isEmpty()) {
       world.publish(
           new WorldEvent.ProcJoined(
-              proc, request.incarnation(), request.node(), request.pid(), request.address(),
-              slot.flatMap(ProcSlot::host).map(host -> host.node()).filter(node -> !node.equals(request.node()))));
+              proc,
+              request.incarnation(),
+              request.node(),
+              request.pid(),
+              request.address(),
+              slot.flatMap(ProcSlot::host)
+                  .map(host -> host.node())
+                  .filter(node -> !node.equals(request.node()))));
     }
     evictions.review(world, now);
   }

@@ -124,6 +124,7 @@ class WorldEventsTest {
         new Incarnation(start, 1),
         ownNode(proc),
         100 + proc.rank().value(),
-        Given.address(proc, start), host);
+        Given.address(proc, start),
+        host);
   }
 }

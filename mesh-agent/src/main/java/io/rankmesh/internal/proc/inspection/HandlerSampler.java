@@ -1,0 +1,54 @@
+package io.rankmesh.internal.proc.inspection;
+
+import io.rankmesh.internal.proc.lifecycle.ActorThread;
+import io.rankmesh.internal.proc.lifecycle.ActorThread.Observation;
+import io.rankmesh.internal.proc.lifecycle.UserCode;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Catches the stacks of actors whose handlers are shorter than a dump of all threads. Takes a few
+ * dumps of only their threads, until it has seen each actor in the user's code.
+ */
+final class HandlerSampler {
+  private static final int ROUNDS = 10;
+  private static final long PAUSE_NANOS = 1_000_000;
+
+  private HandlerSampler() {}
+
+  /** Returns the frames of the actors that were caught. */
+  static Map<ActorThread, List<String>> frames(List<ActorThread> actors) {
+    Map<ActorThread, List<String>> frames = new HashMap<>();
+    for (int round = 0; round < ROUNDS && frames.size() < actors.size(); round++) {
+      LockSupport.parkNanos(round == 0 ? 0 : PAUSE_NANOS);
+      List<Observation> running =
+          actors.stream()
+              .filter(actor -> !frames.containsKey(actor))
+              .map(ActorThread::observe)
+              .filter(observed -> observed.thread().isPresent())
+              .toList();
+      long[] ids = running.stream().mapToLong(one -> one.thread().orElseThrow().getId()).toArray();
+      ThreadInfo[] threads =
+          ManagementFactory.getThreadMXBean().getThreadInfo(ids, Integer.MAX_VALUE);
+      for (int i = 0; i < threads.length; i++) {
+        Observation before = running.get(i);
+        // A handler of microseconds never lasts for a dump, but its actor keeps the thread.
+        boolean isIts =
+            round < ROUNDS / 2
+                ? before.isCurrent()
+                : before.source().observe().threadId() == ids[i];
+        if (threads[i] != null && isIts) {
+          List<String> its = UserCode.frames(threads[i].getStackTrace());
+          if (!its.isEmpty()) {
+            frames.put(before.source(), its);
+          }
+        }
+      }
+    }
+    return frames;
+  }
+}

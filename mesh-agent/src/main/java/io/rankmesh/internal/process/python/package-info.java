@@ -1,0 +1,2 @@
+/** Reads the stacks of Python programs through py-spy, if it is installed. Uses no Akka. */
+package io.rankmesh.internal.process.python;
