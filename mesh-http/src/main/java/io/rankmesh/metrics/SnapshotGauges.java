@@ -1,5 +1,6 @@
 package io.rankmesh.metrics;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
@@ -51,7 +52,8 @@ final class SnapshotGauges {
     add(Metric.WORLDS.with("status", world.status().toString()), 1);
     add(ranks(name, "ALIVE"), 0);
     for (ProcInfo proc : world.procs()) {
-      add(ranks(name, Words.constant(proc.health())), 1);
+      boolean hasFailedActor = proc.health() instanceof ProcHealth.Alive && proc.failure().isPresent();
+      add(ranks(name, hasFailedActor ? "ACTOR_FAILED" : Words.constant(proc.health())), 1);
     }
     for (PendingRanks pending : world.pending()) {
       add(ranks(name, RankReport.PENDING), pending.count());

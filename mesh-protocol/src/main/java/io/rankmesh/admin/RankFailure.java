@@ -121,6 +121,18 @@ public record RankFailure(
             0));
   }
 
+  /**
+   * Creates the failure of an actor from the report of a failed job.
+   *
+   * @return empty unless the report is the name of an actor, a colon, and a printed exception
+   */
+  public static Optional<RankFailure> ofReport(String report, Instant at) {
+    return ofError(report)
+        .flatMap(
+            named ->
+                named.actor().map(actor -> ofActor(actor, new StackTrace(named.errorText(), StackTrace.frame(report)), at, "", 0)));
+  }
+
   /** Returns {@code 10.0.0.1:25521} for {@code akka://mesh@10.0.0.1:25521}. */
   static String address(String node) {
     return node.substring(node.indexOf('@') + 1);

@@ -58,6 +58,12 @@ public final class FailureHistory {
     store(failure);
   }
 
+  /** Replaces all failures with one that has left the world LIVE. */
+  public void addHandled(RankFailure failure) {
+    add(failure);
+    hasRecovered = true;
+  }
+
   /**
    * Adds a failure of a rank that has been restarted since. The report may be repeated when the
    * world has recovered and failed again; it then refers to an earlier incident and is ignored.

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.recorder;
 
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.StackTrace;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldStatus;
@@ -19,18 +18,7 @@ import java.util.Optional;
 record JobFailure(String text, Optional<RankFailure> thrown) {
 
   static JobFailure of(String report, Instant at) {
-    Optional<RankFailure> thrown =
-        RankFailure.ofError(report)
-            .filter(named -> named.actor().isPresent())
-            .map(
-                named ->
-                    RankFailure.ofActor(
-                        named.actor().orElseThrow(),
-                        new StackTrace(named.errorText(), StackTrace.frame(report)),
-                        at,
-                        "",
-                        0));
-    return new JobFailure(report.lines().findFirst().orElse(""), thrown);
+    return new JobFailure(report.lines().findFirst().orElse(""), RankFailure.ofReport(report, at));
   }
 
   List<String> causes() {

@@ -67,6 +67,7 @@ final class Requests {
     } else if (request instanceof SystemMessage.ReadHistory read) {
       return () -> subscriptions.forward(read);
     } else if (request instanceof SystemMessage.ReportResult result) {
+      result.failure().ifPresent(report -> worlds.procs().jobFailed(report, setup.now()));
       return () -> subscriptions.tellRecorders(result);
     } else if (request instanceof SystemMessage.Resolve resolve) {
       worlds.resolve(resolve.asker(), resolve.proc(), effects.addressOf(resolve.replyTo()));

@@ -2,6 +2,8 @@ package io.rankmesh.internal.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.protocol.proc.ResourceMessage;
+import java.util.Optional;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.Ack;
@@ -62,6 +64,19 @@ class FailureReportsTest {
     assertThat(update.state().failedActors())
         .extracting(ActorSupervisionEvent::actor)
         .containsExactly(TestProc.actor("a"), TestProc.actor("b"), TestProc.actor("c"));
+  }
+
+  @Test
+  @DisplayName("FA-22: a proc that stops reports its failures without the delay")
+  void aStopFlushesTheReport() {
+    join();
+    fail("a");
+
+    proc.agent.tell(new ResourceMessage.StopAll("a test", Optional.empty()));
+
+    assertThat(proc.system.expectMessageClass(ReportSupervision.class).state().failedActors())
+        .extracting(ActorSupervisionEvent::actor)
+        .containsExactly(TestProc.actor("a"));
   }
 
   @Test

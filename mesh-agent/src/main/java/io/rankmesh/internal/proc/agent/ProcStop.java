@@ -34,6 +34,7 @@ record ProcStop(
     ActorLedger ledger,
     ActorLifecycle actors,
     Handover handover,
+    Supervisor supervisor,
     EpochGuard epochs,
     List<ActorRef<ProcStopResult>> callers) {
   /** This rank and higher ones log a clean stop at DEBUG instead of INFO. */
@@ -78,6 +79,7 @@ record ProcStop(
 
   /** Stops the actors now, even if they are still finishing their mailboxes. */
   private Behavior<Command> begin(Duration stopTimeout, String reason) {
+    supervisor.stopping();
     if (!ledger.isStopping()) {
       markStopping(stopTimeout, reason);
     }

@@ -44,6 +44,7 @@ final class Supervisor {
   private int acknowledged; // number of failures that the control plane has received
   private int inFlight;
   private int joins;
+  private boolean isStopping;
   private Optional<ActorRef<Ack>> ackReceiver = Optional.empty();
 
   Supervisor(
@@ -66,7 +67,7 @@ final class Supervisor {
       events.record(event);
     }
     configuration.supervisor().ifPresent(supervisor -> supervisor.tell(event));
-    if (event.isError() && setup.mode() == ProcMode.JOINING) {
+    if (event.isError() && setup.mode() == ProcMode.JOINING && !isStopping) {
       keep(event);
     }
     return configuration.records() || configuration.supervisor().isPresent();
@@ -83,6 +84,14 @@ final class Supervisor {
         timers.startSingleTimer(report, setup.settings().reportDelay());
       }
     }
+  }
+
+  /** Reports the failures so far at once, because they may be the reason, and no later ones. */
+  void stopping() {
+    if (!isStopping && hasJoined() && inFlight == 0 && failures.size() > acknowledged) {
+      report();
+    }
+    isStopping = true;
   }
 
   boolean hasJoined() {

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.controlplane.core;
 
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
@@ -64,6 +65,15 @@ public record Supervision(
     state
         .world(proc.world())
         .ifPresent(world -> world.publish(new WorldEvent.Checkpointed(proc, checkpoint)));
+  }
+
+  /** Records the exception of a job's function. Its ranks keep running, so the world stays up. */
+  public void jobFailed(String report, Instant now) {
+    Optional<RankFailure> thrown = RankFailure.ofReport(report, now);
+    thrown
+        .flatMap(failure -> state.slot(failure.proc()))
+        .filter(slot -> worldOf(slot).status().isUp() && !worldOf(slot).isStopping())
+        .ifPresent(slot -> worldOf(slot).failures().addHandled(slot.failure(thrown.get())));
   }
 
   /** Records that a host has started the process of a proc. */
@@ -292,7 +302,6 @@ public record Supervision(
     if (after.isPresent()) {
       state
           .world(proc.world())
-          .filter(world -> !world.isStopping())
           .ifPresent(world -> actorsFailed(world, known.get(), report));
       if (!after.get().health().equals(known.get().health())) {
         healthChanged(after.get(), now);
@@ -305,12 +314,22 @@ public record Supervision(
     return Optional.of(new Refusal("supervision report of proc " + proc, reason, next));
   }
 
-  /** Records and publishes the failures in a report that are not in {@code before}. */
+  /**
+   * Records and publishes the failures in a report that are not in {@code before}. An owner may stop
+   * its world because of a failure before that is reported, so a stopping world still records them.
+   */
   private void actorsFailed(
       WorldState world, ProcSupervisionState before, ProcSupervisionState report) {
     Set<ActorSupervisionEvent> known = new HashSet<>(before.failedActors());
     for (ActorSupervisionEvent event : report.failedActors()) {
-      if (known.add(event)) {
+      if (!known.add(event)) {
+        continue;
+      }
+      if (world.isStopping()) {
+        world.slot(report.proc()).map(slot -> slot.failure(event))
+            .filter(failure -> !failure.isAboutPeer()) // which the stop may have caused
+            .ifPresent(world.failures()::add);
+      } else {
         world.slot(report.proc()).ifPresent(slot -> world.failures().add(slot.failure(event)));
         world.changed();
         world.publish(new WorldEvent.ActorFailed(Causes.failedActor(event), report.incarnation()));

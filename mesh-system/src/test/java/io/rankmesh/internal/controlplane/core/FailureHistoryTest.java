@@ -248,6 +248,19 @@ class FailureHistoryTest {
         .containsExactly("host q was shut down with ranks 2-3");
   }
 
+  @Test
+  @DisplayName("FA-22: the exception of a job is a failure of a world that stays LIVE")
+  void aFailedJobIsKnown() {
+    aWorldOfFourOnTwoHosts();
+
+    scene.worlds.procs().jobFailed("train[3].job[0]: java.lang.Error: a\n\tat a.B.c(B.java:1)", scene.now);
+
+    assertThat(scene.status(TRAIN).isUp()).isTrue();
+    assertThat(scene.snapshot(TRAIN).problems().lines()).containsExactly("actor train[3].job[0] failed: java.lang.Error: a at a.B.c(B.java:1)");
+    scene.exits(TRAIN.proc(0), 1);
+    assertThat(scene.snapshot(TRAIN).problems().lines()).containsExactly("proc train[0] exited with code 1");
+  }
+
   private void aWorldOfFourOnTwoHosts() {
     scene.poolHosts("p", "q");
     scene.create(TRAIN, 4, 2);

@@ -5,6 +5,7 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
@@ -230,6 +231,22 @@ class ReportTest {
 
   private List<ProcSupervisionState> unhealthy() {
     return ((WorldSupervisionReply.Supervised) scene.worlds.supervision(TRAIN)).unhealthy();
+  }
+
+  @Test
+  @DisplayName("FA-22: an actor's failure that is reported during the stop is in the last state")
+  void aFailureBeforeTheStopIsKept() {
+    scene.stop(TRAIN);
+    scene.reports(report(FIRST, ALIVE, failed("on fire"), failed("loader", "Connection reset", 1)));
+    scene.removed("p");
+    scene.graceIsOver(TRAIN);
+
+    assertThat(scene.effects())
+        .filteredOn(Effect.Archive.class::isInstance)
+        .map(archive -> ((Effect.Archive) archive).last().state())
+        .singleElement()
+        .satisfies(last -> assertThat(last.status().isUp()).isFalse())
+        .satisfies(last -> assertThat(last.problems().lines()).containsExactly("actor train[0].trainer[0] failed: on fire"));
   }
 
   private ProcSupervisionState report(

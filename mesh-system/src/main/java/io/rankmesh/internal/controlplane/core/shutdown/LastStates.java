@@ -1,5 +1,7 @@
 package io.rankmesh.internal.controlplane.core.shutdown;
 
+import io.rankmesh.admin.FailureGroup;
+import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -29,10 +31,21 @@ final class LastStates {
     after.procs().stream()
         .filter(proc -> failedSince.get(proc.proc().rank().value()))
         .forEach(proc -> procs.put(proc.proc(), proc));
-    WorldSnapshot state = before.orElseGet(() -> after.with(after.hosts(), List.of(), List.of()));
-    return state
-        .with(state.hosts(), List.copyOf(procs.values()), state.pending())
-        .with(after.problems());
+    WorldSnapshot state = before.orElseGet(() -> after.with(after.hosts(), List.of(), List.of()).with(after.problems()));
+    return new WorldSnapshot(
+        state.world(), state.shape(), status(state, after), state.labels(), state.hosts(),
+        List.copyOf(procs.values()), state.pending(), after.problems(), state.restartsLostRanks(), state.gracePeriod());
+  }
+
+  /** A world only seemed to be up if the failure of an actor was reported during its stop. */
+  private static WorldStatus status(WorldSnapshot state, WorldSnapshot after) {
+    List<FailureGroup> known = state.problems().groups();
+    return after.problems().groups().stream()
+        .filter(group -> group.first().actor().isPresent() && state.status().isUp())
+        .filter(group -> !known.contains(group))
+        .<WorldStatus>map(group -> new WorldStatus.Unhealthy(group.first().at()))
+        .findFirst()
+        .orElse(state.status());
   }
 
   private static BitSet lost(WorldSnapshot world) {

@@ -116,6 +116,11 @@ public record ProcSlot(
     return RankFailure.ofActor(event.actor(), thrown, event.occurredAt(), node(), pid());
   }
 
+  /** Returns the failure of an actor on this proc, with the node and process ID. */
+  public RankFailure failure(RankFailure of) {
+    return new RankFailure(proc, of.at(), of.health(), of.actor(), of.thrown(), node(), pid());
+  }
+
   private String node() {
     return joined().map(JoinRequest::node).or(() -> host.map(HostNode::node)).orElse("");
   }
