@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Inspection;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.ShutdownReport;
@@ -336,5 +337,10 @@ public final class MeshAdmin {
     }
     Duration timeout = ClientSettings.from(system.settings().config()).attachTimeout();
     return ManualDowning.request(system, List.copyOf(contacts), List.copyOf(nodes), timeout);
+  }
+
+  /** Returns a writer of {@code mesh} commands that reach this mesh from this machine. */
+  public MeshCommands commands() {
+    return client.commands();
   }
 }

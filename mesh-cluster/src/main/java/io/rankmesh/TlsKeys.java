@@ -3,6 +3,7 @@ package io.rankmesh;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.os.PrivateDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -170,8 +171,8 @@ public final class TlsKeys {
     Path file = directory.resolve(FILE);
     if (Files.notExists(file)) {
       throw new IllegalArgumentException(
-          "keys %s: %s is missing; copy the keys of the mesh there, or create new ones with `mesh tls new %1$s`"
-              .formatted(directory, FILE));
+          "keys %s: %s is missing; copy the keys of the mesh there, or create new ones with `%s`"
+              .formatted(directory, FILE, MeshCommands.DEFAULTS.line("tls new", directory)));
     }
     try {
       Path real = file.toRealPath();

@@ -1,5 +1,6 @@
 package io.rankmesh.cli;
 
+import io.rankmesh.admin.MeshCommands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -56,8 +57,8 @@ final class NewCommand implements Callable<Integer> {
     spec.commandLine()
         .getOut()
         .printf(
-            "Created %s. Test it with `mvn test`, run it with `mesh run %s`.%n",
-            directory, directory);
+            "Created %s. Test it with `mvn test`, run it with `%s`.%n",
+            directory, MeshCommands.DEFAULTS.line("run", directory));
     return ExitCode.OK;
   }
 

@@ -147,7 +147,6 @@ class MainTest {
             + " must look like key=value, was x",
         "world create w --shape a=1 --label x=1 --label x=2 | Invalid value for option '--label':"
             + " x has two values, 1 and 2",
-        "world show | Missing required parameter: 'NAME'",
         "world show a b | Unmatched argument",
         "world resize a | Missing required parameter: 'DIMENSION=SIZE'",
         "world resize a host=2,slot=4 | host=2,slot=4: give one dimension with its new size, such as host=4",
@@ -176,7 +175,7 @@ class MainTest {
         "actor stop w | Missing required parameter: 'NAME'",
         "actor stop w a --timeout 0s | Invalid value for option '--timeout': must be more",
         "actor status w a b | Unmatched argument",
-        "logs | Missing required parameter: 'WORLD'",
+        "actor status w 1 | must look",
         "logs w[x] | Invalid value for positional parameter at index 0 (WORLD): \"w[x]\"",
         "logs w[0] --lines 0 | Invalid value for option '--lines': must be at least 1",
         "shutdown now | Unmatched argument"

@@ -77,7 +77,7 @@ final class ApiHandlers {
   }
 
   CompletableFuture<Report> overview(String world, Parameters query) {
-    return withUsage(world, query, KnownWorld::overview);
+    return findOrFinished(world, query).thenCompose(found -> found.overview(mesh));
   }
 
   CompletableFuture<Report> ranks(String world, Parameters query) {

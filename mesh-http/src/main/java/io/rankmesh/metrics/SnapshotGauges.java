@@ -52,7 +52,8 @@ final class SnapshotGauges {
     add(Metric.WORLDS.with("status", world.status().toString()), 1);
     add(ranks(name, "ALIVE"), 0);
     for (ProcInfo proc : world.procs()) {
-      boolean hasFailedActor = proc.health() instanceof ProcHealth.Alive && proc.failure().isPresent();
+      boolean hasFailedActor =
+          proc.health() instanceof ProcHealth.Alive && proc.failure().isPresent();
       add(ranks(name, hasFailedActor ? "ACTOR_FAILED" : Words.constant(proc.health())), 1);
     }
     for (PendingRanks pending : world.pending()) {

@@ -4,6 +4,7 @@ import io.rankmesh.Reply;
 import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.Status;
 import io.rankmesh.admin.ActorInfo;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -19,6 +20,7 @@ public final class ActorReport {
 
   private final WorldId world;
   private final String name;
+  private final MeshCommands commands;
   private final Table table = new Table("PROC", "ACTOR", "STATUS");
   private final List<Json> ranks = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
@@ -68,7 +70,8 @@ public final class ActorReport {
   }
 
   /** Creates an empty report of the actor with this name. */
-  public ActorReport(WorldId world, String name) {
+  public ActorReport(WorldId world, String name, MeshCommands commands) {
+    this.commands = commands;
     this.world = world;
     this.name = name;
   }
@@ -117,7 +120,7 @@ public final class ActorReport {
       case STOPPED -> add(proc, State.stopped(Optional.empty()));
       case ABORTED -> add(proc, State.stopped(Optional.of("interrupted after the timeout")));
       case STILL_RUNNING ->
-          addProblem(proc, "TIMEOUT", "still running; see `mesh tree " + proc + "`");
+          addProblem(proc, "TIMEOUT", "still running; see `" + commands.line("tree", proc) + "`");
       case NOT_RUNNING -> addProblem(proc, "NOT_EXIST", outcome.toString());
       default -> addProblem(proc, "UNKNOWN", outcome.toString());
     }

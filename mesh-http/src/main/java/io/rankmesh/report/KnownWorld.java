@@ -68,13 +68,26 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
   }
 
   /** Returns its entry of the overview, as JSON. It has no findings from stacks. */
-  public Report overview(UsageReport usage) {
+  public CompletableFuture<Report> overview(Mesh mesh) {
+    CompletableFuture<SuggestedCommands> commands =
+        mesh.snapshot(SnapshotFilter.world(state.world()))
+            .thenCombine(
+                new LatestReply<>(mesh.admin()::finishedWorlds).await(),
+                (system, all) -> new SuggestedCommands(mesh.admin().commands(), system, all));
+    return usage(mesh).thenCombine(commands, this::overview);
+  }
+
+  private Report overview(UsageReport usage, SuggestedCommands commands) {
     Instant now = WallClock.now();
     return new Report(
         "",
         finished
-            .map(world -> FinishedReport.entry(world, usage, now))
-            .orElseGet(() -> OverviewReport.entry(state, usage, now)));
+            .map(
+                world ->
+                    FinishedReport.entry(world, usage, now).with("commands", commands.of(world)))
+            .orElseGet(
+                () ->
+                    OverviewReport.entry(state, usage, now).with("commands", commands.of(state))));
   }
 
   /** Returns the last lines of standard error of a rank that has exited on its own. */

@@ -62,8 +62,12 @@ public final class OverviewReader {
   }
 
   private OverviewReport withFinished(OverviewReport overview, List<FinishedWorld> all) {
-    return overview.withFinished(
-        all.stream().filter(one -> filter.matchesWorld(one.world(), one.last().labels())).toList());
+    return overview
+        .withFinished(
+            all.stream()
+                .filter(one -> filter.matchesWorld(one.world(), one.last().labels()))
+                .toList())
+        .withCommands(mesh.admin().commands());
   }
 
   private synchronized CompletableFuture<?> readStacks(SystemSnapshot system) {

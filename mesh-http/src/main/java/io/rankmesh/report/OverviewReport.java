@@ -2,6 +2,7 @@ package io.rankmesh.report;
 
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
@@ -49,6 +50,7 @@ public final class OverviewReport {
   private final Map<WorldId, WorldStacks> stacks;
   private final Map<WorldId, UsageReport> usage;
   private final List<FinishedWorld> finished;
+  private final Optional<SuggestedCommands> commands;
   private final Instant now;
 
   /**
@@ -69,7 +71,7 @@ public final class OverviewReport {
       Map<WorldId, WorldStacks> stacks,
       Map<WorldId, UsageReport> usage,
       Instant now) {
-    this(system, stacks, usage, List.of(), now);
+    this(system, stacks, usage, List.of(), Optional.empty(), now);
   }
 
   private OverviewReport(
@@ -77,7 +79,9 @@ public final class OverviewReport {
       Map<WorldId, WorldStacks> stacks,
       Map<WorldId, UsageReport> usage,
       List<FinishedWorld> finished,
+      Optional<SuggestedCommands> commands,
       Instant now) {
+    this.commands = commands;
     this.finished = finished;
     this.usage = usage;
     this.system = system;
@@ -87,7 +91,15 @@ public final class OverviewReport {
 
   /** Returns the same overview with these finished worlds, newest first. */
   public OverviewReport withFinished(List<FinishedWorld> worlds) {
-    return new OverviewReport(system, stacks, usage, worlds, now);
+    return new OverviewReport(system, stacks, usage, worlds, commands, now);
+  }
+
+  /**
+   * Returns the same overview with commands for its worlds. Call it after {@link #withFinished}.
+   */
+  public OverviewReport withCommands(MeshCommands writer) {
+    SuggestedCommands suggested = new SuggestedCommands(writer, system, finished);
+    return new OverviewReport(system, stacks, usage, finished, Optional.of(suggested), now);
   }
 
   /** Returns the table of finished worlds on at most this number of lines; empty without any. */
@@ -406,6 +418,7 @@ public final class OverviewReport {
     return new Json()
         .with("at", now.toString())
         .with("epoch", system.epoch())
+        .with("commands", commands.map(SuggestedCommands::ofMesh).orElse(Map.of()))
         .with(
             "hosts",
             new Json()
@@ -419,7 +432,8 @@ public final class OverviewReport {
                 .map(
                     world ->
                         FinishedReport.entry(world, UsageReport.unknown(world.world()), now)
-                            .without("hosts"))
+                            .without("hosts")
+                            .with("commands", commands.map(all -> all.of(world)).orElse(Map.of())))
                 .toList());
   }
 
@@ -436,6 +450,7 @@ public final class OverviewReport {
     return WorldReport.head(world)
         .with("healthy", severity(world).isHealthy())
         .with("headline", headline(world))
+        .with("commands", commands.map(all -> all.of(world)).orElse(Map.of()))
         .with("ranks", ranks)
         .with("hosts", rows(world).stream().map(OverviewReport::json).toList())
         .with("pending", world.pending().stream().map(WorldReport::json).toList())

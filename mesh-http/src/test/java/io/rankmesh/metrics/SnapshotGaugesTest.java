@@ -24,10 +24,30 @@ class SnapshotGaugesTest {
   @DisplayName("FA-22: a rank with a failed actor is not counted as alive")
   void countsFailedActorsSeparately() {
     WorldId train = new WorldId("train");
-    ProcInfo proc = new ProcInfo(train.proc(0), new Incarnation(1, 1), "n", 1, new ProcAddress("a"), Labels.none(), new ProcHealth.Alive(), Optional.of("actor train[0].a[0] failed"), List.of());
-    WorldSnapshot world = new WorldSnapshot(train, Shape.of(1), new WorldStatus.Unhealthy(Instant.EPOCH), Labels.none(), List.of(), List.of(proc), List.of());
+    ProcInfo proc =
+        new ProcInfo(
+            train.proc(0),
+            new Incarnation(1, 1),
+            "n",
+            1,
+            new ProcAddress("a"),
+            Labels.none(),
+            new ProcHealth.Alive(),
+            Optional.of("actor train[0].a[0] failed"),
+            List.of());
+    WorldSnapshot world =
+        new WorldSnapshot(
+            train,
+            Shape.of(1),
+            new WorldStatus.Unhealthy(Instant.EPOCH),
+            Labels.none(),
+            List.of(),
+            List.of(proc),
+            List.of());
 
-    assertThat(SnapshotGauges.of(new SystemSnapshot(List.of(world), List.of(), "run", 1), Instant.EPOCH))
+    assertThat(
+            SnapshotGauges.of(
+                new SystemSnapshot(List.of(world), List.of(), "run", 1), Instant.EPOCH))
         .containsEntry(Metric.WORLD_RANKS.with("world", "train", "state", "ALIVE"), 0.0)
         .containsEntry(Metric.WORLD_RANKS.with("world", "train", "state", "ACTOR_FAILED"), 1.0);
   }

@@ -6,6 +6,7 @@ import io.rankmesh.Reply;
 import io.rankmesh.StopReport.Outcome;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.Status;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ class ActorReportTest {
   private static final ProcId SECOND = Scenes.TRAIN.proc(1);
   private static final ProcId THIRD = Scenes.TRAIN.proc(2);
 
-  private final ActorReport actor = new ActorReport(Scenes.TRAIN, "c");
+  private final ActorReport actor = new ActorReport(Scenes.TRAIN, "c", MeshCommands.DEFAULTS);
 
   @Test
   @DisplayName("AM-2: the report of a spawn has a row per rank and no problems")
@@ -55,13 +56,13 @@ class ActorReportTest {
             """
             PROC      ACTOR  STATUS
             train[0]  c      STOPPED
-            train[1]  c      TIMEOUT: still running; see `mesh tree train[1]`
+            train[1]  c      TIMEOUT: still running; see `mesh tree 'train[1]'`
             train[2]  c      NOT_EXIST: was not running""");
     assertThat(report.problems())
         .containsExactly(
             """
             world train: can't stop c:
-              train[1].c: still running; see `mesh tree train[1]`
+              train[1].c: still running; see `mesh tree 'train[1]'`
               train[2].c: was not running""");
   }
 

@@ -34,11 +34,12 @@ public record FinishedWorld(
   }
 
   /** Returns the error of an operation that needs the world to exist. */
-  public String noLongerExists() {
+  public String noLongerExists(MeshCommands commands) {
     String cause = causes.stream().flatMap(String::lines).findFirst().map(": "::concat).orElse("");
-    return "world %s: there is no such world any more; `mesh world show` has its history. It %s%s"
+    return "world %s: there is no such world any more; `%s` has its history. It %s%s"
         .formatted(
             world(),
+            commands.line("world show", world()),
             switch (outcome) {
               case COMPLETED -> "has completed";
               case STOPPED -> "was stopped";

@@ -130,7 +130,16 @@ public record RankFailure(
     return ofError(report)
         .flatMap(
             named ->
-                named.actor().map(actor -> ofActor(actor, new StackTrace(named.errorText(), StackTrace.frame(report)), at, "", 0)));
+                named
+                    .actor()
+                    .map(
+                        actor ->
+                            ofActor(
+                                actor,
+                                new StackTrace(named.errorText(), StackTrace.frame(report)),
+                                at,
+                                "",
+                                0)));
   }
 
   /** Returns {@code 10.0.0.1:25521} for {@code akka://mesh@10.0.0.1:25521}. */

@@ -167,8 +167,10 @@ class CommandsIT {
 
       assertThat(create.awaitExit()).isEqualTo(Signal.INT.exitCode());
       assertThat(create.stderr().lines())
-          .contains(
-              "interrupted; the creation of world half continues: see `mesh world show half`");
+          .anyMatch(
+              line ->
+                  line.startsWith(
+                      "interrupted; the creation of world half continues: see `mesh world show half --seed "));
     }
     assertThat(mesh.run("world", "show", "half").stdout())
         .anyMatch(line -> line.startsWith("half[1]  waiting for a host"));

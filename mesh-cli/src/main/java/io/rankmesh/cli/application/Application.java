@@ -1,5 +1,6 @@
 package io.rankmesh.cli.application;
 
+import io.rankmesh.admin.MeshCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +16,7 @@ import java.util.Optional;
 public record Application(List<Path> classPath, String mainClass) {
   private static final List<BuildTool> BUILD_TOOLS = List.of(new Maven(), new Gradle());
 
-  private static final String HOW_TO_RUN_ANY_PROGRAM =
-      "; to run any program on the ranks: mesh run -- ";
+  private static final String HOW_TO_RUN_ANY_PROGRAM = "; to run any program on the ranks: ";
 
   /**
    * Loads the application from a jar, a directory of classes, or a Maven or Gradle project, which
@@ -27,7 +27,11 @@ public record Application(List<Path> classPath, String mainClass) {
    */
   public static Application of(Path path, Optional<String> mainClass) throws IOException {
     if (!Files.exists(path)) {
-      throw new IllegalArgumentException(path + " does not exist" + HOW_TO_RUN_ANY_PROGRAM + path);
+      throw new IllegalArgumentException(
+          path
+              + " does not exist"
+              + HOW_TO_RUN_ANY_PROGRAM
+              + MeshCommands.DEFAULTS.line("run", "--", path));
     }
     Path location = path.toAbsolutePath().normalize();
     Code code = Files.isDirectory(location) ? codeInDirectory(location) : codeInJar(path);
@@ -66,7 +70,9 @@ public record Application(List<Path> classPath, String mainClass) {
     try {
       return new ApplicationJar(path.toAbsolutePath().normalize());
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(e.getMessage() + HOW_TO_RUN_ANY_PROGRAM + path, e);
+      throw new IllegalArgumentException(
+          e.getMessage() + HOW_TO_RUN_ANY_PROGRAM + MeshCommands.DEFAULTS.line("run", "--", path),
+          e);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.rankmesh.Mesh;
 import io.rankmesh.MeshAdmin;
 import io.rankmesh.MeshException;
 import io.rankmesh.NodeConfig;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.cli.options.NodeOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -75,8 +76,9 @@ public final class Connection implements AutoCloseable {
           source.equals(NodeOptions.OFF)
               ? "no mesh responds at %s; start one with `mesh system`, or give the address of one of its nodes with --seed"
                   .formatted(nodes)
-              : "no mesh responds at %s, which %s lists; start one with `mesh system --discover %s`"
-                  .formatted(nodes, source, source));
+              : "no mesh responds at %s, which %s lists; start one with `%s`"
+                  .formatted(
+                      nodes, source, MeshCommands.DEFAULTS.line("system", "--discover", source)));
     }
   }
 

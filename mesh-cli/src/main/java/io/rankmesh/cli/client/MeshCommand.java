@@ -31,6 +31,12 @@ import picocli.CommandLine.Spec;
 
 /** Base class of the commands for a running mesh: common options, connection and output. */
 public abstract class MeshCommand implements Callable<Integer> {
+  /** Completes the help of an optional world; see {@link #onlyWorld}. */
+  protected static final String ONLY_WORLD = " Default: the only world.";
+
+  protected static final String ONLY_OR_FINISHED_WORLD =
+      " Default: the only world or, if none exists, the newest finished one.";
+
   @Spec protected CommandSpec spec;
   @Mixin private NodeOptions options;
 
@@ -117,6 +123,34 @@ public abstract class MeshCommand implements Callable<Integer> {
   }
 
   /**
+   * Returns the world of a command that only reads, and was given no name.
+   *
+   * @param orFinished whether the newest finished world will do if none exists
+   * @throws MeshException unless there is exactly one; the message lists the existing worlds
+   */
+  protected static WorldId onlyWorld(Mesh mesh, boolean orFinished) {
+    List<WorldId> worlds =
+        Await.value(mesh.snapshot(SnapshotFilter.all())).worlds().stream()
+            .map(WorldSnapshot::world)
+            .toList();
+    if (worlds.size() > 1) {
+      throw new MeshException(
+          "there are several worlds; name one of them: "
+              + worlds.stream().map(WorldId::name).collect(Collectors.joining(", ")));
+    }
+    return worlds.stream()
+        .findFirst()
+        .or(
+            () ->
+                orFinished
+                    ? Await.value(mesh.admin().finishedWorlds()).stream()
+                        .findFirst()
+                        .map(FinishedWorld::world)
+                    : Optional.empty())
+        .orElseThrow(() -> new MeshException("no worlds exist"));
+  }
+
+  /**
    * Returns the worlds with these names.
    *
    * @throws MeshException if one of them does not exist; the message lists the existing worlds
@@ -129,7 +163,7 @@ public abstract class MeshCommand implements Callable<Integer> {
         Optional<FinishedWorld> finished =
             Await.value(mesh.admin().finishedWorld(name, Optional.empty()));
         if (finished.isPresent()) {
-          throw new MeshException(finished.get().noLongerExists());
+          throw new MeshException(finished.get().noLongerExists(mesh.admin().commands()));
         }
         throw unknown(mesh, name);
       }

@@ -50,22 +50,22 @@ public final class StopProgress {
             system ->
                 system.worlds().stream()
                     .filter(world -> worlds.test(world.world()))
-                    .map(StopProgress::text)
+                    .map(this::text)
                     .forEach(log));
     reportAfter(INTERVAL);
   }
 
-  private static String text(WorldSnapshot world) {
+  private String text(WorldSnapshot world) {
     RankSet running =
         RankSet.of(
             world.procs().stream()
                 .filter(proc -> proc.health() instanceof ProcHealth.Alive)
                 .mapToInt(proc -> proc.proc().rank().value()));
     return ("waiting for %s to stop; the grace period is %s s. To kill the ranks now, run"
-            + " `mesh rank signal %s KILL`")
+            + " `%s`")
         .formatted(
             running.isEmpty() ? world.world() : world.world() + "[" + running + "]",
             world.gracePeriod().toSeconds(),
-            world.world());
+            mesh.admin().commands().line("rank signal", world.world(), "KILL"));
   }
 }

@@ -1,6 +1,7 @@
 package io.rankmesh.cli.inspect;
 
 import io.rankmesh.EventSubscription;
+import io.rankmesh.Mesh;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
@@ -29,8 +30,11 @@ import picocli.CommandLine.Parameters;
           + " and that of a rank is unavailable."
     })
 public final class LogsCommand extends MeshCommand {
-  @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
-  private SliceName where;
+  @Parameters(
+      paramLabel = "WORLD",
+      arity = "0..1",
+      description = Arguments.RANKS + ONLY_OR_FINISHED_WORLD)
+  private Optional<SliceName> ranks = Optional.empty();
 
   @Option(
       names = "--lines",
@@ -51,6 +55,8 @@ public final class LogsCommand extends MeshCommand {
 
   @Override
   protected int run(Connection connection) {
+    Mesh mesh = connection.attach();
+    SliceName where = ranks.orElseGet(() -> SliceName.all(onlyWorld(mesh, true)));
     boolean hasPrefixes = where.rank().isEmpty() && !isJson();
     OutputPrinter printer = OutputPrinter.open(spec.qualifiedName(), hasPrefixes);
     if (where.rank().isPresent()) {
@@ -59,7 +65,7 @@ public final class LogsCommand extends MeshCommand {
     try (printer;
         DecodedOutput decoded = new DecodedOutput(printer, isJson());
         OutputWatch stdout = new OutputWatch();
-        EventSubscription logs = subscribe(connection, decoded.andThen(this::onOutput))) {
+        EventSubscription logs = subscribe(mesh, where, decoded.andThen(this::onOutput))) {
       Await.value(
           CompletableFuture.anyOf(
               logs.whenTerminated(), stdout.whenPipeBroken(), printer.whenFailed()));
@@ -71,9 +77,8 @@ public final class LogsCommand extends MeshCommand {
     return isUnwritten || isUnavailable && !hasOutput ? ExitCode.SOFTWARE : ExitCode.OK;
   }
 
-  private EventSubscription subscribe(Connection connection, Consumer<RankOutput> consumer) {
-    return Await.value(
-        connection.attach().admin().output(where, lines.orElse(0), follow, consumer));
+  private EventSubscription subscribe(Mesh mesh, SliceName where, Consumer<RankOutput> consumer) {
+    return Await.value(mesh.admin().output(where, lines.orElse(0), follow, consumer));
   }
 
   private void onOutput(RankOutput output) {

@@ -1,11 +1,13 @@
 package io.rankmesh.cli.inspect;
 
+import io.rankmesh.Mesh;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.report.StacksReport;
 import io.rankmesh.topology.SliceName;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,14 +20,16 @@ import picocli.CommandLine.Parameters;
       "Ranks with the same activity are grouped. The most suspicious group comes first."
     })
 public final class StacksCommand extends MeshCommand {
-  @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
-  private SliceName where;
+  @Parameters(paramLabel = "WORLD", arity = "0..1", description = Arguments.RANKS + ONLY_WORLD)
+  private Optional<SliceName> where = Optional.empty();
 
   @Option(names = "--full", description = "Print all stack frames and all activities.")
   private boolean full;
 
   @Override
   protected int run(Connection connection) {
-    return print(StacksReport.of(Await.value(connection.attach().admin().stacks(where)), full));
+    Mesh mesh = connection.attach();
+    SliceName ranks = where.orElseGet(() -> SliceName.all(onlyWorld(mesh, false)));
+    return print(StacksReport.of(Await.value(mesh.admin().stacks(ranks)), full));
   }
 }

@@ -3,6 +3,7 @@ package io.rankmesh.cli.run;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.cli.application.Application;
 import io.rankmesh.cli.application.ClassPath;
 import io.rankmesh.cli.node.LocalProcLogging;
@@ -177,8 +178,8 @@ public final class RunCommand implements Callable<Integer> {
   private int runApplication(Config settings, boolean isShared) throws Exception {
     if (shape.isPresent() || stdin || programOptions.isAnySet()) {
       throw invalid(
-          "--shape, --env, --dir, --file, --ready and --stdin are for programs after --: mesh run --shape slot=4 -- "
-              + program);
+          "--shape, --env, --dir, --file, --ready and --stdin are for programs after --: "
+              + MeshCommands.DEFAULTS.line("run", "--shape", "slot=4", "--", program));
     }
     Application application = Application.of(Path.of(program), mainClass);
     Map<String, String> properties = new HashMap<>();

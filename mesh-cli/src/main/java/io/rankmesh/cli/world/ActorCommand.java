@@ -1,5 +1,6 @@
 package io.rankmesh.cli.world;
 
+import io.rankmesh.Mesh;
 import io.rankmesh.NamedActor;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
@@ -9,10 +10,12 @@ import io.rankmesh.report.ActorReport;
 import io.rankmesh.topology.SliceName;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code mesh actor}: the commands for an actor on ranks of a world. */
 @Command(
@@ -22,15 +25,7 @@ import picocli.CommandLine.Parameters;
 public final class ActorCommand {
   /** Base class: selects the actor and its ranks. */
   abstract static class ActorSubcommand extends MeshCommand {
-    @Parameters(index = "0", paramLabel = "WORLD", description = Arguments.RANKS)
-    private SliceName where;
-
-    @Parameters(
-        index = "1",
-        paramLabel = "NAME",
-        description = "Name of the actor on each rank.",
-        converter = Arguments.ActorName.class)
-    private String name;
+    static final String NAME = "Name of the actor on each rank.";
 
     @Option(
         names = "--rank",
@@ -39,28 +34,37 @@ public final class ActorCommand {
         converter = Arguments.RankNumber.class)
     private List<Integer> ranks = List.of();
 
+    /** Returns the ranks that the arguments name; empty for those of the only world. */
+    abstract Optional<SliceName> where();
+
+    abstract String name();
+
     @Override
     protected void check() {
-      if (!where.isAll() && !ranks.isEmpty()) {
+      if (where().filter(slice -> !slice.isAll()).isPresent() && !ranks.isEmpty()) {
         throw invalid(
-            "%s and --rank %s: select the ranks only once".formatted(where, ranks.get(0)));
+            "%s and --rank %s: select the ranks only once".formatted(where().get(), ranks.get(0)));
       }
     }
 
     @Override
     protected final int run(Connection connection) {
+      Mesh mesh = connection.attach();
+      SliceName where = where().orElseGet(() -> SliceName.all(onlyWorld(mesh, false)));
       NamedActor actor =
           Await.value(
               ranks.isEmpty()
-                  ? connection.attach().actor(where, name)
-                  : connection.attach().actor(where.world(), name, ranks));
-      return run(actor, new ActorReport(where.world(), name));
+                  ? mesh.actor(where, name())
+                  : mesh.actor(where.world(), name(), ranks));
+      return run(actor, new ActorReport(where.world(), name(), mesh.admin().commands()));
     }
 
     abstract int run(NamedActor actor, ActorReport report);
 
     /** Formats the selection, for example {@code counter on all ranks of train}. */
     final String selection() {
+      SliceName where = where().orElseThrow();
+      String name = name();
       if (!where.isAll()) {
         return name + " on " + where;
       }
@@ -73,6 +77,29 @@ public final class ActorCommand {
     }
   }
 
+  /** Base class of the commands that change something, and so need the name of the world. */
+  abstract static class ActorChange extends ActorSubcommand {
+    @Parameters(index = "0", paramLabel = "WORLD", description = Arguments.RANKS)
+    private SliceName where;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "NAME",
+        description = NAME,
+        converter = Arguments.ActorName.class)
+    private String name;
+
+    @Override
+    Optional<SliceName> where() {
+      return Optional.of(where);
+    }
+
+    @Override
+    String name() {
+      return name;
+    }
+  }
+
   /** {@code mesh actor spawn}. */
   @Command(
       name = "spawn",
@@ -80,7 +107,7 @@ public final class ActorCommand {
         "Spawns an actor on each selected rank.",
         "If it fails on any rank, the actors that this command spawned are stopped."
       })
-  static final class Spawn extends ActorSubcommand {
+  static final class Spawn extends ActorChange {
     @Parameters(
         index = "2",
         paramLabel = "TYPE",
@@ -106,7 +133,7 @@ public final class ActorCommand {
 
   /** {@code mesh actor stop}. */
   @Command(name = "stop", description = "Stops an actor on each selected rank.")
-  static final class Stop extends ActorSubcommand {
+  static final class Stop extends ActorChange {
     @Option(
         names = "--timeout",
         paramLabel = "TIME",
@@ -130,6 +157,34 @@ public final class ActorCommand {
             + " not reply."
       })
   static final class Status extends ActorSubcommand {
+    @Parameters(
+        index = "0..1",
+        arity = "1..2",
+        paramLabel = "[WORLD] NAME",
+        hideParamSyntax = true,
+        description = {"WORLD: " + Arguments.RANKS + ONLY_WORLD, "NAME: " + NAME})
+    private List<String> words;
+
+    @Override
+    Optional<SliceName> where() {
+      return words.size() == 1 ? Optional.empty() : Optional.of(SliceName.parse(words.get(0)));
+    }
+
+    @Override
+    String name() {
+      return new Arguments.ActorName().convert(words.get(words.size() - 1));
+    }
+
+    @Override
+    protected void check() {
+      try {
+        name();
+        super.check();
+      } catch (IllegalArgumentException | TypeConversionException e) {
+        throw invalid(e.getMessage());
+      }
+    }
+
     @Override
     int run(NamedActor actor, ActorReport report) {
       return print(report.status(Await.value(actor.status())));

@@ -51,8 +51,11 @@ public final class WorldCommand {
       name = "show",
       description = "Shows a world's failures, hosts, ranks, last events and resource usage.")
   static final class ShowWorld extends MeshCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the world.")
-    private WorldId world;
+    @Parameters(
+        paramLabel = "NAME",
+        arity = "0..1",
+        description = "Name of the world." + ONLY_OR_FINISHED_WORLD)
+    private Optional<WorldId> name = Optional.empty();
 
     @Option(
         names = "--id",
@@ -65,6 +68,7 @@ public final class WorldCommand {
     @Override
     protected int run(Connection connection) {
       Mesh mesh = connection.attach();
+      WorldId world = name.orElseGet(() -> onlyWorld(mesh, true));
       return print(Await.value(findOrFinished(mesh, world, id).reportWithHistory(mesh)));
     }
   }

@@ -190,7 +190,7 @@ public final class WorldCreateCommand extends MeshCommand {
   private void create(Mesh mesh, WorldSpec spec) {
     EventSubscription progress =
         Await.value(mesh.events(SnapshotFilter.world(world), this::onEvent));
-    Thread interrupted = new Thread(this::onInterrupt, "interrupted");
+    Thread interrupted = new Thread(() -> onInterrupt(mesh), "interrupted");
     Runtime.getRuntime().addShutdownHook(interrupted);
     try {
       Await.value(mesh.createWorld(spec));
@@ -204,10 +204,10 @@ public final class WorldCreateCommand extends MeshCommand {
     }
   }
 
-  private void onInterrupt() {
+  private void onInterrupt(Mesh mesh) {
     log(
-        "interrupted; the creation of world %1$s continues: see `mesh world show %1$s`"
-            .formatted(world));
+        "interrupted; the creation of world %s continues: see `%s`"
+            .formatted(world, mesh.admin().commands().line("world show", world)));
   }
 
   private void onEvent(WorldEvent event) {

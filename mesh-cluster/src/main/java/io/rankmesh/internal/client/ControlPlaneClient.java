@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
@@ -129,6 +130,11 @@ public final class ControlPlaneClient {
 
   ActorRef<SystemMessage> controlPlane() {
     return controlPlane;
+  }
+
+  /** Returns the commands that reach the same mesh as this client. */
+  public MeshCommands commands() {
+    return MeshCommands.of(system.settings().config(), contact());
   }
 
   /** Returns the address of the node through which this client reaches the control plane. */

@@ -61,7 +61,7 @@ public final class RankSignal {
   private MeshException noReply(String node) {
     return new MeshException(
         ("%s: the ranks on %s may not have received SIG%s, because their host does not respond;"
-                + " see `mesh world show %s`")
-            .formatted(where, node, signal, where.world()));
+                + " see `%s`")
+            .formatted(where, node, signal, client.commands().line("world show", where.world())));
   }
 }

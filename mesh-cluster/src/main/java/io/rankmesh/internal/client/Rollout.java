@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.MeshException;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -44,15 +46,20 @@ public final class Rollout {
   /**
    * The words for a change in errors.
    *
-   * @param watch the command that shows its progress
+   * @param world the world that changes; empty for a host
    */
-  private record Description(String subject, String noun, String watch) {
+  private record Description(String subject, String noun, Optional<WorldId> world) {
+    /** Returns the command that shows the progress. */
+    String watch(MeshCommands commands) {
+      return world.map(its -> commands.line("world show", its)).orElse(commands.line("top"));
+    }
+
     static Description ofWorld(WorldId world, String subject, String noun) {
-      return new Description(subject, noun, "mesh world show " + world);
+      return new Description(subject, noun, Optional.of(world));
     }
 
     static Description ofHost(String node, String noun) {
-      return new Description("host on " + node, noun, "mesh top");
+      return new Description("host on " + node, noun, Optional.empty());
     }
   }
 
@@ -143,8 +150,11 @@ public final class Rollout {
             found -> {
               if (!found.pending().isEmpty()) {
                 throw new MeshException(
-                    "world %s: it was resized, but some of its ranks do not run; watch them with `mesh world show %s`%s"
-                        .formatted(world, world, TerminationCause.lines(Ranks.ALL.missing(found))));
+                    "world %s: it was resized, but some of its ranks do not run; watch them with `%s`%s"
+                        .formatted(
+                            world,
+                            lookup.client().commands().line("world show", world),
+                            TerminationCause.lines(Ranks.ALL.missing(found))));
               }
               return found;
             });
@@ -198,7 +208,10 @@ public final class Rollout {
     if (replied.failure() != null) {
       return fail(
           "%s: it is unknown whether the %s was accepted; check `%s` before you try again"
-                  .formatted(description.subject(), description.noun(), description.watch())
+                  .formatted(
+                      description.subject(),
+                      description.noun(),
+                      description.watch(client.commands()))
               + TerminationCause.lines(List.of(replied.failure().getMessage())));
     }
     if (replied.reply() instanceof ChangeReply.Refused refused) {
@@ -252,7 +265,11 @@ public final class Rollout {
   private Behavior<Command> stopWaiting(String why, List<String> details) {
     return fail(
         "%s: the %s continues, but %s; watch it with `%s`"
-                .formatted(description.subject(), description.noun(), why, description.watch())
+                .formatted(
+                    description.subject(),
+                    description.noun(),
+                    why,
+                    description.watch(client.commands()))
             + TerminationCause.lines(details));
   }
 

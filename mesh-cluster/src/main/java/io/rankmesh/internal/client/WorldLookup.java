@@ -72,7 +72,7 @@ public record WorldLookup(ControlPlaneClient client) {
             client.finished(world, Optional.empty()),
             (all, finished) ->
                 finished
-                    .map(known -> new MeshException(known.noLongerExists()))
+                    .map(known -> new MeshException(known.noLongerExists(client.commands())))
                     .orElseGet(() -> unknown(world, all)));
   }
 

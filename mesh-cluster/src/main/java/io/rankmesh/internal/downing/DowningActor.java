@@ -12,7 +12,9 @@ import akka.cluster.UniqueAddress;
 import akka.event.Logging;
 import akka.event.LoggingAdapter;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
+import com.typesafe.config.Config;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.internal.downing.DowningStrategy.Wait;
 import io.rankmesh.internal.downing.PartitionDecision.Loss;
 import io.rankmesh.protocol.ProtocolMessage;
@@ -167,26 +169,34 @@ final class DowningActor extends AbstractActorWithTimers {
     }
   }
 
+  /** Leaves the node to the user, who must know that it has stopped. */
+  private String downCommand() {
+    Config config = getContext().getSystem().settings().config();
+    return MeshCommands.of(config, cluster.selfAddress().toString()).line("down", "NODE");
+  }
+
   private void onWait(ClusterView view) {
     getTimers().cancel(Tick.CALL);
     if (waitsFor == Wait.CONTROL_PLANE) {
       getTimers().startTimerWithFixedDelay(Tick.CALL, Tick.CALL, CALLS);
       log.warning(
           "this node is waiting for the control plane {} for up to {} s. Restart"
-              + " `mesh system` at the same address, or declare lost nodes stopped with `mesh down NODE`",
+              + " `mesh system` at the same address, or declare lost nodes stopped with `{}`",
           lastVoters,
-          grace.toSeconds());
+          grace.toSeconds(),
+          downCommand());
     } else if (waitsFor == Wait.HOSTS) {
       log.warning(
           "the control plane is waiting for {} for up to {} s: it has lost most hosts, which may still be running"
               + " their ranks. Until then, ranks can't move and nodes can't join. If they have stopped, run"
-              + " `mesh down NODE`",
+              + " `{}`",
           view.unreachable().stream()
               .filter(node -> !node.equals(self))
               .map(node -> view.members().get(node).address().toString())
               .sorted()
               .toList(),
-          grace.toSeconds());
+          grace.toSeconds(),
+          downCommand());
     } else {
       PROGRESS.info("this node is no longer waiting");
     }

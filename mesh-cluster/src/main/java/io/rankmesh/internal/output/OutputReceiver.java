@@ -128,7 +128,7 @@ final class OutputReceiver {
 
   private Behavior<Command> start(SystemSnapshot state) {
     if (scope.worlds(state).isEmpty()) {
-      unknownWorld = scope.world().map(world -> scope.noOutput(world, state));
+      unknownWorld = scope.world().map(world -> scope.noOutput(world, state, client.commands()));
     }
     isDraining = !scope.follows() || unknownWorld.isPresent();
     if (!isDraining) {

@@ -2,6 +2,7 @@ package io.rankmesh.internal.output;
 
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
@@ -53,12 +54,12 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
   }
 
   /** Returns the error for a world that does not exist, and of which no host has output. */
-  MeshException noOutput(WorldId world, SystemSnapshot state) {
+  MeshException noOutput(WorldId world, SystemSnapshot state, MeshCommands commands) {
     String gone =
-        "world %s: it has finished, and no host has its output; `mesh world show` has its failures"
+        "world %s: it has finished, and no host has its output; `%s` has its failures"
             + " with their last lines";
     return finished.isPresent()
-        ? new MeshException(gone.formatted(world))
+        ? new MeshException(gone.formatted(world, commands.line("world show", world)))
         : WorldLookup.unknown(world, state);
   }
 

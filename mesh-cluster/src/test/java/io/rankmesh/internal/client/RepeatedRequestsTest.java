@@ -216,8 +216,8 @@ class RepeatedRequestsTest {
     assertThatThrownBy(() -> get(restarted))
         .isInstanceOf(MeshException.class)
         .hasMessageStartingWith(
-            "train[0]: it is unknown whether the restart was accepted; check `mesh world show train`"
-                + " before you try again\n  system: the control plane did not reply");
+            "train[0]: it is unknown whether the restart was accepted; check `mesh world show train --seed ")
+        .hasMessageContaining("` before you try again\n  system: the control plane did not reply");
   }
 
   @Test
@@ -255,9 +255,10 @@ class RepeatedRequestsTest {
     }
 
     assertThatThrownBy(() -> get(restarted))
-        .hasMessage(
+        .hasMessageStartingWith(
             "train[0]: the restart continues, but has made no progress for 60000 ms; watch it with"
-                + " `mesh world show train`\n  train[0]: waits");
+                + " `mesh world show train --seed ")
+        .hasMessageEndingWith("`\n  train[0]: waits");
   }
 
   @Test

@@ -2,18 +2,18 @@ package io.rankmesh.internal.proc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.protocol.proc.ResourceMessage;
-import java.util.Optional;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.host.HostMessage.ProcReady;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
+import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.ReportSupervision;
 import io.rankmesh.testing.TestKits;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -123,7 +123,16 @@ public final class ProcAgent {
     restartable = new RestartableActors(context.getSystem(), timers, setup, ledger, messaging);
     Handover handover = new Handover(context, timers, setup, actors, messaging, restartable);
     stop =
-        new ProcStop(context, timers, setup, ledger, actors, handover, supervisor, epochs, new ArrayList<>());
+        new ProcStop(
+            context,
+            timers,
+            setup,
+            ledger,
+            actors,
+            handover,
+            supervisor,
+            epochs,
+            new ArrayList<>());
     handle = new LocalProc(setup.proc(), self, context.getSelf(), actors);
   }
 

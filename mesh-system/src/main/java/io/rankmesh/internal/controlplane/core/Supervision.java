@@ -1,8 +1,8 @@
 package io.rankmesh.internal.controlplane.core;
 
-import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.reconcile.Launcher;
@@ -300,9 +300,7 @@ public record Supervision(
     }
     Optional<ProcSupervisionState> after = state.ledger().update(report);
     if (after.isPresent()) {
-      state
-          .world(proc.world())
-          .ifPresent(world -> actorsFailed(world, known.get(), report));
+      state.world(proc.world()).ifPresent(world -> actorsFailed(world, known.get(), report));
       if (!after.get().health().equals(known.get().health())) {
         healthChanged(after.get(), now);
       }
@@ -315,8 +313,9 @@ public record Supervision(
   }
 
   /**
-   * Records and publishes the failures in a report that are not in {@code before}. An owner may stop
-   * its world because of a failure before that is reported, so a stopping world still records them.
+   * Records and publishes the failures in a report that are not in {@code before}. An owner may
+   * stop its world because of a failure before that is reported, so a stopping world still records
+   * them.
    */
   private void actorsFailed(
       WorldState world, ProcSupervisionState before, ProcSupervisionState report) {
@@ -326,7 +325,9 @@ public record Supervision(
         continue;
       }
       if (world.isStopping()) {
-        world.slot(report.proc()).map(slot -> slot.failure(event))
+        world
+            .slot(report.proc())
+            .map(slot -> slot.failure(event))
             .filter(failure -> !failure.isAboutPeer()) // which the stop may have caused
             .ifPresent(world.failures()::add);
       } else {

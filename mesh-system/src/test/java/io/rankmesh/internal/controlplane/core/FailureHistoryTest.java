@@ -253,12 +253,17 @@ class FailureHistoryTest {
   void aFailedJobIsKnown() {
     aWorldOfFourOnTwoHosts();
 
-    scene.worlds.procs().jobFailed("train[3].job[0]: java.lang.Error: a\n\tat a.B.c(B.java:1)", scene.now);
+    scene
+        .worlds
+        .procs()
+        .jobFailed("train[3].job[0]: java.lang.Error: a\n\tat a.B.c(B.java:1)", scene.now);
 
     assertThat(scene.status(TRAIN).isUp()).isTrue();
-    assertThat(scene.snapshot(TRAIN).problems().lines()).containsExactly("actor train[3].job[0] failed: java.lang.Error: a at a.B.c(B.java:1)");
+    assertThat(scene.snapshot(TRAIN).problems().lines())
+        .containsExactly("actor train[3].job[0] failed: java.lang.Error: a at a.B.c(B.java:1)");
     scene.exits(TRAIN.proc(0), 1);
-    assertThat(scene.snapshot(TRAIN).problems().lines()).containsExactly("proc train[0] exited with code 1");
+    assertThat(scene.snapshot(TRAIN).problems().lines())
+        .containsExactly("proc train[0] exited with code 1");
   }
 
   private void aWorldOfFourOnTwoHosts() {

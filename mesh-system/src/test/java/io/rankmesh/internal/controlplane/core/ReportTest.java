@@ -5,12 +5,12 @@ import static io.rankmesh.internal.controlplane.core.Scene.EVAL;
 import static io.rankmesh.internal.controlplane.core.Scene.TRAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
 import io.rankmesh.internal.controlplane.core.state.SupervisionLedger;
 import io.rankmesh.protocol.Refusal;
@@ -246,7 +246,10 @@ class ReportTest {
         .map(archive -> ((Effect.Archive) archive).last().state())
         .singleElement()
         .satisfies(last -> assertThat(last.status().isUp()).isFalse())
-        .satisfies(last -> assertThat(last.problems().lines()).containsExactly("actor train[0].trainer[0] failed: on fire"));
+        .satisfies(
+            last ->
+                assertThat(last.problems().lines())
+                    .containsExactly("actor train[0].trainer[0] failed: on fire"));
   }
 
   private ProcSupervisionState report(

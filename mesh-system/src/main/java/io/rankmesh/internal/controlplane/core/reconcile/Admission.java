@@ -83,7 +83,8 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
               : changes.remaining(state.world(id).orElseThrow(), open.get()));
     }
     String subject = id.equals(WorldId.SYSTEM) ? "mesh" : "world " + id;
-    String unknown = subject + ": the outcome of the change is no longer stored; check its current state";
+    String unknown =
+        subject + ": the outcome of the change is no longer stored; check its current state";
     return state
         .changes(id)
         .flatMap(log -> log.outcome(generation.value()))

@@ -1,10 +1,10 @@
 package io.rankmesh.internal.controlplane.core.shutdown;
 
 import io.rankmesh.admin.FailureGroup;
-import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.ProcId;
 import java.util.BitSet;
 import java.util.List;
@@ -31,10 +31,20 @@ final class LastStates {
     after.procs().stream()
         .filter(proc -> failedSince.get(proc.proc().rank().value()))
         .forEach(proc -> procs.put(proc.proc(), proc));
-    WorldSnapshot state = before.orElseGet(() -> after.with(after.hosts(), List.of(), List.of()).with(after.problems()));
+    WorldSnapshot state =
+        before.orElseGet(
+            () -> after.with(after.hosts(), List.of(), List.of()).with(after.problems()));
     return new WorldSnapshot(
-        state.world(), state.shape(), status(state, after), state.labels(), state.hosts(),
-        List.copyOf(procs.values()), state.pending(), after.problems(), state.restartsLostRanks(), state.gracePeriod());
+        state.world(),
+        state.shape(),
+        status(state, after),
+        state.labels(),
+        state.hosts(),
+        List.copyOf(procs.values()),
+        state.pending(),
+        after.problems(),
+        state.restartsLostRanks(),
+        state.gracePeriod());
   }
 
   /** A world only seemed to be up if the failure of an actor was reported during its stop. */
