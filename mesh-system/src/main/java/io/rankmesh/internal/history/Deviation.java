@@ -42,6 +42,15 @@ final class Deviation {
       };
     }
 
+    /** The rules for CPU usage are weaker once they have fired, so that an outlier is stable. */
+    boolean stillHolds(double own, double others) {
+      return switch (this) {
+        case HIGH_CPU -> own - others >= 0.04 && own >= 2.5 * others;
+        case LOW_CPU -> others - own >= 0.04 && others >= 2.5 * own;
+        default -> holds(own, others);
+      };
+    }
+
     /** On an overloaded machine, a busy rank gets only a fraction of a core. */
     private static boolean isFarAbove(double cores, double fewer) {
       return cores - fewer >= 0.25 && cores >= 3 * fewer
@@ -58,6 +67,7 @@ final class Deviation {
   private double othersSum;
   private double own;
   private double others;
+  private boolean isOutlier;
 
   Deviation(Rule rule, long from) {
     this.rule = rule;
@@ -70,17 +80,22 @@ final class Deviation {
     millis += elapsed;
     ownSum += value * elapsed;
     othersSum += reference * elapsed;
-    if (holdsOnAverage && rule.holds(value, reference)) {
+    if (holdsOnAverage && holds(value, reference)) {
       heldMillis += elapsed;
       to = now;
       own = ownSum / millis;
       others = othersSum / millis;
+      isOutlier |= heldMillis >= rule.minMillis && rule.holds(own, others);
     }
     return holdsOnAverage || now - to <= GRACE_MILLIS;
   }
 
+  boolean holds(double value, double reference) {
+    return isOutlier ? rule.stillHolds(value, reference) : rule.holds(value, reference);
+  }
+
   boolean isOutlier() {
-    return heldMillis >= rule.minMillis && rule.holds(own, others);
+    return isOutlier;
   }
 
   long from() {

@@ -2,7 +2,6 @@ package io.rankmesh.internal.history;
 
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.Problem;
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.TimelineEntry.Kind;
 import io.rankmesh.internal.history.Entries.Entry;
@@ -76,11 +75,8 @@ final class Incident {
 
   private static String text(FailureGroup group) {
     RankFailure first = group.first();
-    if (first.health() instanceof ProcHealth.Expired expired) {
-      String node = first.node().isEmpty() ? "" : " " + first.node();
-      return expired.isPermanent()
-          ? "lost: node" + node + " was removed from the cluster"
-          : "unreachable: node" + node + " did not respond";
+    if (first.lostHost().isPresent()) {
+      return group.cause();
     }
     return first.actor().map(actor -> "actor " + actor.name() + " ").orElse("")
         + first.cause().lines().findFirst().orElse("")

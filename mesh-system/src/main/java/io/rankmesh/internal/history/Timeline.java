@@ -114,8 +114,8 @@ final class Timeline {
     } else if (lost.health() instanceof ProcHealth.Restarting) {
       stoppedOnRequest.set(rank);
     } else if (!lost.health().equals(ProcHealth.ConnectionFailure.SUPERSEDED)) {
-      String node = starts.containsKey(rank) ? starts.get(rank).node : "";
-      failed(now, RankFailure.ofProc(lost.proc(), lost.health(), at, node, 0));
+
+      failed(now, RankFailure.ofProc(lost.proc(), lost.health(), at, "", 0));
     }
   }
 

@@ -14,6 +14,9 @@ final class Trend {
   /** The measures that are sizes. All others are rates. */
   static final List<Measure> SIZES = List.of(Measure.HEAP, Measure.MEMORY);
 
+  /** How long an outlier remains without samples, such as those of an overloaded host. */
+  static final long STALE_MILLIS = 30_000;
+
   private static final double AVERAGE_MILLIS = 10_000;
 
   private final float[] averages = new float[Measure.values().length];
@@ -66,18 +69,22 @@ final class Trend {
   void apply(Rule rule, Median samples, Median movingAverages) {
     double value = value(rule.measure);
     double reference = rule.reference(samples);
-    boolean holds = rule.holds(average(rule.measure), rule.reference(movingAverages));
-    int i = rule.ordinal();
-    if (deviations[i] == null && holds && rule.holds(value, reference)) {
-      deviations[i] = new Deviation(rule, at - elapsed);
+    double average = average(rule.measure);
+    double usual = rule.reference(movingAverages);
+    Deviation period = deviations[rule.ordinal()];
+    if (period == null && rule.holds(average, usual) && rule.holds(value, reference)) {
+      period = new Deviation(rule, at - elapsed);
     }
-    if (deviations[i] != null && !deviations[i].add(at, elapsed, value, reference, holds)) {
-      deviations[i] = null;
-    }
+    boolean goesOn =
+        period != null && period.add(at, elapsed, value, reference, period.holds(average, usual));
+    deviations[rule.ordinal()] = goesOn ? period : null;
   }
 
   Optional<Deviation> outlier(Rule rule) {
-    return Optional.ofNullable(deviations[rule.ordinal()]).filter(Deviation::isOutlier);
+    return Optional.ofNullable(deviations[rule.ordinal()])
+        .filter(
+            period ->
+                period.isOutlier() && (has(rule.measure) || at - period.to() <= STALE_MILLIS));
   }
 
   Growth growth(Measure size) {

@@ -68,7 +68,7 @@ final class Trends {
 
   /** Returns the latest samples, and the last sizes of failed ranks; or all last samples. */
   List<Usage> usage(boolean isOver) {
-    return trends(isOver).stream()
+    return trends(isOver, sampledAt).stream()
         .map(trend -> isOver || trend.at() == sampledAt ? trend.usage() : sizes(trend.usage()))
         .filter(usage -> !usage.values().isEmpty())
         .sorted(Comparator.comparingInt(usage -> Ranks.first(usage.ranks())))
@@ -76,20 +76,20 @@ final class Trends {
   }
 
   List<UsageOutlier> outliers(boolean isOver) {
-    return Outliers.of(trends(isOver));
+    return Outliers.of(trends(isOver, sampledAt - Trend.STALE_MILLIS));
   }
 
-  private List<Trend> trends(boolean isOver) {
+  private List<Trend> trends(boolean isOver, long since) {
     Stream<Trend> ranks =
         own.values().stream()
             .filter(
                 trend ->
                     isOver
                         || failed.get(trend.rank())
-                        || trend.at() == sampledAt && !completed.get(trend.rank()));
+                        || trend.at() >= since && !completed.get(trend.rank()));
     Stream<Trend> jvms =
         shared.values().stream()
-            .filter(jvm -> isOver || failed.get(jvm.rank()) || jvm.at() == sampledAt);
+            .filter(jvm -> isOver || failed.get(jvm.rank()) || jvm.at() >= since);
     return Stream.concat(jvms, ranks).toList();
   }
 

@@ -52,7 +52,7 @@ public final class WorldHistory {
     timeline.record(now, at, event);
     if (event instanceof WorldEvent.ProcJoined joined) {
       int rank = joined.proc().rank().value();
-      if (timeline.joined(now, rank, joined.incarnation(), joined.node())) {
+      if (timeline.joined(now, rank, joined.incarnation(), joined.host().orElse(joined.node()))) {
         trends.reset(rank);
       }
     } else if (event instanceof WorldEvent.ProcLost lost) {

@@ -61,7 +61,12 @@ final class Job {
   void join(int rank, String node) {
     record(
         new WorldEvent.ProcJoined(
-            WORLD.proc(rank), new Incarnation(++starts, 1), node, 1, ADDRESS));
+            WORLD.proc(rank),
+            new Incarnation(++starts, 1),
+            "jvm" + starts,
+            1,
+            ADDRESS,
+            Optional.of(node)));
   }
 
   void lose(int rank, ProcHealth health) {

@@ -235,6 +235,18 @@ class OutliersTest {
     assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 1.0 : 0.1, WAIT, 0.1))).isEmpty();
   }
 
+  @Test
+  @DisplayName("US-18: an outlier outlasts a weaker phase and a few missing samples, but not many")
+  void keepsAnOutlierStable() {
+    Job job = new Job(4, 1).run(30, rank -> Map.of(CPU, rank == 2 ? 0.18 : 0.02));
+    job.run(120, rank -> Map.of(CPU, rank == 2 ? 0.1 : 0.02)).run(10, rank -> Map.of());
+    assertThat(job.outliers()).hasSize(1);
+    assertThat(job.run(30, rank -> Map.of()).outliers()).isEmpty();
+
+    assertThat(job.run(30, rank -> Map.of(WAIT, rank == 2 ? 0.0 : 0.8)).outliers()).hasSize(1);
+    assertThat(job.run(40, rank -> Map.of(CPU, 0.0)).outliers()).isEmpty();
+  }
+
   private static List<String> alarms(int size, IntFunction<Map<Measure, Double>> values) {
     return List.copyOf(new Job(size, 1).run(24, values).alarms);
   }

@@ -61,7 +61,7 @@ class TimelineTest {
     job.record(new WorldEvent.Live(WORLD));
     job.record(new WorldEvent.Checkpointed(WORLD.proc(0), "step-7"));
     job.seconds = 60;
-    job.lose(1, new ProcHealth.Expired(true));
+    job.lose(1, new ProcHealth.Expired(true, Optional.of("b")));
     job.seconds = 65;
     job.join(1, "a");
     job.seconds = 66;
@@ -73,7 +73,7 @@ class TimelineTest {
             "MOVE [1] moved to another host",
             "WORLD [] resized to shape " + Shape.of(3),
             "CHECKPOINT [] committed checkpoint step-7",
-            "FAILURE [1] lost: node b was removed from the cluster",
+            "FAILURE [1] host b was lost with rank 1",
             "RESTART [1] restarted on another host",
             "WORLD [] recovered");
   }
