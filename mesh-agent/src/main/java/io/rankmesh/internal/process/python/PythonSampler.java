@@ -1,6 +1,7 @@
 package io.rankmesh.internal.process.python;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rankmesh.admin.Activity;
@@ -29,8 +30,8 @@ import java.util.regex.Pattern;
 public final class PythonSampler {
   private static final Pattern INTERPRETER = Pattern.compile("python[\\d.]*[a-z]?");
 
-  /** Pauses after the samples. They differ, so that they don't match the steps of a program. */
-  private static final List<Long> PAUSES_MS = List.of(130L, 230L, 170L, 280L, 190L);
+  /** When samples are due. The intervals differ, so that they don't match a program's steps. */
+  private static final List<Long> DUE_MS = List.of(0L, 130L, 360L, 530L, 810L, 1000L);
 
   private static final int MAX_PROCESSES = 32;
   private static final int MAX_FAILURES = 3;
@@ -40,6 +41,7 @@ public final class PythonSampler {
 
   private final Deque<Long> unread;
   private final Duration timeout;
+  private final long startNanos = System.nanoTime();
   private final long deadlineNanos;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -135,7 +137,7 @@ public final class PythonSampler {
       return;
     }
     Optional<Long> next = Optional.ofNullable(unread.peek()).or(() -> main);
-    if (next.isEmpty() || failures >= MAX_FAILURES || samples.size() >= PythonSamples.ENOUGH) {
+    if (next.isEmpty() || failures >= MAX_FAILURES || samples.size() >= DUE_MS.size()) {
       done.complete(null);
       return;
     }
@@ -154,8 +156,8 @@ public final class PythonSampler {
       launchers.clear();
     }
     int taken = samples.size();
-    boolean pauses = unread.isEmpty() && failures == 0 && taken > 0 && taken <= PAUSES_MS.size();
-    schedule(pauses ? PAUSES_MS.get(taken - 1) : 0);
+    long dueMs = unread.isEmpty() && taken < DUE_MS.size() ? DUE_MS.get(taken) : 0;
+    schedule(Math.max(0, dueMs - NANOSECONDS.toMillis(System.nanoTime() - startNanos)));
   }
 
   /** A dump that hangs leaves half of the time to the other ranks. */

@@ -16,7 +16,12 @@ import java.util.stream.Stream;
  */
 final class PythonSamples {
   /** Number of samples from which a rank can be called busy or waiting. */
-  static final int ENOUGH = 6;
+  private static final int ENOUGH = 4;
+
+  /**
+   * With more samples than this, one may differ: a rank works between its waits for a straggler.
+   */
+  private static final int ENOUGH_WAITS = 5;
 
   /**
    * A sample of the rank's main process.
@@ -87,7 +92,6 @@ final class PythonSamples {
         .toList();
   }
 
-  /** A rank that waits for a straggler does its own work now and then, so one sample may differ. */
   private State state(List<Sample> atMostFrequentStack) {
     if (samples.size() < ENOUGH) {
       return State.WORKING;
@@ -96,7 +100,9 @@ final class PythonSamples {
       return State.BUSY;
     }
     long waiting = atMostFrequentStack.stream().filter(Sample::isWaiting).count();
-    return waiting >= samples.size() - 1 && !hasActiveSubprocess ? State.WAITING : State.WORKING;
+    return waiting >= Math.min(samples.size(), ENOUGH_WAITS) && !hasActiveSubprocess
+        ? State.WAITING
+        : State.WORKING;
   }
 
   private static boolean isOfInterest(PythonThread thread) {
