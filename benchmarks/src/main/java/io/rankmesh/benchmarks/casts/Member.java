@@ -8,8 +8,8 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 
 /** An actor that counts ticks and replies with their number. */
-final class Member {
-  static final ActorType<Message, Params> TYPE =
+public final class Member {
+  public static final ActorType<Message, Params> TYPE =
       ActorType.of("cast-member", Message.class, Params.class, Member::create);
 
   /**
@@ -17,15 +17,16 @@ final class Member {
    *
    * @param subscribes true if the actor subscribes to the topic
    */
-  record Params(boolean subscribes) implements MeshSerializable {}
+  public record Params(boolean subscribes) implements MeshSerializable {}
 
-  sealed interface Message extends MeshSerializable {}
+  /** What the actor handles. */
+  public sealed interface Message extends MeshSerializable {}
 
   /** A message to count. */
-  record Tick(long number) implements Message {}
+  public record Tick(long number) implements Message {}
 
   /** Asks for the number of ticks since the last request, and resets it. */
-  record Count(ActorRef<Long> replyTo) implements Message {}
+  public record Count(ActorRef<Long> replyTo) implements Message {}
 
   private Member() {}
 

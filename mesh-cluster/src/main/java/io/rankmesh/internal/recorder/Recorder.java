@@ -39,6 +39,9 @@ import java.util.stream.StreamSupport;
  * of their ranks, and answers queries from it. The control plane never waits for it.
  */
 public final class Recorder {
+  /** The name of this system actor. */
+  public static final String NAME = "mesh-recorder";
+
   /** The timeout of a request to a host, in sample intervals. */
   private static final int SILENT_INTERVALS = 5;
 
@@ -63,7 +66,8 @@ public final class Recorder {
 
   private record Queried(ReadHistory request) implements Command {}
 
-  private record Sample(Duration interval) implements Command {}
+  /** Begins a round of sampling. Sent by the recorder's timer, or else by a benchmark. */
+  public record Sample(Duration interval) implements Command {}
 
   private record HostReplied(String host, Optional<HostUsage> usage) implements Command {}
 
@@ -108,7 +112,7 @@ public final class Recorder {
         .system()
         .systemActorOf(
             Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
-            "mesh-recorder",
+            NAME,
             DispatcherSelector.blocking());
   }
 
