@@ -1,0 +1,41 @@
+package io.rankmesh.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.Mesh;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.http.IsolatedNode;
+import io.rankmesh.testing.Waiting;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Reports on a node that no recorder replies to. */
+@Tag("faults")
+class UsageReaderTest {
+  @Test
+  @DisplayName("US-36: a view that refreshes itself does not wait for a silent recorder")
+  void doesNotWaitForTheRequest() {
+    try (IsolatedNode node = new IsolatedNode("mesh.client.control-plane-timeout = 1h")) {
+      UsageReader reader = new UsageReader(Mesh.get(node.system()), SnapshotFilter.all());
+
+      assertThat(Waiting.get(reader.read())).isEmpty();
+    }
+  }
+
+  @Test
+  @DisplayName("US-36: if the request times out, a report lacks only the usage")
+  void continuesWithoutUsage() {
+    try (IsolatedNode node = new IsolatedNode("mesh.client.control-plane-timeout = 50ms")) {
+      Mesh mesh = Mesh.get(node.system());
+      Report state = WorldReport.of(Scenes.UNHEALTHY);
+
+      Report shown = Waiting.get(HistoryReport.extend(state, mesh, Scenes.TRAIN, Optional.empty()));
+
+      assertThat(Waiting.get(new UsageReader(mesh, SnapshotFilter.all()).await())).isEmpty();
+      assertThat(shown.text()).startsWith(state.text()).contains("usage and timeline are unknown");
+      assertThat(shown.jsonLine()).contains("\"timeline\":[],\"usage\":{}");
+    }
+  }
+}
