@@ -17,7 +17,8 @@ final class Units {
   }
 
   static String bytes(double bytes) {
-    return bytes < 1000 * MB ? number(bytes / MB) + " MB" : number(bytes / MB / 1000) + " GB";
+    double mebibytes = bytes / (1 << 20);
+    return mebibytes < 1000 ? number(mebibytes) + " MiB" : number(mebibytes / 1024) + " GiB";
   }
 
   static String rate(double bytes, long millis) {

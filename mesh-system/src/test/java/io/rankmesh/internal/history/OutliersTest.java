@@ -95,7 +95,7 @@ class OutliersTest {
     assertThat(job.alarms).containsExactly("1 MEMORY_GROWTH");
     assertThat(job.outliers().get(0).text())
         .isEqualTo(
-            "grew by 120 MB/min for 24 s, to 270 MB of memory (median of the others: 210 MB)");
+            "grew by 114 MiB/min for 24 s, to 257 MiB of memory (median of the others: 200 MiB)");
   }
 
   @Test
