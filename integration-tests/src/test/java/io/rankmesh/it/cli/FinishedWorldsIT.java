@@ -45,7 +45,9 @@ class FinishedWorldsIT {
     assertThat(text("top", "--once")).containsPattern("job +EVICTED .* killed by signal 9");
     mesh.run("stacks", "job")
         .fails(
-            "mesh stacks: world job: there is no such world any more; `mesh world show` has its"
+            "mesh stacks: world job: there is no such world any more; `mesh world show job --seed "
+                + mesh.seed().replace("akka://mesh@", "")
+                + " --insecure` has its"
                 + " history. It was evicted: proc job[0] was killed by signal 9");
   }
 

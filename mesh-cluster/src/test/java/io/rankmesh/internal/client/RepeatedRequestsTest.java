@@ -233,7 +233,8 @@ class RepeatedRequestsTest {
     assertThatThrownBy(() -> get(restarted))
         .hasMessageStartingWith(
             "train[0]: the restart continues, but its progress is unknown; watch it with `mesh world"
-                + " show train`\n  system: the control plane did not reply");
+                + " show train --seed ")
+        .hasMessageContaining("`\n  system: the control plane did not reply");
   }
 
   @Test
