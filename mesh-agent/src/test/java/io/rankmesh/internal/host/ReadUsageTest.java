@@ -19,6 +19,8 @@ import io.rankmesh.actor.PeerProgress;
 import io.rankmesh.admin.Environment;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.Usage;
+import io.rankmesh.internal.host.usage.UsageSampler;
+import io.rankmesh.internal.host.usage.UsageSampler.Procs;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
 import io.rankmesh.protocol.host.HostMessage;
@@ -131,6 +133,28 @@ class ReadUsageTest {
 
     host.now.set(TestHost.NOW.plus(maxAge));
     assertThat(read(maxAge).worlds()).containsOnlyKeys(TRAIN);
+  }
+
+  @Test
+  @DisplayName("US-3: setting the wall clock back does not keep a sample recent")
+  void samplesAfterTheClockWasSetBack() {
+    Duration maxAge = Duration.ofSeconds(1);
+    assertThat(read(maxAge).worlds()).isEmpty();
+    spawnLocal(1);
+
+    host.now.set(TestHost.NOW.minus(Duration.ofHours(1)));
+    assertThat(read(maxAge).worlds()).containsOnlyKeys(TRAIN);
+  }
+
+  @Test
+  @DisplayName("US-20: a sample that fails does not look like that of a host without ranks")
+  void doesNotReplyAfterAFailure() {
+    try (UsageSampler sampler = new UsageSampler(kit.system())) {
+      var usage = sampler.read(TestHost.NOW, Duration.ZERO, () -> new Procs(null, null));
+
+      Waiting.until("the sample has ended", usage::isDone);
+      assertThat(usage.isCompletedExceptionally()).isTrue();
+    }
   }
 
   @Test

@@ -59,14 +59,19 @@ public final class UsageSampler implements AutoCloseable {
     thread.allowCoreThreadTimeOut(true);
   }
 
-  /** Returns the latest sample if it is in progress or younger than maxAge, else a new one. */
+  /**
+   * Returns the latest sample if it is in progress or younger than maxAge, else a new one.
+   *
+   * @param now of a wall clock, which may have been set back
+   * @return fails if the sample does, because an empty one means that the host has no procs
+   */
   public CompletableFuture<HostUsage> read(Instant now, Duration maxAge, Supplier<Procs> procs) {
     Sample sample =
         latest
             .filter(
                 last ->
                     !last.usage().isDone()
-                        || Duration.between(last.at(), now).compareTo(maxAge) < 0)
+                        || Duration.between(last.at(), now).abs().compareTo(maxAge) < 0)
             .orElseGet(() -> new Sample(now, start(procs.get())));
     latest = Optional.of(sample);
     return sample.usage();
@@ -75,10 +80,11 @@ public final class UsageSampler implements AutoCloseable {
   private CompletableFuture<HostUsage> start(Procs procs) {
     return completedFuture(procs)
         .thenComposeAsync(this::sample, thread)
-        .exceptionally(
-            failure -> {
-              LOG.error("can't sample the resource usage of this host's procs", failure);
-              return new HostUsage(Map.of());
+        .whenComplete(
+            (usage, failure) -> {
+              if (failure != null) {
+                LOG.error("can't sample the resource usage of this host's procs", failure);
+              }
             });
   }
 
