@@ -37,8 +37,10 @@ public record StackTrace(String error, Optional<String> frame) {
   /** PyTorch starts each line with the rank. */
   private static final Pattern RANK = Pattern.compile("^\\[rank\\d+]: ?");
 
+  /** The repetition is bounded, because each one takes stack space. */
   private static final Pattern JAVA_ERROR =
-      Pattern.compile("\\b((?:[a-z_][\\w$]*\\.)+[A-Z][\\w$]*(?:: .*)?)$");
+      Pattern.compile("\\b((?:[a-z_][\\w$]*\\.){1,30}[A-Z][\\w$]*(?:: .*)?)$");
+
   private static final Pattern JAVA_FRAME =
       Pattern.compile("^\\s+at (?:[^\\s(]*/)?([\\w.$]+\\.[\\w$<>]+\\(.*\\))");
   private static final Pattern NO_HEAP = Pattern.compile("java\\.lang\\.OutOfMemoryError.*");

@@ -105,4 +105,11 @@ class StackTraceTest {
     assertThat(StackTrace.frame("java.lang.Error\n\tat java.lang.Integer.parseInt(Integer.java:1)"))
         .isEmpty();
   }
+
+  @Test
+  void survivesALineOfThousandsOfDottedWords() {
+    List<String> output = List.of("a.".repeat(8000), "\tat shop.Cart.add(Cart.java:3)");
+
+    assertThat(StackTrace.find(output)).isEmpty();
+  }
 }
