@@ -5,15 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.typed.DispatcherSelector;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.SliceName;
+import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -155,5 +159,21 @@ class RankOutputsTest {
     get(read("again", 0, false).whenTerminated());
 
     assertThat(lines).containsExactly("again[0] host=1");
+  }
+
+  @Test
+  @DisplayName("US-25: a lookup in the history does not need Akka's dispatcher for blocking work")
+  void readsTheHistoryWhileTheApplicationBlocks() {
+    var blocking = LOCAL.mesh().system().dispatchers().lookup(DispatcherSelector.blocking());
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    for (int i = 0; i < 100; i++) {
+      blocking.execute(released::join);
+    }
+    try {
+      assertThat(get(LOCAL.mesh().admin().finishedWorld(new WorldId("none"), Optional.empty())))
+          .isEmpty();
+    } finally {
+      released.complete(null);
+    }
   }
 }

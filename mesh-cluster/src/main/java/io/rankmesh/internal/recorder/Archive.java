@@ -7,8 +7,8 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.history.WorldHistory;
 import io.rankmesh.topology.WorldId;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -24,17 +24,27 @@ final class Archive {
   private static final int STRING_BYTES = 48;
 
   private final int maxWorlds;
-  private final Deque<Entry> entries = new ArrayDeque<>();
+  private final List<Entry> entries = new ArrayList<>();
 
   /** A finished world, its history, and the estimated memory of both. */
-  record Entry(FinishedWorld world, WorldHistory history, long bytes) {}
+  record Entry(FinishedWorld world, WorldHistory history, long bytes) {
+    static Entry of(FinishedWorld world, WorldHistory history) {
+      return new Entry(world, history, Archive.bytes(world.last()) + history.bytes());
+    }
+
+    /** Leaves out the procs and hosts if it is too large, and then the history. */
+    Entry reducedTo(long max) {
+      Entry summary = bytes <= max ? this : of(world.summary(), history);
+      return summary.bytes <= max ? summary : of(summary.world, new WorldHistory(world.world()));
+    }
+  }
 
   Archive(int maxWorlds) {
     this.maxWorlds = maxWorlds;
   }
 
   void add(FinishedWorld world, WorldHistory history) {
-    entries.addFirst(new Entry(world, history, bytes(world.last()) + history.bytes()));
+    entries.add(0, Entry.of(world, history));
     limit(entry -> 1, maxWorlds);
   }
 
@@ -55,7 +65,11 @@ final class Archive {
     return entries().mapToLong(Entry::bytes).sum();
   }
 
+  /** A world that would displace the rest of its group loses its details instead. */
   void limitBytes(long max) {
+    if (bytes() > max) {
+      entries.replaceAll(entry -> entry.reducedTo(max / 2));
+    }
     limit(Entry::bytes, max);
   }
 

@@ -77,10 +77,6 @@ final class MeshHistory {
     return existing.computeIfAbsent(world, first -> new Recording(world, at));
   }
 
-  boolean hasRunningWorlds() {
-    return existing.values().stream().anyMatch(Recording::isRunning);
-  }
-
   /** Adds the samples of one round. */
   void sample(Instant at, Map<WorldId, List<Usage>> worlds) {
     existing.forEach(

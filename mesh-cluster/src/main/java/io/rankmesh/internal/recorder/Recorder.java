@@ -113,7 +113,7 @@ public final class Recorder {
         .systemActorOf(
             Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
             NAME,
-            DispatcherSelector.blocking());
+            DispatcherSelector.fromConfig("mesh.recorder-dispatcher"));
   }
 
   private Behavior<Command> running() {
@@ -169,10 +169,13 @@ public final class Recorder {
     return Behaviors.same();
   }
 
-  /** A host's sample may serve the other recorders, but never two rounds of this one. */
+  /**
+   * A host's sample may serve the other recorders, but never two rounds of this one. A host is
+   * asked until it has no ranks, because only then does it stop measuring.
+   */
   private Behavior<Command> onSample(Duration interval) {
     Duration maxAge = interval.multipliedBy(3).dividedBy(4);
-    for (String host : rounds.begin(history.hasRunningWorlds() ? hosts() : List.of())) {
+    for (String host : rounds.begin(hosts())) {
       context.ask(
           HostUsage.class,
           NodeActors.hostAgent(context.getSystem(), host),

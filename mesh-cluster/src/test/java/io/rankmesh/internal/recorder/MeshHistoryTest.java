@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.ProcExit;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.internal.client.Events;
 import io.rankmesh.protocol.system.HistoryQuery;
 import io.rankmesh.protocol.system.HistoryReply;
+import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -85,6 +90,24 @@ class MeshHistoryTest {
   }
 
   @Test
+  @DisplayName("US-24: a world that is too large keeps its outcome, and displaces no other")
+  void keepsTheSummaryOfALargeWorld() {
+    run("failure", true);
+    ProcHealth health =
+        new ProcHealth.Exited(
+            new ProcExit(new ProcExit.Outcome.Exited(1), List.of("x".repeat((int) MAX_BYTES))));
+    WorldSnapshot state = ((WorldEvent.Current) Events.current(health)).snapshot().worlds().get(0);
+    history.endsIn(now, new LastState("id", state));
+
+    record(new WorldEvent.Evicted(state.world(), List.of("why")));
+
+    assertThat(finished())
+        .extracting(FinishedWorld::causes)
+        .hasSize(2)
+        .containsOnly(List.of("why"));
+  }
+
+  @Test
   @DisplayName("US-21: a world whose programs have exited keeps that time and outcome")
   void keepsTheEndOfThePrograms() {
     record(new WorldEvent.Created(TRAIN, Shape.parse("slot=2")), new WorldEvent.Completed(TRAIN));
@@ -106,7 +129,8 @@ class MeshHistoryTest {
 
     assertThat(finished().get(0).outcome()).isEqualTo(Outcome.FAILED);
     assertThat(finished().get(0).causes()).containsExactly("proc train[1] was killed by signal 9");
-    assertThat(history.hasRunningWorlds()).isFalse();
+    assertThat(history.answer(new HistoryQuery.AllUsage(List.of())))
+        .isEqualTo(new HistoryReply.Usages(List.of()));
   }
 
   @Test
