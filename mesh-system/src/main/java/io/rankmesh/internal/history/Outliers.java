@@ -72,7 +72,7 @@ final class Outliers {
     List<Trend> found =
         trends.stream()
             .filter(trend -> trend.outlier(rule).isPresent())
-            .filter(trend -> rule.measure != Measure.CPU || isJudgedByCpu(trend))
+            .filter(trend -> rule.measure != Measure.CPU || isJudgedByCpu(trend, rule))
             .toList();
     return found.stream()
         .max(Comparator.comparingDouble(trend -> trend.outlier(rule).orElseThrow().severity()))
@@ -87,9 +87,9 @@ final class Outliers {
             });
   }
 
-  /** Rank 0 often coordinates, and waits in collectives say more than CPU usage does. */
-  private static boolean isJudgedByCpu(Trend trend) {
-    return trend.rank() != 0 && !trend.hasHad(Measure.WAIT);
+  /** Rank 0 is often an idle coordinator, and waits in collectives say more than CPU usage does. */
+  private static boolean isJudgedByCpu(Trend trend, Rule rule) {
+    return (rule == Rule.HIGH_CPU || trend.rank() != 0) && !trend.hasHad(Measure.WAIT);
   }
 
   private static Optional<UsageOutlier> growth(List<Trend> peers, Measure size, boolean isCommon) {

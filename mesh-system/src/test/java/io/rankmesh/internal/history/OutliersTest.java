@@ -222,14 +222,15 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-18: CPU usage stands out only in a minority without rank 0 and collectives")
+  @DisplayName(
+      "US-18: CPU usage stands out only in a minority without collectives, but not in an idle rank 0")
   void comparesCpuAndGc() {
     assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.18 : 0.02)))
         .containsExactly("2 HIGH_CPU");
     assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.2 : 0.9))).containsExactly("2 LOW_CPU");
     assertThat(alarms(2, rank -> Map.of(GC, rank * 0.4))).containsExactly("1 HIGH_GC");
     assertThat(alarms(4, rank -> Map.of(CPU, rank == 0 ? 0.0 : 1.0))).isEmpty();
-    assertThat(alarms(4, rank -> Map.of(CPU, rank == 0 ? 1.0 : 0.0))).isEmpty();
+    assertThat(alarms(4, rank -> Map.of(CPU, rank == 0 ? 1.0 : 0.0))).containsExactly("0 HIGH_CPU");
     assertThat(alarms(4, rank -> Map.of(CPU, rank % 2 * 1.0))).isEmpty();
     assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.06 : 0.0))).isEmpty();
     assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 1.0 : 0.1, WAIT, 0.1))).isEmpty();
