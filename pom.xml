@@ -66,6 +66,7 @@
     <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
+    <uplot.version>1.6.30</uplot.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jctools.version>4.0.5</jctools.version>
@@ -118,6 +119,11 @@
         <groupId>org.jline</groupId>
         <artifactId>jline-builtins</artifactId>
         <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

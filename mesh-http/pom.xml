@@ -39,6 +39,11 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
+      <!-- Draws the charts of the page. -->
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.rankmesh</groupId>
       <artifactId>mesh-testkit</artifactId>
       <scope>test</scope>

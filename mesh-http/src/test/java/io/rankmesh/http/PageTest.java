@@ -25,6 +25,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 
 /** The page of a real mesh in Chromium. */
 @Tag("faults")
@@ -54,7 +55,8 @@ class PageTest extends HttpTest {
             new ChromeOptions()
                 .setBinary(Prerequisites.program("chromium", "chromium").toFile())
                 // Chromium has no sandbox for root, and containers have little shared memory.
-                .addArguments("--headless=new", "--no-sandbox", "--disable-dev-shm-usage"));
+                .addArguments("--headless=new", "--no-sandbox", "--disable-dev-shm-usage")
+                .addArguments("--window-size=1400,1400"));
     browser.manage().timeouts().scriptTimeout(Waiting.LIMIT);
   }
 
@@ -71,6 +73,16 @@ class PageTest extends HttpTest {
     return mesh.world(WorldSpec.named(TRAIN.name()).shape("slot=" + ranks).procsPerHost(ranks));
   }
 
+  /** Creates the world {@code train} of four Python programs. */
+  private void programs(String script) {
+    String python = Prerequisites.program("python3", "python3").toString();
+    mesh.world(
+        WorldSpec.named(TRAIN.name())
+            .shape("slot=4")
+            .procsPerHost(4)
+            .program(python, "-c", script));
+  }
+
   private void load() {
     browser.get(http.loginUrl().toString());
   }
@@ -78,10 +90,17 @@ class PageTest extends HttpTest {
   /** Waits until an element contains a text. */
   private void see(String selector, String text) {
     String script =
-        "return [...document.querySelectorAll(arguments[0])]"
-            + ".some((element) => element.textContent.includes(arguments[1]))";
-    Waiting.until(
-        text + " in " + selector, () -> (boolean) browser.executeScript(script, selector, text));
+        "return [...document.querySelectorAll(arguments[0])].map((one) => one.textContent).join()";
+    Waiting.untilAsserted(
+        () ->
+            assertThat((String) browser.executeScript(script, selector))
+                .as(selector)
+                .contains(text));
+  }
+
+  /** Clicks an element wherever it is, as the layout shifts while the page loads. */
+  private void click(String selector) {
+    browser.executeScript("document.querySelector(arguments[0]).click()", selector);
   }
 
   private void press(CharSequence... keys) {
@@ -96,11 +115,11 @@ class PageTest extends HttpTest {
 
     load();
 
-    see("#summary", "There are no worlds");
+    see("#summary", "No world is running");
     assertThat(browser.getCurrentUrl()).isEqualTo(http.address() + "/");
     assertThat(browser.manage().getCookies()).isEmpty();
     browser.navigate().refresh();
-    see("#summary", "There are no worlds");
+    see("#summary", "No world is running");
   }
 
   @Test
@@ -109,12 +128,12 @@ class PageTest extends HttpTest {
     World world = train(2);
     try (MountedRoute app = new MountedRoute(mesh.system())) {
       browser.get(app.url("/mesh") + "#token=" + app.token());
-      see("#summary", "1 world is healthy");
+      see("#summary", "world is healthy");
       assertThat(browser.getCurrentUrl()).isEqualTo(app.url("/mesh/").toString());
 
       mesh.kill(world, 1);
-      see("h3 + .cause", "train[1]");
-      browser.findElement(By.cssSelector(".cause a")).click();
+      see("#world-train h3 + .cause", "train[1]");
+      browser.findElement(By.cssSelector("#world-train .cause a")).click();
       see("#rank-details dd", "EXITED");
       press(Keys.ESCAPE);
       browser.navigate().refresh();
@@ -129,15 +148,15 @@ class PageTest extends HttpTest {
   void showsAFailure() {
     World world = train(8);
     load();
-    see("#summary", "1 world is healthy");
+    see("#summary", "world is healthy");
     browser.executeScript("window.isFirst = true");
 
     mesh.kill(world, 5);
 
     see("#summary", "train is");
-    see("h3 + .cause", "train[5]");
-    see(".command", "mesh logs train[5]");
-    see(".states .lost", "×");
+    see("#world-train h3 + .cause", "train[5]");
+    see("#world-train .command", "'train[5]'");
+    see("#world-train .states .lost", "×");
     assertThat(browser.executeScript("return window.isFirst")).isEqualTo(true);
   }
 
@@ -149,10 +168,13 @@ class PageTest extends HttpTest {
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", 360, "height", 740, "deviceScaleFactor", 2, "mobile", true));
     load();
-    see(".status", "10,000 alive");
+    see("#world-train .status", "10,000 alive");
+    see("#world-train figcaption", "Memory");
+    see("#world-train .host", "the most unusual of 50 ranks");
+    assertThat(browser.findElements(By.cssSelector("#world-train .states a"))).hasSize(200);
     assertThat(browser.executeScript(WIDTH)).isEqualTo(0L);
 
-    browser.executeScript("document.querySelector('[name=rank]').focus()");
+    browser.executeScript("document.querySelector('#world-train [name=rank]').focus()");
     press("9999", Keys.ENTER);
 
     see("#rank-name", "train[9999]");
@@ -165,12 +187,12 @@ class PageTest extends HttpTest {
   void isUsedByKeyboard() {
     World world = train(8);
     load();
-    see(".states", "■");
-    browser.executeScript("document.querySelector('.map').focus()");
+    see("#world-train .states", "■");
+    browser.executeScript("document.querySelector('#world-train .map').focus()");
     press(Keys.ARROW_RIGHT);
     press(Keys.ARROW_RIGHT);
     mesh.kill(world, 5);
-    see(".states .lost", "×");
+    see("#world-train .states .lost", "×");
     assertThat(browser.executeScript(FOCUSED)).isEqualTo("train[1] alive");
 
     press(Keys.ENTER);
@@ -187,7 +209,13 @@ class PageTest extends HttpTest {
     World world = train(8);
     mesh.kill(world, 5);
     load();
-    see("h3 + .cause", "train[5]");
+    see("#world-train h3 + .cause", "train[5]");
+    see("#world-train figcaption", "Memory");
+
+    assertIsAccessible();
+  }
+
+  private void assertIsAccessible() throws IOException {
     try (InputStream axe = getClass().getResourceAsStream("/axe.min.js")) {
       browser.executeScript(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
     }
@@ -196,24 +224,114 @@ class PageTest extends HttpTest {
           "Emulation.setEmulatedMedia",
           Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
 
-      assertThat(browser.executeScript("return axe.run().then(JSON.stringify)").toString())
+      assertThat(
+              browser.executeScript(
+                  "return axe.run().then((all) => JSON.stringify(all.violations))"))
           .as(scheme)
-          .contains("\"violations\":[]");
+          .isEqualTo("[]");
     }
+  }
+
+  @Test
+  @DisplayName("WP-4: a leaking rank is named in the headline, the charts and the map")
+  void explainsALeak() throws IOException {
+    programs(
+        """
+        import os, time
+        kept = []
+        while True:
+            if os.environ["RANK"] == "2" and len(kept) < 1000:
+                kept.append(b"x" * 500_000)
+            time.sleep(0.2)
+        """);
+    load();
+
+    see("#summary", "train[2] may be leaking memory");
+    see("#world-train .outliers", "train[2] grew by");
+    see("#world-train figure:nth-of-type(2) figcaption", "Memory resident" + "rank 2: ");
+    see("#world-train [data-figure=memory] .range", "(rank 2)");
+    see("#world-train [aria-pressed=true]", "Memory");
+    see("#world-train .states .outlier.shade-4", "MiB");
+    see("#world-train .events", "started");
+    assertIsAccessible();
+
+    click("#world-train .outliers a");
+
+    see("#rank-details dd", "median of all ranks");
+    see("#rank-details [data-figure=memory] figcaption", "rank 2: ");
+    click("#rank-details [data-stacks]");
+    see("#rank-details [role=status]", "1 rank (2)");
+  }
+
+  @Test
+  @DisplayName("WP-5: a refresh keeps the zoom of the charts and the colouring of the map")
+  void keepsWhatTheUserHasChosen() {
+    World world = train(8);
+    load();
+    see("#world-train figcaption", "Memory");
+    see("#world-train .choices", "Memory");
+    click("#world-train .choices [data-key=memory]");
+    new Actions(browser)
+        .dragAndDropBy(browser.findElement(By.cssSelector("#world-train .u-over")), 100, 0)
+        .perform();
+    see("#world-train .reset:not([hidden])", "Reset zoom");
+
+    mesh.kill(world, 5);
+
+    see("#world-train .events", "rank 5");
+    see("#world-train .reset:not([hidden])", "Reset zoom");
+    see("#world-train [aria-pressed=true]", "Memory");
+    click("#world-train .reset");
+    see("#world-train .reset[hidden]", "Reset zoom");
+  }
+
+  @Test
+  @DisplayName("WP-6: a failed world is explained after its removal, even if its name is in use")
+  void explainsAFinishedWorld() {
+    programs(
+        """
+        import os, sys
+        print("shard " + os.environ["RANK"])
+        if os.environ["RANK"] == "1":
+            sys.exit("bad record 4711")
+        """);
+    Waiting.untilAsserted(
+        () ->
+            assertThat(json(get("/api/v1/worlds/train")).get("status").asText())
+                .isEqualTo("FAILED"));
+    Waiting.get(mesh.mesh().stop(TRAIN));
+    load();
+
+    String failed = "#current [id^=finished-] ";
+    see("#summary", "train[1] exited with code 1");
+    see(failed + ".failure pre", "bad record 4711");
+    see(failed + ".exits", "Rank 1" + "exited with code 1");
+    see(failed + ".events", "rank 1 exited with code 1");
+    assertThat(browser.findElements(By.cssSelector(failed + ":is(.actions, [data-stacks])")))
+        .isEmpty();
+
+    click(failed + ".states a[title^='train[3]']");
+
+    see("#rank-details .log", "shard 3");
+    press(Keys.ESCAPE);
+    train(2);
+    see("#world-train .status", "2 alive");
+    browser.navigate().refresh();
+    see(failed + ".events", "rank 1 exited with code 1");
   }
 
   @Test
   @DisplayName("WP-3: a page without a connection shows how old it is, and continues by itself")
   void survivesALostConnection() {
     load();
-    see("#summary", "There are no worlds");
+    see("#summary", "No world is running");
     setOffline(true);
     see("#connection", "The server is not responding. Last updated at");
     train(2);
 
     setOffline(false);
 
-    see("#summary", "1 world is healthy");
+    see("#summary", "world is healthy");
     String notice = "return document.querySelector('#connection').textContent";
     Waiting.untilAsserted(() -> assertThat(browser.executeScript(notice)).isEqualTo(""));
   }

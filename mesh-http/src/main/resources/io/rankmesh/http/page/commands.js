@@ -2,8 +2,25 @@ import {el} from './elements.js';
 
 let copied = '';
 
-/** Shows the command that corresponds to a part of the page. A click copies it. */
-export function command(text) {
+/** Returns the URL fragment that opens the dialog of a rank. */
+export function rankHref({name, id}, rank) {
+  return `#${name}[${rank}]${id ?? ''}`;
+}
+
+export function rankLink(world, rank, text) {
+  return el('a', {href: rankHref(world, rank)}, text);
+}
+
+/**
+ * Shows a command that the server suggests, if there is one. A click copies it.
+ *
+ * @param values replace the placeholders, such as {rank}
+ */
+export function command(template, values = {}) {
+  if (!template) {
+    return null;
+  }
+  const text = template.replace(/{(\w+)}/g, (placeholder, name) => values[name] ?? placeholder);
   const style = text === copied ? 'command copied' : 'command';
   return el('button', {type: 'button', class: style, 'data-copy': text, title: 'Copy'}, text);
 }

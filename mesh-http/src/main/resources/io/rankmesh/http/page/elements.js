@@ -6,16 +6,26 @@ export function el(tag, attributes, ...children) {
       element.setAttribute(name, value === true ? '' : value);
     }
   }
-  element.append(...children.flat().filter((child) => child || child === 0));
+  element.append(...children.flat(Infinity).filter((child) => child || child === 0));
   return element;
+}
+
+/** Returns the button that switches a list between its first items and all. */
+export function showAll(key, isExpanded, size) {
+  const toggle = {type: 'button', 'data-toggle': key, 'aria-expanded': String(isExpanded)};
+  return el('button', toggle, isExpanded ? 'Show fewer' : 'Show all ' + size);
 }
 
 /**
  * Changes the children of an element. Elements that remain are reused, so that they keep the focus
  * and the selection. Those with a `data-key` may move.
  */
-export function show(parent, children) {
+export function show(parent, wanted) {
+  const children = wanted.filter((child) => child);
   const keyed = new Map([...parent.children].map((child) => [child.dataset.key, child]));
+  // An element that leaves must not make the later ones move, which would reset their scrolling.
+  const keys = new Set(children.map((child) => child.dataset?.key));
+  keyed.forEach((old, key) => key && !keys.has(key) && old.remove());
   let next = parent.firstChild;
   for (const child of children) {
     const key = child.dataset?.key;
@@ -56,8 +66,10 @@ function change(old, wanted) {
       old.setAttribute(name, value);
     }
   }
-  // Custom elements create their children from their attributes.
-  if (!customElements.get(wanted.localName)) {
+  // Custom elements create their children from their content.
+  if (customElements.get(wanted.localName)) {
+    old.content = wanted.content;
+  } else {
     show(old, [...wanted.childNodes]);
   }
 }

@@ -17,6 +17,17 @@ export function duration(ms) {
     : Math.floor(h / 24) + 'd ' + (h % 24) + 'h';
 }
 
+/** Formats an age in its largest unit, such as 3 hours ago. */
+export function ago(ms) {
+  const minutes = Math.floor(ms / 60_000);
+  if (minutes < 1) {
+    return 'just now';
+  }
+  const hours = Math.floor(minutes / 60);
+  const long = hours < 48 ? count(hours, 'hour') : count(Math.floor(hours / 24), 'day');
+  return (hours < 1 ? count(minutes, 'minute') : long) + ' ago';
+}
+
 /** Formats a time in the user's time zone, with the day if it is not today. */
 export function time(at, fractionalSecondDigits) {
   const date = new Date(at);
@@ -33,6 +44,13 @@ export function time(at, fractionalSecondDigits) {
 /** Returns the host and port of a node. */
 export function place(node) {
   return node.replace(/^akka:\/\/[^@]*@/, '');
+}
+
+/** Names the ranks in a text such as 0-2, 7, and abbreviates a long one. */
+export function ranksText(ranks) {
+  const ranges = ranks.split(/, ?/);
+  const shown = ranges.length > 4 ? [...ranges.slice(0, 3), '…'] : ranges;
+  return (/\D/.test(ranks) ? 'ranks ' : 'rank ') + shown.join(', ');
 }
 
 /** Returns the numbers in a text such as 0-2, 7. */

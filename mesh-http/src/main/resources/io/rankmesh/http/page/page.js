@@ -1,19 +1,28 @@
-import {command, copy} from './commands.js';
-import {el, show} from './elements.js';
-import {count, place, time} from './format.js';
+import {command, copy, rankHref} from './commands.js';
+import {forgetUnused} from './documents.js';
+import {el, show, showAll} from './elements.js';
+import {isFailing, verdict} from './findings.js';
+import {count, time} from './format.js';
 import {keepFocus, moveInMap} from './map.js';
 import {showRank} from './rank.js';
 import {follow, get, pause, setToken} from './server.js';
-import {isUp, isHealthy, worldSection} from './world.js';
+import {sampleStacks} from './stacks.js';
+import {keyOf, onRender, scheduleRender, view} from './view.js';
+import {tone, worldSection} from './world.js';
 
 const MIN_REFRESH_MS = 1000;
 const MAX_REFRESH_MS = 5000; // slow ranks cause no events
 
+/** A finished world that has failed is in the headline for this long. */
+const RECENT_MS = 24 * 3_600_000;
+const MAX_RECENT = 2;
+const MAX_HEADLINES = 3;
+const MAX_EXPANDED = 3;
+const FEW_WORLDS = 10;
+
 const element = (id) => document.getElementById(id);
 const worlds = element('worlds');
 
-/** The sections that the user has expanded, and the sampled stacks of each world. */
-const view = {expanded: new Map(), stacks: new Map()};
 let overview = null;
 
 /** Starts the next refresh. */
@@ -64,8 +73,7 @@ async function refresh() {
     overview = await get('overview');
     say('connection', '');
     element('access').hidden = true;
-    render();
-    showRank();
+    scheduleRender();
   } catch (error) {
     const needsToken = error.status === 401;
     element('access').hidden = !needsToken;
@@ -83,74 +91,111 @@ function say(id, text) {
 }
 
 function render() {
-  const troubled = overview.worlds.filter((world) => !isHealthy(world));
-  const healthy = overview.worlds.filter(isHealthy);
-  say('summary', summary(troubled, healthy));
-  document.title = (troubled.length > 0 ? `${troubled[0].name} ${troubled[0].status} – ` : '') + 'Rankmesh';
+  if (!overview) {
+    return;
+  }
   const at = Date.parse(overview.at);
-  keepFocus(() =>
-    show(
-      worlds,
-      [...troubled, ...healthy].map((world) => worldSection(world, at, view)),
-    ),
-  );
+  const {finished} = overview;
+  const troubled = overview.worlds.filter((world) => !world.healthy);
+  const healthy = overview.worlds.filter((world) => world.healthy);
+  const failed = recentFailures(finished, at);
+  const named = [...troubled.slice(0, MAX_HEADLINES), ...failed];
+  const current = [...named, ...troubled.slice(MAX_HEADLINES), ...healthy];
+  const expanded = Math.max(named.length, MAX_EXPANDED);
+  const past = finished.filter((world) => !failed.includes(world));
+  document.title = (named.length > 0 ? verdict(named[0], at).claim + ' – ' : '') + 'Rankmesh';
+  keepFocus(() => {
+    show(element('summary'), headline(named, troubled.length - MAX_HEADLINES, healthy.length, at));
+    show(worlds, [
+      worldList('current', null, current, at, expanded),
+      worldList(
+        'finished',
+        past.length > 0 && 'Finished worlds',
+        past,
+        at,
+        current.length > 0 ? 0 : 1,
+      ),
+    ]);
+    showRank([...overview.worlds, ...finished]);
+  });
   const {hosts} = overview;
   const idle = hosts.idle > 0 ? `, ${hosts.idle} idle` : '';
   const draining = hosts.draining > 0 ? `, ${hosts.draining} draining` : '';
   show(element('mesh'), [
     el('p', {}, `${count(hosts.count, 'host')}${idle}${draining} · ${time(overview.at)}`),
-    command('mesh top'),
+    command(overview.commands.top),
   ]);
+  forgetUnused();
 }
 
-function summary(troubled, healthy) {
-  if (troubled.length === 0) {
-    return healthy.length === 0
-      ? 'There are no worlds.'
-      : count(healthy.length, 'world is', 'worlds are') + ' healthy.';
-  }
-  const names = troubled
-    .slice(0, 3)
-    .map((world) => `${world.name} is ${world.status}${isUp(world) ? ' but has outliers' : ''}`);
-  const more =
-    troubled.length > 3 ? [count(troubled.length - 3, 'more world needs', 'more worlds need') + ' attention'] : [];
-  const others =
-    healthy.length > 0 ? [count(healthy.length, 'other world is', 'other worlds are') + ' healthy'] : [];
-  return [...names, ...more, ...others].join('; ') + '.';
+/** Returns the latest failures of finished worlds, one for each name. */
+function recentFailures(finished, at) {
+  return finished
+    .filter((world) => isFailing(world) && at - Date.parse(world.finishedAt) < RECENT_MS)
+    .filter((world, i, failed) => failed.findIndex(({name}) => name === world.name) === i)
+    .slice(0, MAX_RECENT);
 }
 
-async function showStacks(world) {
-  view.stacks.set(world, {message: 'Sampling stacks…'});
-  render();
-  const result = await get(`worlds/${world}/stacks`).then(
-    (report) => ({report, at: Date.now()}),
-    (error) => ({message: error.message}),
+/** Says what is wrong with some worlds, and counts the others. */
+function headline(named, unnamed, healthy, at) {
+  const lines = named.map((world) => {
+    const {claim, cause} = verdict(world, at);
+    return el(
+      'p',
+      {class: 'verdict ' + tone(world)},
+      el('a', {href: '#' + keyOf(world), 'data-reveal': keyOf(world)}, claim),
+      cause && el('span', {}, ' ' + cause),
+    );
+  });
+  const noun = named.length > 0 ? 'other world' : 'world';
+  const others = [
+    unnamed > 0 && count(unnamed, 'more world needs', 'more worlds need') + ' attention.',
+    healthy > 0 && count(healthy, noun + ' is', noun + 's are') + ' healthy.',
+    overview.worlds.length === 0 && 'No world is running.',
+  ].filter((part) => part);
+  return [...lines, el('p', {class: named.length > 0 ? 'quiet' : 'verdict'}, others.join(' '))];
+}
+
+/** Lists worlds, of which the first are expanded. */
+function worldList(key, title, some, at, expanded) {
+  const isExpanded = view.expanded.get(key) ?? false;
+  const shown = some.filter(
+    (world, i) => isExpanded || i < FEW_WORLDS || view.expanded.get(keyOf(world)),
   );
-  view.stacks.set(world, result);
-  render();
+  return el(
+    'div',
+    {'data-key': key, id: key},
+    title && el('h2', {}, title),
+    shown.map((world, i) => worldSection(world, at, i < expanded)),
+    some.length > FEW_WORLDS && showAll(key, isExpanded, some.length),
+  );
 }
 
 document.addEventListener('click', ({target}) => {
-  if (target.dataset.copy) {
+  const {copy: text, stacks, toggle, reveal, colour, key} = target.dataset;
+  // A world that the user works with stays expanded when others become worse.
+  const inUse = reveal ?? target.closest('.details')?.parentElement.id;
+  if (inUse) {
+    view.expanded.set(inUse, true);
+  }
+  if (text) {
     copy(target);
-  } else if (target.dataset.stacks) {
-    showStacks(target.dataset.stacks);
+  } else if (stacks) {
+    sampleStacks(stacks);
+  } else if (toggle) {
+    view.expanded.set(toggle, target.ariaExpanded !== 'true');
+    render();
+  } else if (colour) {
+    view.colouring.set(colour, key);
+    render();
   }
 });
 worlds.addEventListener('keydown', moveInMap);
 worlds.addEventListener('submit', (event) => {
   event.preventDefault();
-  location.hash = `${event.target.dataset.world}[${event.target.rank.value}]`;
+  const {world: name, id} = event.target.dataset;
+  location.hash = rankHref({name, id}, event.target.rank.value);
 });
-// The event does not bubble.
-worlds.addEventListener(
-  'toggle',
-  ({target}) => {
-    view.expanded.set(target.dataset.key, target.open);
-    render();
-  },
-  true,
-);
 element('access').addEventListener('submit', (event) => {
   event.preventDefault();
   setToken(event.target.token.value);
@@ -158,9 +203,10 @@ element('access').addEventListener('submit', (event) => {
   wake();
 });
 addEventListener('hashchange', logIn);
-addEventListener('hashchange', showRank);
+addEventListener('hashchange', render);
 document.addEventListener('visibilitychange', () => wake());
 
+onRender(render);
 logIn();
 refreshForever();
 listenForever();

@@ -18,7 +18,9 @@ async function request(path, signal) {
     throw new Error('The server is not responding');
   });
   if (!response.ok) {
-    const problem = await response.json().catch(() => ({detail: 'server: status ' + response.status}));
+    const problem = await response
+      .json()
+      .catch(() => ({detail: 'server: status ' + response.status}));
     throw Object.assign(new Error(problem.detail), {status: response.status});
   }
   return response;

@@ -1,11 +1,46 @@
+import {command} from './commands.js';
+import {pathOf} from './documents.js';
 import {el} from './elements.js';
 import {count, duration, time} from './format.js';
+import {get} from './server.js';
+import {scheduleRender, view} from './view.js';
 
 const MAX_ACTIVITIES = 15;
 const MAX_FRAMES = 5;
 
+/** Offers to sample the stacks of a world or of one rank, and shows the result. */
+export function stacksSection(world, rank) {
+  const isRank = rank !== undefined;
+  const path = pathOf(world, 'stacks', isRank ? {slice: rank} : {});
+  const {message, report, at} = view.stacks.get(path) ?? {};
+  return el(
+    'section',
+    {'data-key': 'stacks'},
+    el('button', {type: 'button', 'data-stacks': path}, isRank ? 'Show stack' : 'Show stacks'),
+    ' ',
+    command(isRank ? world.commands.rankStacks : world.commands.stacks, {rank}),
+    el(
+      'div',
+      {role: 'status'},
+      message,
+      report && stacksReport(report, at, isRank ? Infinity : MAX_FRAMES),
+    ),
+  );
+}
+
+export async function sampleStacks(path) {
+  view.stacks.set(path, {message: 'Sampling stacks…'});
+  scheduleRender();
+  const result = await get(path).then(
+    (report) => ({report, at: Date.now()}),
+    (error) => ({message: error.message}),
+  );
+  view.stacks.set(path, result);
+  scheduleRender();
+}
+
 /** Shows what the ranks of a world were doing at a time, the most suspicious first. */
-export function stacksReport({activities, asks, deadlock, notes}, at) {
+function stacksReport({activities, asks, deadlock, notes}, at, maxFrames) {
   const more = activities.length - MAX_ACTIVITIES;
   return [
     el('p', {}, 'At ' + time(at) + ':'),
@@ -28,7 +63,7 @@ export function stacksReport({activities, asks, deadlock, notes}, at) {
             el('strong', {}, count(group.count, 'rank')),
             ` (${group.ranks}) ${describe(group)}`,
             group.frames?.length > 0 &&
-              el('pre', {tabindex: 0}, group.frames.slice(0, MAX_FRAMES).join('\n')),
+              el('pre', {tabindex: 0}, group.frames.slice(0, maxFrames).join('\n')),
           ),
         ),
       asks
@@ -52,8 +87,7 @@ function details({taskDetails, count: ranks}) {
 }
 
 function describe(group) {
-  const {kind, actor, thread, state, message, pendingAsk, waitsFor, longestMs, maxMessages} =
-    group;
+  const {kind, actor, thread, state, message, pendingAsk, waitsFor, longestMs, maxMessages} = group;
   const {awaitsReplyFrom, holdsUp, task, cancelled, waitsIn, awaitsRanks, notEntered} = group;
   if (kind === 'PROGRAM') {
     return (
