@@ -51,11 +51,11 @@ class SummaryIT {
               script.toString())) {
         assertThat(run.awaitExit()).isEqualTo(1);
         assertThat(run.stderr().lines())
-            .anyMatch(line -> line.matches("FIRST FAILURE .* cascade\\[1].*"));
+            .anyMatch(line -> line.matches("FIRST FAILURE .* cascade-\\w+\\[1].*"));
       }
 
       assertThat(mesh.run("world", "show").succeeds().stdout())
-          .anyMatch(line -> line.matches("FIRST FAILURE .* cascade\\[1].*"))
+          .anyMatch(line -> line.matches("FIRST FAILURE .* cascade-\\w+\\[1].*"))
           .contains(
               "  was stopped while it was failing: java.lang.Error: bad shard at a.B.c(B.java:1)");
       assertThat(mesh.run("logs").exitCode()).isZero();
