@@ -52,8 +52,8 @@ class MovedControlPlaneTest {
     Queue<WorldEvent> events = new ConcurrentLinkedQueue<>();
     EventSubscription subscription = get(mesh.events(SnapshotFilter.all(), events::add));
     assertThat(next(events)).isInstanceOf(WorldEvent.Current.class);
-    get(mesh.createWorld(WorldSpec.named("other").shape("slot=1")));
-    get(mesh.stop(new WorldId("other")));
+    get(mesh.requestWorld(WorldSpec.named("earlier").shape("slot=1")));
+    get(mesh.stop(new WorldId("earlier")));
     FinishedWorld earlier = get(mesh.admin().finishedWorlds()).get(0);
     Waiting.until("its end", () -> next(events) instanceof WorldEvent.Stopped);
 
