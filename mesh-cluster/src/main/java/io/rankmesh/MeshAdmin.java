@@ -112,9 +112,12 @@ public final class MeshAdmin {
     return client.finished(world, id);
   }
 
-  /** Records how a job has ended, like {@link WorldSlice#reportResult}, given a world's name. */
-  public void reportResult(WorldId world, Optional<String> failure) {
-    client.reportResult(world, failure);
+  /**
+   * Changes the outcome of a {@code STOPPED} world to {@code FAILED}, for a failure that became
+   * known only after its stop. The request is sent once and not confirmed.
+   */
+  public void markFailed(FinishedWorld world, String cause) {
+    client.markFailed(world, cause);
   }
 
   /**

@@ -56,6 +56,7 @@ class SystemMessageCoverageTest {
         new SystemMessage.GetProgress(new Generation(TRAIN, 1), anyone()),
         new SystemMessage.Subscribe(SnapshotFilter.all(), anyone()),
         new SystemMessage.Unsubscribe(anyone()),
+        new SystemMessage.MarkFailed(TRAIN, "id", "why"),
         new SystemMessage.ReportResult(TRAIN, Optional.empty()),
         new SystemMessage.ReadHistory(new HistoryQuery.AllFinished(), anyone()),
         new SystemMessage.JoinLocal(

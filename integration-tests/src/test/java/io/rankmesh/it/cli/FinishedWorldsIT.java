@@ -43,12 +43,10 @@ class FinishedWorldsIT {
         .startsWith("world job has finished: EVICTED")
         .contains("FIRST FAILURE", "job[0] was killed by signal 9");
     assertThat(text("top", "--once")).containsPattern("job +EVICTED .* killed by signal 9");
-    mesh.run("stacks", "job")
-        .fails(
-            "mesh stacks: world job: there is no such world any more; `mesh world show job --seed "
-                + mesh.seed().replace("akka://mesh@", "")
-                + " --insecure` has its"
-                + " history. It was evicted: proc job[0] was killed by signal 9");
+    assertThat(mesh.run("stacks", "job").stderr())
+        .singleElement()
+        .asString()
+        .contains("mesh world show job", "It was evicted: proc job[0] was killed by signal 9");
   }
 
   @Test
@@ -56,21 +54,22 @@ class FinishedWorldsIT {
   void showsAFailedJob() {
     String script = "echo rank $RANK; [ $RANK = 0 ] && exec sleep 600; echo no data >&2; exit 3";
     String[] run = {
-      "run", "--seed", mesh.seed(), "--fail-fast", "--shape=slot=2", "sh", "-c", script
+      "run", "--seed", mesh.seed(), "--fail-fast", "-n", "2", "--", "sh", "-c", script
     };
     try (Program job = Program.mesh(run)) {
-      assertThat(job.awaitExit()).isEqualTo(3);
+      assertThat(job.awaitExit()).as(job.stderr()::text).isEqualTo(3);
     }
-    JsonNode failed = mesh.run("world", "show", "sh", "--json").json();
+    String name = mesh.run("top", "--json").json().at("/finished/0/name").asText();
+    JsonNode failed = mesh.run("world", "show", name, "--json").json();
     assertThat(failed.get("outcome").asText()).isEqualTo("FAILED");
     assertThat(failed.at("/problems/causes").findValuesAsText("ranks")).containsExactly("1");
     assertThat(failed.get("exits").findValuesAsText("text")).contains("exited with code 3");
-    assertThat(text("logs", "sh[1]")).isEqualTo("rank 1");
+    assertThat(text("logs", name + "[1]")).isEqualTo("rank 1");
 
-    mesh.run("world", "create", "sh", "--shape=slot=1").succeeds();
+    mesh.run("world", "create", name, "--shape=slot=1").succeeds();
     String id = failed.get("id").asText();
-    assertThat(text("world", "show", "sh")).startsWith("world sh is LIVE").contains(id);
-    assertThat(text("world", "show", "sh", "--id", id)).contains("sh[1] exited with code 3");
+    assertThat(text("world", "show", name)).startsWith("world " + name + " is LIVE").contains(id);
+    assertThat(text("world", "show", name, "--id", id)).contains(name + "[1] exited with code 3");
   }
 
   @Test

@@ -4,6 +4,7 @@ import akka.Done;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.WorldSpec;
+import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
@@ -15,7 +16,6 @@ import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -54,18 +54,28 @@ record JobWorlds(String id, Duration gracePeriod) {
         "on");
   }
 
+  CompletableFuture<Done> stop(Mesh mesh) {
+    return forEach(mesh, mesh::stop);
+  }
+
   /**
-   * @param failure why the job has failed, if its worlds can't know
+   * Records the failure of the driver for the worlds that have stopped with it. That is often
+   * before its exit code is known. Worlds that it has stopped long before are not to blame.
    */
-  CompletableFuture<Done> stop(Mesh mesh, Optional<String> failure) {
-    return forEach(
-        mesh,
-        world -> {
-          if (failure.isPresent()) {
-            mesh.admin().reportResult(world, failure);
-          }
-          return mesh.stop(world);
-        });
+  CompletableFuture<Void> markFailed(Mesh mesh, String cause) {
+    return mesh.admin()
+        .finishedWorlds()
+        .thenAccept(
+            all -> {
+              List<FinishedWorld> own =
+                  all.stream()
+                      .filter(one -> filter().matchesWorld(one.world(), one.last().labels()))
+                      .toList();
+              own.stream()
+                  .filter(
+                      one -> !one.finishedAt().plus(gracePeriod).isBefore(own.get(0).finishedAt()))
+                  .forEach(one -> mesh.admin().markFailed(one, cause));
+            });
   }
 
   CompletableFuture<Done> signal(Mesh mesh, Signal signal) {

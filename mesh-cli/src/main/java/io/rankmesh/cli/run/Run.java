@@ -271,7 +271,12 @@ final class Run {
             .filter(its -> its != ExitCode.OK && job.driver().isPresent() && stopRequest.isEmpty())
             .map(its -> "its driver " + ProcExit.Outcome.of(its));
     worlds
-        .stop(mesh, ofDriver)
+        .stop(mesh)
+        .thenCompose(
+            done ->
+                ofDriver
+                    .map(cause -> worlds.markFailed(mesh, cause).exceptionally(unrecorded -> null))
+                    .orElse(CompletableFuture.completedFuture(null)))
         .whenCompleteAsync((done, error) -> onStopped(error, output), tasks::add);
   }
 

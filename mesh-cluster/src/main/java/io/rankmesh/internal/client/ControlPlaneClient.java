@@ -347,6 +347,10 @@ public final class ControlPlaneClient {
     controlPlane.tell(new SystemMessage.ReportResult(world, failure.map(ControlPlaneClient::cut)));
   }
 
+  public void markFailed(FinishedWorld world, String cause) {
+    controlPlane.tell(new SystemMessage.MarkFailed(world.world(), world.id(), cut(cause)));
+  }
+
   private static String cut(String text) {
     return text.substring(0, Math.min(text.length(), MAX_RESULT));
   }

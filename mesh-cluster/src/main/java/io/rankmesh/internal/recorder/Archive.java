@@ -2,6 +2,7 @@ package io.rankmesh.internal.recorder;
 
 import io.rankmesh.admin.FailedActor;
 import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -46,6 +47,27 @@ final class Archive {
   void add(FinishedWorld world, WorldHistory history) {
     entries.add(0, Entry.of(world, history));
     limit(entry -> 1, maxWorlds);
+  }
+
+  /** Changes the outcome of a world that was merely stopped. */
+  void markFailed(String id, String cause) {
+    entries.replaceAll(
+        entry -> {
+          FinishedWorld world = entry.world();
+          if (!world.id().equals(id) || world.outcome() != Outcome.STOPPED) {
+            return entry;
+          }
+          FinishedWorld failed =
+              new FinishedWorld(
+                  id,
+                  world.last(),
+                  Outcome.FAILED,
+                  world.exits(),
+                  List.of(cause),
+                  world.createdAt(),
+                  world.finishedAt());
+          return new Entry(failed, entry.history(), entry.bytes());
+        });
   }
 
   /** Returns the worlds, the one that was removed last first. */

@@ -73,6 +73,10 @@ final class MeshHistory {
     Optional.ofNullable(existing.get(world)).ifPresent(known -> known.jobEnded(at, failure));
   }
 
+  void markFailed(String id, String cause) {
+    archive.markFailed(id, cause);
+  }
+
   private Recording recording(Instant at, WorldId world) {
     return existing.computeIfAbsent(world, first -> new Recording(world, at));
   }

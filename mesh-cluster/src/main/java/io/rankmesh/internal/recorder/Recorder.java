@@ -22,6 +22,7 @@ import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostUsage;
 import io.rankmesh.protocol.system.LastState;
+import io.rankmesh.protocol.system.SystemMessage.MarkFailed;
 import io.rankmesh.protocol.system.SystemMessage.ReadHistory;
 import io.rankmesh.protocol.system.SystemMessage.ReportResult;
 import io.rankmesh.protocol.time.Timers;
@@ -64,6 +65,8 @@ public final class Recorder {
 
   private record Reported(ReportResult result) implements Command {}
 
+  private record Marked(MarkFailed request) implements Command {}
+
   private record Queried(ReadHistory request) implements Command {}
 
   /** Begins a round of sampling. Sent by the recorder's timer, or else by a benchmark. */
@@ -80,6 +83,7 @@ public final class Recorder {
     // All adapters of an actor share one reference, so these arrive in order with the events.
     context.messageAdapter(LastState.class, Ending::new);
     context.messageAdapter(ReportResult.class, Reported::new);
+    context.messageAdapter(MarkFailed.class, Marked::new);
     context.messageAdapter(ReadHistory.class, Queried::new);
     this.context = context;
     this.subscription = WorldSubscription.ofRecorder(context, timers, client, Received::new);
@@ -122,6 +126,7 @@ public final class Recorder {
         .onMessage(MemberChanged.class, changed -> onMember(changed.event().member()))
         .onMessage(Ending.class, this::onEnding)
         .onMessage(Reported.class, reported -> onResult(reported.result()))
+        .onMessage(Marked.class, marked -> onMarked(marked.request()))
         .onMessage(Queried.class, queried -> onQuery(queried.request()))
         .onMessage(Sample.class, sample -> onSample(sample.interval()))
         .onMessage(HostReplied.class, this::onHostReplied)
@@ -159,6 +164,11 @@ public final class Recorder {
 
   private Behavior<Command> onResult(ReportResult result) {
     history.jobEnded(WallClock.now(), result.world(), result.failure());
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onMarked(MarkFailed request) {
+    history.markFailed(request.id(), request.cause());
     return Behaviors.same();
   }
 

@@ -96,7 +96,7 @@ final class Recording {
     overAt = next.isOver() ? overAt.or(() -> Optional.of(at)) : Optional.empty();
   }
 
-  /** The exception of a rank explains more than what follows from it, such as the driver's exit. */
+  /** The exception of a rank explains more than the failures that follow from it. */
   void jobEnded(Instant at, Optional<String> failure) {
     Optional<JobFailure> next = failure.map(text -> JobFailure.of(text, at));
     Optional<RankFailure> thrown = next.flatMap(JobFailure::thrown);

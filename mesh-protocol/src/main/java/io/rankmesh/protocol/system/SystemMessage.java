@@ -201,6 +201,12 @@ public sealed interface SystemMessage extends MeshSerializable
   record ReportResult(WorldId world, Optional<String> failure) implements Request {}
 
   /**
+   * Changes the outcome of a finished world from stopped to failed. A client sends this message
+   * once, and there is no reply. The control plane only passes it on to all recorders.
+   */
+  record MarkFailed(WorldId world, String id, String cause) implements Request {}
+
+  /**
    * Ends the events of a subscription. A client sends this message once, when the subscriber has
    * stopped. There is no reply. If it is lost, the subscription expires.
    */

@@ -64,6 +64,8 @@ final class Requests {
       return onSubscribe(subscribe);
     } else if (request instanceof SystemMessage.Unsubscribe unsubscribe) {
       return () -> subscriptions.remove(unsubscribe.subscriber());
+    } else if (request instanceof SystemMessage.MarkFailed mark) {
+      return () -> subscriptions.tellRecorders(mark);
     } else if (request instanceof SystemMessage.ReadHistory read) {
       return () -> subscriptions.forward(read);
     } else if (request instanceof SystemMessage.ReportResult result) {
