@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,11 @@ import java.util.stream.Stream;
  */
 record PySpy(Path program) {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int ROOT = 0;
+  private static final int WRITABLE_BY_ALL = 02;
+
+  /** In such a directory, as in /tmp, only its owner can replace a file. */
+  private static final int STICKY = 01000;
 
   /** There is no dump. The message has the cause and the remedy, and is equal for equal causes. */
   static final class Unavailable extends Exception {
@@ -34,7 +40,9 @@ record PySpy(Path program) {
 
   /**
    * Searches the directory of a process's interpreter, its PATH, and the PATH of the host. The
-   * first is most likely to support that version of Python.
+   * first is most likely to support that version of Python. The process chooses the first two, and
+   * may have fewer privileges than the host, so only a {@linkplain #ifProtected protected} file
+   * counts there.
    */
   static PySpy find(long pid) throws Unavailable {
     Optional<PySpy> found =
@@ -42,26 +50,56 @@ record PySpy(Path program) {
             .filter(process -> process.state() != 'D') // reading its memory might never end
             .flatMap(
                 process ->
-                    in(ProcessState.programDirectories(pid).stream())
-                        .or(() -> in(directories(ProcessState.variable(pid, "PATH").orElse("")))))
-            .or(() -> in(directories(UserEnvironment.variables().getOrDefault("PATH", ""))));
+                    in(Stream.concat(
+                            ProcessState.programDirectories(pid).stream(),
+                            directories(ProcessState.variable(pid, "PATH").orElse(""))))
+                        .flatMap(file -> ifProtected(file).stream())
+                        .findFirst())
+            .or(
+                () ->
+                    in(directories(UserEnvironment.variables().getOrDefault("PATH", "")))
+                        .findFirst())
+            .map(PySpy::new);
     return found.orElseThrow(
         () ->
             new Unavailable(
                 "py-spy was not found; run \"pip install py-spy\" on the host, in the"
-                    + " environment of the program"));
+                    + " environment of the program; if another user can change that, put py-spy on the PATH of the host"));
   }
 
   private static Stream<String> directories(String path) {
     return Stream.of(path.split(File.pathSeparator)).filter(entry -> entry.startsWith("/"));
   }
 
-  private static Optional<PySpy> in(Stream<String> directories) {
+  private static Stream<Path> in(Stream<String> directories) {
     return directories
         .map(directory -> new File(directory, "py-spy"))
         .filter(file -> file.isFile() && file.canExecute())
-        .findFirst()
-        .map(file -> new PySpy(file.toPath()));
+        .map(File::toPath);
+  }
+
+  /**
+   * Returns the real path of a file if it and its directories belong to root or the host's user,
+   * and are not writable by all. A link to it must have such an owner too.
+   */
+  private static Optional<Path> ifProtected(Path file) {
+    try {
+      List<Object> owners = List.of(ROOT, Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+      Path named = file.getParent().toRealPath().resolve(file.getFileName());
+      Path real = named.toRealPath();
+      for (Path start : List.of(named, real)) {
+        for (Path path = start; path != null; path = path.getParent()) {
+          Object owner = Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+          int mode = (int) Files.getAttribute(path, "unix:mode");
+          if (!owners.contains(owner) || (mode & (WRITABLE_BY_ALL | STICKY)) == WRITABLE_BY_ALL) {
+            return Optional.empty();
+          }
+        }
+      }
+      return Optional.of(real);
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the threads of a process, the main thread first. Blocks for at most the timeout. */
