@@ -66,6 +66,23 @@ public final class StackAnalysis {
         progress);
   }
 
+  /**
+   * Returns the activities of a merged report as they are shown. The states of programs only serve
+   * to find the ranks that others wait for, so all other equal stacks become one activity.
+   */
+  public static List<RankActivity> shown(WorldStacks stacks) {
+    ProgramWaits programs = new ProgramWaits(stacks.activities());
+    return mergedBy(
+        stacks.activities().stream(),
+        one ->
+            one.activity() instanceof Activity.Program program
+                    && program.stack().isPresent()
+                    && !programs.isAwaited(one)
+                ? program.withLastLine("").withState(Activity.State.WORKING)
+                : one,
+        same -> same.size() == 1 ? same.get(0) : combine(same));
+  }
+
   private static <T> List<T> mergedBy(
       Stream<T> all, Function<T, Object> key, Function<List<T>, T> merge) {
     Map<Object, List<T>> groups =
@@ -212,7 +229,10 @@ public final class StackAnalysis {
     if (same.get(0) instanceof Activity.Program first) {
       boolean isSimilar =
           same.stream().map(one -> outputPattern((Activity.Program) one)).distinct().count() == 1;
-      return isSimilar ? first : first.withLastLine("");
+      boolean hasOneState =
+          same.stream().allMatch(one -> ((Activity.Program) one).stack().equals(first.stack()));
+      Activity.Program common = hasOneState ? first : first.withState(Activity.State.WORKING);
+      return isSimilar ? common : common.withLastLine("");
     }
     if (same.get(0) instanceof Activity.Actor first) {
       List<Activity.Actor> actors = same.stream().map(Activity.Actor.class::cast).toList();

@@ -4,6 +4,7 @@ import io.rankmesh.admin.Activity;
 import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.stacks.StackAnalysis;
 import io.rankmesh.topology.RankSet;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ record StacksJson(ActorWaitsText waits, PeerWaitsText peers, ProgramsText progra
   Json of(WorldStacks stacks) {
     return new Json()
         .with("world", stacks.world())
-        .with("activities", stacks.activities().stream().map(this::json).toList())
+        .with("activities", StackAnalysis.shown(stacks).stream().map(this::json).toList())
         .with("asks", stacks.asks().stream().map(StacksJson::json).toList())
         .with("deadlock", waits.graph().deadlock().stream().map(ActorWaitsText::name).toList())
         .with("notes", programs.notes());

@@ -50,9 +50,10 @@ public final class StacksReport {
 
   private String text() {
     List<String> activities = new ArrayList<>();
-    int shown = full ? stacks.activities().size() : ACTIVITIES;
-    stacks.activities().stream().limit(shown).map(this::text).forEach(activities::add);
-    int others = stacks.activities().size() - shown;
+    List<RankActivity> all = StackAnalysis.shown(stacks);
+    int shown = full ? all.size() : ACTIVITIES;
+    all.stream().limit(shown).map(this::text).forEach(activities::add);
+    int others = all.size() - shown;
     if (others > 0) {
       activities.add("and " + others + " other activities; --full shows them");
     }

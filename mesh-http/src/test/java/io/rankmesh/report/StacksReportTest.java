@@ -186,6 +186,24 @@ class StacksReportTest {
         .isEmpty();
   }
 
+  @Test
+  @DisplayName("ST-9: equal Python stacks are one entry in any state, unless others wait for it")
+  void mergesEqualPythonStacks() {
+    RankActivity waiting = python(0, 3, State.WAITING, "f(t.py:1)");
+    RankActivity working = python(3, 4, State.WORKING, "f(t.py:1)");
+    RankActivity busy = python(4, 5, State.BUSY, "f(t.py:1)");
+
+    Report report =
+        StacksReport.of(
+            new WorldStacks(STACKS.world(), List.of(busy, waiting, working), List.of()), true);
+
+    assertThat(report.text().lines().filter(line -> !line.startsWith(" ")))
+        .containsExactly(
+            "1 rank   train[4]: python waits at f(t.py:1), while train[0-2] wait at f(t.py:1)",
+            "4 ranks  train[0-3]: python waits");
+    assertThat(report.jsonLine()).contains("\"ranks\":\"0-3\"");
+  }
+
   private static RankActivity worker(
       int rank, State state, String frame, int messages, Optional<Activity.Task> task) {
     Activity actor =

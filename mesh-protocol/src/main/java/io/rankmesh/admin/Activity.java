@@ -127,6 +127,12 @@ public sealed interface Activity {
           command, activity, isSuspended, lastLine, Optional.empty(), Optional.of(why));
     }
 
+    /** Returns this program with another state of its stack, if it has one. */
+    public Program withState(State state) {
+      Optional<Stack> next = stack.map(its -> new Stack(state, its.frames(), its.place()));
+      return new Program(command, activity, isSuspended, lastLine, next, whyNoStack);
+    }
+
     /** Returns this program with another last line. */
     public Program withLastLine(String line) {
       return new Program(command, activity, isSuspended, line, stack, whyNoStack);
