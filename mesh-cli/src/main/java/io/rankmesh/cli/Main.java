@@ -22,6 +22,7 @@ import io.rankmesh.cli.world.ActorCommand;
 import io.rankmesh.cli.world.RankCommand;
 import io.rankmesh.cli.world.WorldCommand;
 import io.rankmesh.internal.shell.NativeText;
+import io.rankmesh.report.Words;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +132,8 @@ public final class Main {
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
           String reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-          command.getErr().println(command.getCommandSpec().qualifiedName() + ": " + reason);
+          String name = command.getCommandSpec().qualifiedName();
+          command.getErr().println(name + ": " + Words.printable(reason)); // may quote a rank
           return ExitCode.SOFTWARE;
         });
     if (args.length == 0) {

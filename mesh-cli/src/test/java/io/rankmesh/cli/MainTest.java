@@ -59,6 +59,14 @@ class MainTest {
   }
 
   @Test
+  void errorsDoNotControlTheTerminal() throws IOException {
+    Path existing = Files.createDirectories(directory.resolve("\033[2J/app"));
+
+    assertThat(Main.run("new", existing.toString())).isEqualTo(1);
+    assertThat(text(err)).contains("?[2J/app already exists");
+  }
+
+  @Test
   void everyCommandHasHelp() {
     assertHasHelp(Main.line());
     assertThat(text(err)).isEmpty();

@@ -14,7 +14,7 @@ public final class Words {
    * Replaces control characters, so that text from programs or users can't control the terminal.
    * Keeps newlines and tabs.
    */
-  static String printable(String text) {
+  public static String printable(String text) {
     return text.replaceAll("[\\p{Cc}\\p{Cf}&&[^\n\t]]", "?");
   }
 
