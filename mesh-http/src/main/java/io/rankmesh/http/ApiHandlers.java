@@ -243,9 +243,19 @@ final class ApiHandlers {
 
   /** Returns the finished world with the query's id, or else the newest world of this name. */
   private CompletableFuture<KnownWorld> findOrFinished(String world, Parameters query) {
-    String missing = "world " + world + ": does not exist; api/v1/worlds lists the worlds";
+    String missing =
+        query
+            .text("id")
+            .map(
+                id ->
+                    "no finished world has id "
+                        + id
+                        + "; api/v1/overview lists those that are kept")
+            .orElse("does not exist; api/v1/worlds lists the worlds");
     return KnownWorld.find(mesh, new WorldId(world), query.text("id"))
-        .thenApply(found -> found.orElseThrow(() -> HttpProblem.notFound(missing)));
+        .thenApply(
+            found ->
+                found.orElseThrow(() -> HttpProblem.notFound("world " + world + ": " + missing)));
   }
 
   private static ProcId proc(String world, String rank) {

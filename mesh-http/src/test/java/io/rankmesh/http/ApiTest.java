@@ -90,6 +90,7 @@ class ApiTest extends HttpTest {
     assertValid(api, content(overview, "200"), get("/api/v1/overview"));
     HttpResponse<String> missing = get(path(world, "?id=other"));
     assertThat(missing.statusCode()).isEqualTo(404);
+    assertThat(missing.body()).contains("no finished world has id other");
     assertValid(api, api.at("/components/responses/Problem/content"), missing);
   }
 
