@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /** Adds to the report of a world its last events, its resource usage, and its outliers. */
@@ -32,14 +34,16 @@ public final class HistoryReport {
         .thenCombine(
             mesh.admin().timeline(SliceName.all(world), finishedId),
             (usage, timeline) -> extend(report, new UsageReport(usage), timeline))
+        .orTimeout(LatestReply.patience(mesh).toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(failure -> withoutHistory(report, world, failure));
   }
 
   private static Report withoutHistory(Report report, WorldId world, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    String why = cause instanceof TimeoutException ? LatestReply.NO_REPLY : cause.getMessage();
     WorldTimeline none = new WorldTimeline(world, List.of(), 0, List.of());
     return new Report(
-        report.text() + "\n\nusage and timeline are unknown: " + cause.getMessage(),
+        report.text() + "\n\nusage and timeline are unknown: " + why,
         extend(report, UsageReport.unknown(world), none).json(),
         report.problems());
   }

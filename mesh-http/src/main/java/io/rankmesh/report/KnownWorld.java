@@ -4,7 +4,6 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -54,13 +53,19 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
   public CompletableFuture<Report> reportWithHistory(Mesh mesh) {
     return HistoryReport.extend(report(), mesh, state.world(), id())
         .thenCombine(
-            new LatestReply<>(mesh.admin()::finishedWorlds).await(),
+            allFinished(mesh),
             (report, all) -> {
               String others =
                   FinishedReport.others(
                       all.stream().filter(this::isNamesake).toList(), WallClock.now());
               return new Report(Words.blocks(List.of(report.text(), others)), report.json());
             });
+  }
+
+  private static CompletableFuture<List<FinishedWorld>> allFinished(Mesh mesh) {
+    return new LatestReply<>(mesh, mesh.admin()::finishedWorlds)
+        .await()
+        .thenApply(all -> all.orElse(List.of()));
   }
 
   private boolean isNamesake(FinishedWorld other) {
@@ -72,7 +77,7 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
     CompletableFuture<SuggestedCommands> commands =
         mesh.snapshot(SnapshotFilter.world(state.world()))
             .thenCombine(
-                new LatestReply<>(mesh.admin()::finishedWorlds).await(),
+                allFinished(mesh),
                 (system, all) -> new SuggestedCommands(mesh.admin().commands(), system, all));
     return usage(mesh).thenCombine(commands, this::overview);
   }
@@ -100,13 +105,8 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
 
   /** Returns the usage, which is empty unless the recorder replies within a second. */
   public CompletableFuture<UsageReport> usage(Mesh mesh) {
-    return new LatestReply<WorldUsage>(
-            () -> mesh.admin().usage(state.world(), id()).thenApply(List::of))
+    return new LatestReply<>(mesh, () -> mesh.admin().usage(state.world(), id()))
         .read()
-        .thenApply(
-            known ->
-                known.isEmpty()
-                    ? UsageReport.unknown(state.world())
-                    : new UsageReport(known.get(0)));
+        .thenApply(known -> known.map(UsageReport::new).orElse(UsageReport.unknown(state.world())));
   }
 }

@@ -1,6 +1,8 @@
 package io.rankmesh.report;
 
-import java.util.List;
+import io.rankmesh.Mesh;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -10,27 +12,49 @@ import java.util.function.Supplier;
  * a reply, the result is empty. Thread-safe.
  */
 final class LatestReply<T> {
-  /** How long a view that refreshes itself waits. A later reply is used by the next refresh. */
-  private static final long PATIENCE_MS = 1000;
+  static final String NO_REPLY = "the recorder does not reply";
 
-  private final Supplier<CompletableFuture<List<T>>> request;
-  private volatile List<T> latest = List.of();
+  /** How long a view that refreshes itself waits. A later reply is used by the next refresh. */
+  private static final long REFRESH_MS = 1000;
+
+  /** How many times {@code mesh.client.inspect-timeout} a single report waits. */
+  private static final int INSPECT_TIMEOUTS = 3;
+
+  private final Mesh mesh;
+  private final Supplier<CompletableFuture<T>> request;
+  private volatile Optional<T> latest = Optional.empty();
   private CompletableFuture<?> reading = CompletableFuture.completedFuture(null); // guarded by this
 
-  LatestReply(Supplier<CompletableFuture<List<T>>> request) {
+  LatestReply(Mesh mesh, Supplier<CompletableFuture<T>> request) {
+    this.mesh = mesh;
     this.request = request;
   }
 
-  /** Returns the reply within a second. If the recorder takes longer, it is the previous one. */
-  CompletableFuture<List<T>> read() {
-    return await().completeOnTimeout(latest, PATIENCE_MS, TimeUnit.MILLISECONDS);
+  /** Returns how long a single report waits for the recorder. */
+  static Duration patience(Mesh mesh) {
+    return mesh.system()
+        .settings()
+        .config()
+        .getDuration("mesh.client.inspect-timeout")
+        .multipliedBy(INSPECT_TIMEOUTS);
   }
 
-  /** Completes when the recorder has replied, or the request has timed out. */
-  synchronized CompletableFuture<List<T>> await() {
+  /** Returns the reply within a second. If the recorder takes longer, it is the previous one. */
+  CompletableFuture<Optional<T>> read() {
+    return within(REFRESH_MS);
+  }
+
+  /** Like {@link #read}, but with the {@link #patience} of a single report. */
+  CompletableFuture<Optional<T>> await() {
+    return within(patience(mesh).toMillis());
+  }
+
+  private synchronized CompletableFuture<Optional<T>> within(long millis) {
     if (reading.isDone()) {
-      reading = request.get().exceptionally(noReply -> List.of()).thenAccept(all -> latest = all);
+      reading = request.get().handle((reply, noReply) -> latest = Optional.ofNullable(reply));
     }
-    return reading.thenApply(done -> latest);
+    return reading
+        .thenApply(done -> latest)
+        .completeOnTimeout(latest, millis, TimeUnit.MILLISECONDS);
   }
 }

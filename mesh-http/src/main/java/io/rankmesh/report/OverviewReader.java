@@ -26,7 +26,7 @@ public final class OverviewReader {
   private final Mesh mesh;
   private final SnapshotFilter filter;
   private final UsageReader usage;
-  private final LatestReply<FinishedWorld> finished;
+  private final LatestReply<List<FinishedWorld>> finished;
   private volatile Map<WorldId, WorldStacks> stacks = Map.of();
   private CompletableFuture<?> reading = CompletableFuture.completedFuture(null); // guarded by this
   private long readAt = System.nanoTime() - STACKS_INTERVAL; // guarded by this
@@ -36,38 +36,50 @@ public final class OverviewReader {
     this.mesh = mesh;
     this.filter = filter;
     this.usage = new UsageReader(mesh, filter);
-    this.finished = new LatestReply<>(mesh.admin()::finishedWorlds);
+    this.finished = new LatestReply<>(mesh, mesh.admin()::finishedWorlds);
   }
 
   /** Returns the current overview, with what the ranks were doing up to 30 s ago, if known. */
   public CompletableFuture<OverviewReport> read() {
-    return mesh.snapshot(filter)
-        .thenCombine(
-            usage.read(),
-            (system, used) -> {
-              readStacks(system);
-              return new OverviewReport(system, stacks, used, WallClock.now());
-            })
-        .thenCombine(finished.read(), this::withFinished);
+    return overview(
+        mesh.snapshot(filter)
+            .thenApply(
+                system -> {
+                  readStacks(system);
+                  return system;
+                }),
+        usage.read(),
+        finished.read());
   }
 
   /** Returns the current overview with what the ranks are doing, if their hosts reply. */
   public CompletableFuture<OverviewReport> readAll() {
-    return mesh.snapshot(filter)
-        .thenCompose(system -> readStacks(system).thenApply(done -> system))
-        .thenCombine(
-            usage.await(),
-            (system, used) -> new OverviewReport(system, stacks, used, WallClock.now()))
-        .thenCombine(finished.await(), this::withFinished);
+    return overview(
+        mesh.snapshot(filter).thenCompose(system -> readStacks(system).thenApply(done -> system)),
+        usage.await(),
+        finished.await());
   }
 
-  private OverviewReport withFinished(OverviewReport overview, List<FinishedWorld> all) {
-    return overview
-        .withFinished(
-            all.stream()
-                .filter(one -> filter.matchesWorld(one.world(), one.last().labels()))
-                .toList())
-        .withCommands(mesh.admin().commands());
+  private CompletableFuture<OverviewReport> overview(
+      CompletableFuture<SystemSnapshot> snapshot,
+      CompletableFuture<Optional<Map<WorldId, UsageReport>>> used,
+      CompletableFuture<Optional<List<FinishedWorld>>> ended) {
+    return CompletableFuture.allOf(snapshot, used, ended)
+        .thenApply(done -> overview(snapshot.join(), used.join(), ended.join()));
+  }
+
+  private OverviewReport overview(
+      SystemSnapshot system,
+      Optional<Map<WorldId, UsageReport>> used,
+      Optional<List<FinishedWorld>> ended) {
+    OverviewReport overview =
+        new OverviewReport(system, stacks, used.orElse(Map.of()), WallClock.now())
+            .withFinished(
+                ended.orElse(List.of()).stream()
+                    .filter(one -> filter.matchesWorld(one.world(), one.last().labels()))
+                    .toList())
+            .withCommands(mesh.admin().commands());
+    return used.isPresent() && ended.isPresent() ? overview : overview.withoutRecorder();
   }
 
   private synchronized CompletableFuture<?> readStacks(SystemSnapshot system) {

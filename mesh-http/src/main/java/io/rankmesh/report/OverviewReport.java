@@ -51,6 +51,7 @@ public final class OverviewReport {
   private final Map<WorldId, UsageReport> usage;
   private final List<FinishedWorld> finished;
   private final Optional<SuggestedCommands> commands;
+  private final List<String> notes;
   private final Instant now;
 
   /**
@@ -71,7 +72,7 @@ public final class OverviewReport {
       Map<WorldId, WorldStacks> stacks,
       Map<WorldId, UsageReport> usage,
       Instant now) {
-    this(system, stacks, usage, List.of(), Optional.empty(), now);
+    this(system, stacks, usage, List.of(), Optional.empty(), List.of(), now);
   }
 
   private OverviewReport(
@@ -80,7 +81,9 @@ public final class OverviewReport {
       Map<WorldId, UsageReport> usage,
       List<FinishedWorld> finished,
       Optional<SuggestedCommands> commands,
+      List<String> notes,
       Instant now) {
+    this.notes = notes;
     this.commands = commands;
     this.finished = finished;
     this.usage = usage;
@@ -91,7 +94,7 @@ public final class OverviewReport {
 
   /** Returns the same overview with these finished worlds, newest first. */
   public OverviewReport withFinished(List<FinishedWorld> worlds) {
-    return new OverviewReport(system, stacks, usage, worlds, commands, now);
+    return new OverviewReport(system, stacks, usage, worlds, commands, notes, now);
   }
 
   /**
@@ -99,7 +102,13 @@ public final class OverviewReport {
    */
   public OverviewReport withCommands(MeshCommands writer) {
     SuggestedCommands suggested = new SuggestedCommands(writer, system, finished);
-    return new OverviewReport(system, stacks, usage, finished, Optional.of(suggested), now);
+    return new OverviewReport(system, stacks, usage, finished, Optional.of(suggested), notes, now);
+  }
+
+  /** Returns the same overview with a note that what the recorder knows is missing. */
+  OverviewReport withoutRecorder() {
+    String note = "usage and finished worlds are unknown: " + LatestReply.NO_REPLY;
+    return new OverviewReport(system, stacks, usage, finished, commands, List.of(note), now);
   }
 
   /** Returns the table of finished worlds on at most this number of lines; empty without any. */
@@ -187,7 +196,13 @@ public final class OverviewReport {
     String drainingHosts = draining == 0 ? "" : ", " + draining + " draining";
     int versions = VersionsReport.lines(system).size();
     String mixed = versions > 0 ? ", " + versions + " versions" : "";
-    return worlds + Words.count(hosts().size(), "host") + idleHosts + drainingHosts + mixed;
+    String missing = notes.stream().map("; "::concat).collect(Collectors.joining());
+    return worlds
+        + Words.count(hosts().size(), "host")
+        + idleHosts
+        + drainingHosts
+        + mixed
+        + missing;
   }
 
   /**
@@ -418,6 +433,7 @@ public final class OverviewReport {
     return new Json()
         .with("at", now.toString())
         .with("epoch", system.epoch())
+        .with("notes", notes)
         .with("commands", commands.map(SuggestedCommands::ofMesh).orElse(Map.of()))
         .with(
             "hosts",

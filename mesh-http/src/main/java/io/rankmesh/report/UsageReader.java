@@ -6,6 +6,7 @@ import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -14,21 +15,25 @@ import java.util.stream.Collectors;
  * recorder does not reply, the result is empty. Thread-safe.
  */
 public final class UsageReader {
-  private final LatestReply<WorldUsage> usage;
+  /** What a report says if the result is empty. */
+  public static final String UNKNOWN = "usage is unknown: " + LatestReply.NO_REPLY;
+
+  private final LatestReply<Map<WorldId, UsageReport>> usage;
 
   /** Creates a reader for the matching worlds. */
   public UsageReader(Mesh mesh, SnapshotFilter filter) {
-    this.usage = new LatestReply<>(() -> mesh.admin().usage(filter));
+    this.usage =
+        new LatestReply<>(mesh, () -> mesh.admin().usage(filter).thenApply(UsageReader::reports));
   }
 
   /** Returns the usage within a second. If the recorder takes longer, it is the previous result. */
-  public CompletableFuture<Map<WorldId, UsageReport>> read() {
-    return usage.read().thenApply(UsageReader::reports);
+  public CompletableFuture<Optional<Map<WorldId, UsageReport>>> read() {
+    return usage.read();
   }
 
-  /** Returns the usage when the recorder has replied, or the request has timed out. */
-  public CompletableFuture<Map<WorldId, UsageReport>> await() {
-    return usage.await().thenApply(UsageReader::reports);
+  /** Like {@link #read}, but waits for a few seconds, for a report that is not refreshed. */
+  public CompletableFuture<Optional<Map<WorldId, UsageReport>>> await() {
+    return usage.await();
   }
 
   private static Map<WorldId, UsageReport> reports(List<WorldUsage> worlds) {

@@ -67,6 +67,16 @@ class SeverityTest {
             "true a  LIVE  1 of 1 ranks alive");
   }
 
+  @Test
+  @DisplayName("US-36: an overview says that it may lack outliers and finished worlds")
+  void tellsThatTheRecorderIsSilent() {
+    Report report = overview().withoutRecorder().report();
+
+    String note = "usage and finished worlds are unknown: the recorder does not reply";
+    assertThat(report.text()).endsWith(note);
+    assertThat(report.jsonLine()).contains("\"notes\":[\"" + note);
+  }
+
   private static OverviewReport overview(WorldSnapshot... worlds) {
     return new OverviewReport(Scenes.snapshot(worlds), Map.of(), NOW);
   }

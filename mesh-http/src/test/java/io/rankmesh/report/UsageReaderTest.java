@@ -25,6 +25,20 @@ class UsageReaderTest {
   }
 
   @Test
+  @DisplayName("US-36: a command does not wait for a silent recorder until the request times out")
+  void givesUpEarly() {
+    String settings = "mesh.client { control-plane-timeout = 1h, inspect-timeout = 10ms }";
+    try (IsolatedNode node = new IsolatedNode(settings)) {
+      Mesh mesh = Mesh.get(node.system());
+      KnownWorld world = new KnownWorld(Scenes.UNHEALTHY, Optional.empty());
+
+      assertThat(Waiting.get(new UsageReader(mesh, SnapshotFilter.all()).await())).isEmpty();
+      assertThat(Waiting.get(world.reportWithHistory(mesh)).text())
+          .endsWith("usage and timeline are unknown: the recorder does not reply");
+    }
+  }
+
+  @Test
   @DisplayName("US-36: if the request times out, a report lacks only the usage")
   void continuesWithoutUsage() {
     try (IsolatedNode node = new IsolatedNode("mesh.client.control-plane-timeout = 50ms")) {

@@ -11,10 +11,12 @@ import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.report.ProcReport;
 import io.rankmesh.report.Report;
 import io.rankmesh.report.UsageReader;
+import io.rankmesh.report.UsageReport;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -57,7 +59,12 @@ public abstract class ProcsCommand extends MeshCommand {
       List<WorldId> worlds =
           inspection.system().worlds().stream().map(WorldSnapshot::world).toList();
       SnapshotFilter filter = new SnapshotFilter(worlds, Labels.none(), Labels.none());
-      return ProcReport.list(inspection, Await.value(new UsageReader(mesh, filter).await()));
+      Optional<Map<WorldId, UsageReport>> usage =
+          Await.value(new UsageReader(mesh, filter).await());
+      if (usage.isEmpty()) {
+        log(UsageReader.UNKNOWN);
+      }
+      return ProcReport.list(inspection, usage.orElse(Map.of()));
     }
   }
 
