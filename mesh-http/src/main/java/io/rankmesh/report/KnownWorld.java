@@ -103,8 +103,14 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
         .toList();
   }
 
-  /** Returns the usage, which is empty unless the recorder replies within a second. */
+  /**
+   * Returns the usage. That of an existing world is empty unless the recorder replies within a
+   * second. That of a finished world needs the reply, because clients read it only once.
+   */
   public CompletableFuture<UsageReport> usage(Mesh mesh) {
+    if (finished.isPresent()) {
+      return mesh.admin().usage(state.world(), id()).thenApply(UsageReport::new);
+    }
     return new LatestReply<>(mesh, () -> mesh.admin().usage(state.world(), id()))
         .read()
         .thenApply(known -> known.map(UsageReport::new).orElse(UsageReport.unknown(state.world())));

@@ -3,9 +3,14 @@ package io.rankmesh.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.Mesh;
+import io.rankmesh.MeshException;
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.FinishedWorld.Outcome;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.http.IsolatedNode;
 import io.rankmesh.testing.Waiting;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +40,27 @@ class UsageReaderTest {
       assertThat(Waiting.get(new UsageReader(mesh, SnapshotFilter.all()).await())).isEmpty();
       assertThat(Waiting.get(world.reportWithHistory(mesh)).text())
           .endsWith("usage and timeline are unknown: the recorder does not reply");
+    }
+  }
+
+  @Test
+  @DisplayName("US-36: a finished world, which the page loads once, never lacks its outliers")
+  void failsForAFinishedWorld() {
+    try (IsolatedNode node = new IsolatedNode("mesh.client.control-plane-timeout = 50ms")) {
+      FinishedWorld finished =
+          new FinishedWorld(
+              "1",
+              Scenes.UNHEALTHY,
+              Outcome.FAILED,
+              List.of(),
+              List.of(),
+              Instant.EPOCH,
+              Instant.EPOCH);
+      KnownWorld world = new KnownWorld(finished.last(), Optional.of(finished));
+
+      Throwable failure = Waiting.get(world.usage(Mesh.get(node.system())).handle((usage, e) -> e));
+
+      assertThat(failure).hasCauseInstanceOf(MeshException.class);
     }
   }
 
