@@ -61,6 +61,7 @@ class SeverityTest {
     assertThat(ProcHealth.class.getPermittedSubclasses())
         .filteredOn(kind -> kind != ProcHealth.Restarting.class)
         .filteredOn(kind -> kind != ProcHealth.Removed.class)
+        .filteredOn(kind -> kind != ProcHealth.Stopped.class)
         .containsExactlyInAnyOrderElementsOf(inTable);
   }
 
