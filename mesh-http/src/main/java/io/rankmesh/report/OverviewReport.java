@@ -5,18 +5,15 @@ import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.stacks.StackAnalysis;
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -214,7 +211,7 @@ public final class OverviewReport {
     world.problems().problems().forEach(problem -> ranks.add(problem.first().rank()));
     outliers(world).forEach(outlier -> outlier.ranks().stream().forEach(ranks::add));
     stacks(world).flatMap(StackAnalysis::slowest).ifPresent(slowest -> ranks.add(slowest.rank()));
-    states(world).entrySet().stream()
+    RankState.byRank(world).entrySet().stream()
         .filter(state -> !state.getValue().isHealthy())
         .forEach(state -> ranks.add(state.getKey()));
     int size = world.shape().isKnown() ? world.shape().size() : 0;
@@ -252,65 +249,9 @@ public final class OverviewReport {
         .map(ranks -> RankState.PENDING.word() + ": " + Words.firstLine(ranks.activity()));
   }
 
-  /** The ranks of a world on one host, with the state of each. */
-  private record HostRow(String node, boolean isLost, RankSet ranks, List<RankState> states) {
-    boolean isHealthy() {
-      return states.stream().allMatch(RankState::isHealthy);
-    }
-
-    /** Returns the ranks of each state, such as {@code 1 lost (417), 7 alive (416, 418-423)}. */
-    String text() {
-      List<Integer> numbers = ranks.stream().boxed().toList();
-      Map<RankState, List<Integer>> byState = new EnumMap<>(RankState.class);
-      for (int i = 0; i < numbers.size(); i++) {
-        byState.computeIfAbsent(states.get(i), state -> new ArrayList<>()).add(numbers.get(i));
-      }
-      return byState.entrySet().stream()
-          .map(
-              entry ->
-                  "%s %s (%s)"
-                      .formatted(
-                          entry.getValue().size(),
-                          entry.getKey().word(),
-                          RankSet.of(entry.getValue())))
-          .collect(Collectors.joining(", "));
-    }
-
-    String symbols() {
-      return states.stream().map(RankState::symbol).collect(Collectors.joining());
-    }
-  }
-
-  private static List<HostRow> rows(WorldSnapshot world) {
-    Map<Integer, RankState> states = states(world);
-    List<HostRow> rows = new ArrayList<>();
-    for (HostInfo host : world.hosts()) {
-      rows.add(row(host.node(), false, host.ranks(), states));
-    }
-    LostHosts.of(world).forEach((node, ranks) -> rows.add(row(node, true, ranks, states)));
-    if (rows.size() > world.hosts().size()) { // a lost host keeps its place
-      rows.sort(Comparator.comparing(row -> row.ranks().end()));
-    }
-    return rows;
-  }
-
-  private static HostRow row(
-      String node, boolean isLost, RankSet ranks, Map<Integer, RankState> states) {
-    return new HostRow(
-        node,
-        isLost,
-        ranks,
-        ranks.stream().mapToObj(rank -> states.getOrDefault(rank, RankState.PENDING)).toList());
-  }
-
-  private static Map<Integer, RankState> states(WorldSnapshot world) {
-    return world.procs().stream()
-        .collect(Collectors.toMap(proc -> proc.proc().rank().value(), RankState::of));
-  }
-
   private static Map<RankState, Integer> counts(WorldSnapshot world) {
     Map<RankState, Integer> counts = new EnumMap<>(RankState.class);
-    states(world).values().forEach(state -> counts.merge(state, 1, Integer::sum));
+    RankState.byRank(world).values().forEach(state -> counts.merge(state, 1, Integer::sum));
     int pending = world.pending().stream().mapToInt(PendingRanks::count).sum();
     if (pending > 0) {
       counts.merge(RankState.PENDING, pending, Integer::sum);
@@ -351,7 +292,7 @@ public final class OverviewReport {
             ranks ->
                 "STARTING  " + WorldReport.text(ranks) + ": " + Words.firstLine(ranks.activity()))
         .forEach(lines::add);
-    lines.addAll(hosts(world));
+    lines.addAll(HostRow.lines(world, MAX_HOSTS));
     outliers(world).forEach(outlier -> lines.add(outlier.line()));
     stacks(world).flatMap(StacksReport::slowest).ifPresent(lines::add);
     return new WorldLines(
@@ -388,7 +329,7 @@ public final class OverviewReport {
    * ranks that have not joined as pending.
    */
   private List<StacksReport.Outlier> stackOutliers(WorldSnapshot world) {
-    Map<Integer, RankState> states = states(world);
+    Map<Integer, RankState> states = RankState.byRank(world);
     Set<String> pending =
         world.pending().stream().map(PendingRanks::activity).collect(Collectors.toSet());
     return stacks(world).map(StacksReport::outliers).orElse(List.of()).stream()
@@ -403,28 +344,6 @@ public final class OverviewReport {
     return world.status() instanceof WorldStatus.Unhealthy unhealthy
         ? " for " + Words.time(Duration.between(unhealthy.since(), now))
         : "";
-  }
-
-  /** Returns a line for each of the first hosts with unhealthy ranks. */
-  private static List<String> hosts(WorldSnapshot world) {
-    List<HostRow> rows = rows(world);
-    List<HostRow> unhealthy = rows.stream().filter(row -> !row.isHealthy()).toList();
-    List<String> lines = new ArrayList<>();
-    for (HostRow row : unhealthy.subList(0, Math.min(MAX_HOSTS, unhealthy.size()))) {
-      lines.add(
-          "HOST  " + Words.address(row.node()) + (row.isLost() ? " (lost): " : ": ") + row.text());
-    }
-    if (unhealthy.size() > MAX_HOSTS) {
-      lines.add(
-          "and "
-              + Words.count(unhealthy.size() - MAX_HOSTS, "more host")
-              + " with ranks that are not alive");
-    }
-    int healthy = rows.size() - unhealthy.size();
-    if (!unhealthy.isEmpty() && healthy > 0) {
-      lines.add(Words.count(healthy, "other host") + ": all ranks alive");
-    }
-    return lines;
   }
 
   // JSON
@@ -468,20 +387,12 @@ public final class OverviewReport {
         .with("headline", headline(world))
         .with("commands", commands.map(all -> all.of(world)).orElse(Map.of()))
         .with("ranks", ranks)
-        .with("hosts", rows(world).stream().map(OverviewReport::json).toList())
+        .with("hosts", HostRow.of(world).stream().map(HostRow::json).toList())
         .with("pending", world.pending().stream().map(WorldReport::json).toList())
         .with("problems", ProblemsReport.json(world))
         .with("outliers", outliers(world).stream().map(Outlier::json).toList())
         .with("usage", usage(world).json())
         .with("topRanks", usage(world).topRanks(order, TOP_RANKS))
         .with("slowest", stacks(world).flatMap(StackAnalysis::slowest).map(StacksReport::json));
-  }
-
-  private static Json json(HostRow row) {
-    return new Json()
-        .with("node", row.node())
-        .with("ranks", row.ranks().toString())
-        .with("states", row.symbols())
-        .with("lost", row.isLost());
   }
 }

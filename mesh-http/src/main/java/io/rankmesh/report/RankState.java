@@ -1,7 +1,10 @@
 package io.rankmesh.report;
 
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The state of a rank as one word and one symbol, so that many ranks fit on a screen. */
 enum RankState {
@@ -64,5 +67,11 @@ enum RankState {
 
   String symbol() {
     return symbol;
+  }
+
+  /** Returns the state of each rank that has joined. */
+  static Map<Integer, RankState> byRank(WorldSnapshot world) {
+    return world.procs().stream()
+        .collect(Collectors.toMap(proc -> proc.proc().rank().value(), RankState::of));
   }
 }
