@@ -238,7 +238,9 @@ final class EffectRunner {
   /** Logs an event at INFO, or at DEBUG if it concerns a high rank. */
   private void log(WorldEvent.Change event) {
     boolean isOneOfMany =
-        event instanceof WorldEvent.ProcJoined joined && joined.proc().rank().value() >= LOGGED
+        event instanceof WorldEvent.Checkpointed
+            || event instanceof WorldEvent.ProcJoined joined
+                && joined.proc().rank().value() >= LOGGED
             || event instanceof WorldEvent.ProcLost lost && lost.proc().rank().value() >= LOGGED;
     if (isOneOfMany) {
       context.getLog().debug("{}", event);
