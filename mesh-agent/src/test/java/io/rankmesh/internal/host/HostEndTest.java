@@ -125,10 +125,14 @@ class HostEndTest {
   @DisplayName("FA-21: a host that shuts down names itself as the cause of its procs' exits")
   void namesItselfAsTheCause() {
     host.running(TestHost.sleep(), TRAIN);
+    CompletableFuture<Done> left = new CompletableFuture<>(); // the probes end with the system
+    CoordinatedShutdown.get(kit.system())
+        .addTask(CoordinatedShutdown.PhaseClusterLeave(), "leave", () -> left);
 
     kit.system().terminate();
 
     assertThat(host.exits.receiveMessage().exit().outcome())
         .isEqualTo(new Outcome.HostShutDown(TestHost.NODE, 143));
+    left.complete(Done.getInstance());
   }
 }
