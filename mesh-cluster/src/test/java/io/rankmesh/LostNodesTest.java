@@ -46,7 +46,8 @@ class LostNodesTest {
     crashing.terminate();
 
     WorldEvent.ProcLost lost = next(WorldEvent.ProcLost.class);
-    assertThat(lost.health()).isEqualTo(new ProcHealth.Expired(false));
+    assertThat(lost.health())
+        .isEqualTo(new ProcHealth.Expired(false, Optional.of(Nodes.address(crashing))));
     assertThat(torn.procs())
         .filteredOn(proc -> proc.node().equals(Nodes.address(crashing)))
         .extracting(ProcInfo::proc)
