@@ -102,7 +102,10 @@ class SecurityTest extends HttpTest {
     assertThat(json(get("/api/v1/worlds/" + world.id())).get("status").asText()).isEqualTo("LIVE");
 
     assertThat(status(post, host, type, token, "Origin: http://localhost:1")).isEqualTo("200");
-    assertThat(get("/api/v1/worlds/" + world.id()).statusCode()).isEqualTo(404);
+    Waiting.untilAsserted(
+        () ->
+            assertThat(json(get("/api/v1/worlds/" + world.id())).path("status").asText())
+                .isEqualTo("STOPPED"));
   }
 
   @ParameterizedTest

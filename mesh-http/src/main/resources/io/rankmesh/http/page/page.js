@@ -71,7 +71,7 @@ async function visible() {
 async function refresh() {
   try {
     overview = await get('overview');
-    say('connection', '');
+    say('connection', overview.notes.join(' '));
     element('access').hidden = true;
     scheduleRender();
   } catch (error) {

@@ -87,7 +87,7 @@ function facts({health, cause, node, pid, labels}) {
   return Object.entries({
     State: health,
     Cause: cause,
-    Host: node && place(node),
+    Node: node && place(node),
     Process: pid,
     Labels: Object.entries(labels)
       .map((label) => label.join('='))
