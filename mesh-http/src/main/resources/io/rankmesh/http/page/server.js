@@ -33,7 +33,7 @@ export async function get(path) {
 
 /**
  * Calls `changed` after each event and when the connection closes, until the signal is aborted.
- * EventSource can't send the token.
+ * Checkpoints may be frequent, and can wait for the next refresh. EventSource can't send the token.
  */
 export async function follow(changed, signal) {
   while (!signal.aborted) {
@@ -41,8 +41,7 @@ export async function follow(changed, signal) {
       const response = await request('events', signal);
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
       for (let part = await reader.read(); !part.done; part = await reader.read()) {
-        const isHeartbeat = /^(data:|\s)*$/.test(part.value);
-        if (!isHeartbeat) {
+        if (/"event":"(?!checkpointed")/.test(part.value)) {
           changed();
         }
       }

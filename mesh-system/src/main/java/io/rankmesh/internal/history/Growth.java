@@ -80,7 +80,7 @@ final class Growth {
         return false;
       }
     }
-    return height > 1.5 * largestFall && rate(STEPS / 2, STEPS) >= 0.7 * rate(0, STEPS / 2);
+    return height > 1.5 * largestFall && rate(STEPS / 2, STEPS) >= 0.8 * rate(0, STEPS / 2);
   }
 
   private double rate(int first, int last) {

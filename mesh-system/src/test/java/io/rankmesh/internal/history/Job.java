@@ -39,7 +39,7 @@ final class Job {
   final Set<String> alarms = new LinkedHashSet<>();
 
   long seconds;
-  int interval = 2;
+  int interval = 5;
   private long starts;
 
   Job(int size, long seed) {

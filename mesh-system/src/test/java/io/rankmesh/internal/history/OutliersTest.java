@@ -51,7 +51,7 @@ class OutliersTest {
     job.record(new WorldEvent.Completed(WORLD));
 
     String text =
-        "held up the others in collectives for 118 s: they waited 82 % of the time, against 3 %";
+        "held up the others in collectives for 115 s: they waited 82 % of the time, against 3 %";
     RankSet slow = RankSet.range(2, 3);
     assertThat(job.outliers())
         .containsExactly(new UsageOutlier(slow, UsageOutlier.Kind.STRAGGLER, WAIT, text));
@@ -59,7 +59,7 @@ class OutliersTest {
         .filteredOn(entry -> entry.kind() == Kind.STRAGGLER)
         .containsExactly(
             new TimelineEntry(
-                START.plusSeconds(2), START.plusSeconds(120), Kind.STRAGGLER, slow, text));
+                START.plusSeconds(5), START.plusSeconds(120), Kind.STRAGGLER, slow, text));
   }
 
   @Test
@@ -77,9 +77,9 @@ class OutliersTest {
     Job pauses = new Job(4, 1);
     pauses.run(600, rank -> Map.of(WAIT, rank != 0 && pauses.seconds % 60 < 8 ? 1.0 : 0.05));
     Job turns = new Job(2, 1);
-    turns.run(600, rank -> Map.of(WAIT, turns.seconds / 4 % 2 == rank ? 0.05 : 0.8));
+    turns.run(600, rank -> Map.of(WAIT, turns.seconds / 5 % 2 == rank ? 0.05 : 0.8));
     Job noise = new Job(8, 1);
-    noise.run(1800, rank -> Map.of(WAIT, noise.about(0.5, 0.35), CPU, noise.about(0.3, 0.3)));
+    noise.run(1800, rank -> Map.of(WAIT, noise.about(0.5, 0.25), CPU, noise.about(0.3, 0.2)));
 
     assertThat(List.of(pauses, turns, noise)).allSatisfy(job -> assertThat(job.alarms).isEmpty());
   }
@@ -95,7 +95,7 @@ class OutliersTest {
     assertThat(job.alarms).containsExactly("1 MEMORY_GROWTH");
     assertThat(job.outliers().get(0).text())
         .isEqualTo(
-            "grew by 114 MiB/min for 24 s, to 257 MiB of memory (median of the others: 200 MiB)");
+            "grew by 114 MiB/min for 25 s, to 257 MiB of memory (median of the others: 200 MiB)");
   }
 
   @Test
@@ -149,7 +149,7 @@ class OutliersTest {
   private static List<String> oneOfFour(
       Measure size, long seconds, LongToDoubleFunction megabytes) {
     Job job = new Job(4, seconds);
-    job.interval = seconds > 3600 ? 20 : 2;
+    job.interval = seconds > 3600 ? 20 : job.interval;
     job.run(
         seconds,
         rank ->

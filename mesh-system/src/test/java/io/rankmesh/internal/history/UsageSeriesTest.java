@@ -26,12 +26,12 @@ class UsageSeriesTest {
   @DisplayName("US-10: a long life has few points, with its peaks and its recent samples")
   void keepsPeaksAndRecentSamples() {
     Job job = new Job(3, 1);
-    job.run(8000, rank -> Map.of(CPU, job.seconds == 1002 ? rank * 4.0 : 1.0));
+    job.run(8000, rank -> Map.of(CPU, job.seconds == 1005 ? rank * 4.0 : 1.0));
 
     List<Series.Point> points = job.points(CPU, ALL);
     assertThat(points).hasSizeBetween(200, UsageSeries.MAX_POINTS);
     assertThat(points.get(0).at()).isBefore(START.plusSeconds(100));
-    assertThat(points.get(points.size() - 101).at()).isEqualTo(job.now().minusSeconds(200));
+    assertThat(points.get(points.size() - 101).at()).isEqualTo(job.now().minusSeconds(500));
     assertThat(points)
         .filteredOn(point -> point.max() > 1)
         .singleElement()
@@ -91,16 +91,16 @@ class UsageSeriesTest {
   @DisplayName("US-19: a clock that is set back changes neither the order nor the age of the past")
   void survivesAClockChange() {
     Job job = new Job(1, 1);
-    job.run(20, rank -> Map.of(CPU, 1.0));
+    job.run(50, rank -> Map.of(CPU, 1.0));
     job.seconds -= 3600;
-    job.run(20, rank -> Map.of(CPU, 2.0));
+    job.run(50, rank -> Map.of(CPU, 2.0));
     job.record(new WorldEvent.Stopped(WORLD));
 
     List<Series.Point> points = job.points(CPU, ALL);
     assertThat(points).extracting(Series.Point::at).hasSize(20).isSorted().doesNotHaveDuplicates();
     assertThat(points.get(19).at()).isEqualTo(job.now());
     assertThat(job.entries().get(0).from())
-        .isBetween(job.now().minusSeconds(40), points.get(0).at());
+        .isBetween(job.now().minusSeconds(100), points.get(0).at());
     assertThat(job.lines()).endsWith("WORLD [] stopped");
   }
 }
