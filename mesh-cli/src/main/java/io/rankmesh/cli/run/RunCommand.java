@@ -230,9 +230,7 @@ public final class RunCommand implements Callable<Integer> {
 
   private RunMesh mesh(Config settings, OutputPrinter printer) {
     if (node.namesMesh()) {
-      Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(0));
-      defaults.put("mesh.client.attach-timeout", "30s"); // a job is worth waiting for a busy node
-      return new SharedMesh(node.loadClient(http.settings(), defaults));
+      return new SharedMesh(node.loadClient(http.settings(), NodeOptions.defaults(0)));
     }
     node.tls().warnIfInsecure();
     printer.hostsShareStreams();
