@@ -1,5 +1,6 @@
 package io.rankmesh.internal.history;
 
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.Problem;
 import io.rankmesh.admin.RankFailure;
@@ -76,7 +77,11 @@ final class Incident {
   private static String text(FailureGroup group) {
     RankFailure first = group.first();
     if (first.lostHost().isPresent()) {
-      return group.cause();
+      String how =
+          first.health() instanceof ProcHealth.Expired expired
+              ? expired.isPermanent() ? "lost" : "unreachable"
+              : "shut down";
+      return how + " with host " + first.lostHost().get();
     }
     return first.actor().map(actor -> "actor " + actor.name() + " ").orElse("")
         + first.cause().lines().findFirst().orElse("")

@@ -1,5 +1,6 @@
 package io.rankmesh.internal.history;
 
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.UsageOutlier;
@@ -118,13 +119,23 @@ public final class WorldHistory {
     firstSampledAt = sampledAt == 0 ? now : firstSampledAt;
     sampledAt = now;
     List<Usage> samples = new ArrayList<>(ranks.size());
-    ranks.stream().filter(WorldHistory::isValid).forEach(usage -> split(usage, samples));
+    ranks.stream().filter(WorldHistory::isValid).forEach(usage -> split(withoutZeroMemory(usage), samples));
     series.add(now, samples);
     trends.add(now, samples).ifPresent(this::straggler);
   }
 
   private static boolean isValid(Usage usage) {
     return !usage.ranks().isEmpty() && usage.values().values().stream().allMatch(Double::isFinite);
+  }
+
+  /** A process that is exiting has released its memory, which says nothing about the rank. */
+  private static Usage withoutZeroMemory(Usage usage) {
+    if (usage.values().getOrDefault(Measure.MEMORY, 1.0) > 0) {
+      return usage;
+    }
+    Map<Measure, Double> values = new HashMap<>(usage.values());
+    values.remove(Measure.MEMORY);
+    return new Usage(usage.ranks(), usage.isShared(), values);
   }
 
   /** Adds one sample per rank, unless the ranks share it. */

@@ -73,7 +73,7 @@ class TimelineTest {
             "MOVE [1] moved to another host",
             "WORLD [] resized to shape " + Shape.of(3),
             "CHECKPOINT [] committed checkpoint step-7",
-            "FAILURE [1] host b was lost with rank 1",
+            "FAILURE [1] lost with host b",
             "RESTART [1] restarted on another host",
             "WORLD [] recovered");
   }

@@ -23,6 +23,17 @@ class UsageSeriesTest {
   private static final Optional<RankSet> ALL = Optional.empty();
 
   @Test
+  @DisplayName("US-10: the zero memory of an exiting process is no sample")
+  void ignoresTheMemoryOfExitingProcesses() {
+    Job job = new Job(1, 1);
+    job.run(10, rank -> Map.of(MEMORY, 1e6)).run(5, rank -> Map.of(CPU, 0.1, MEMORY, 0.0));
+    job.record(new WorldEvent.Stopped(WORLD));
+
+    assertThat(job.points(MEMORY, ALL)).extracting(Series.Point::median).containsOnly(1e6);
+    assertThat(job.history.usage().ranks().get(0).values()).containsEntry(MEMORY, 1e6);
+  }
+
+  @Test
   @DisplayName("US-10: a long life has few points, with its peaks and its recent samples")
   void keepsPeaksAndRecentSamples() {
     Job job = new Job(3, 1);
