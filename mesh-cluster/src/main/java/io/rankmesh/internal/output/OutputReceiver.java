@@ -6,8 +6,8 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import java.util.TreeMap;
 import io.rankmesh.MeshException;
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.SnapshotFilter;
@@ -36,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Long-polls hosts for output, with one request per host at a time, and passes it to a consumer.
@@ -58,6 +57,7 @@ final class OutputReceiver {
   private final Map<String, HostPoll> hosts = new HashMap<>();
   private final Map<Long, HostPoll> subscriptions = new HashMap<>();
   private final Set<String> silentHosts = new TreeSet<>();
+  private final Map<ProcId, RankOutput> unmentioned = new TreeMap<>();
   private Optional<ActorRef<EventStream.Command>> events = Optional.empty();
   private Optional<MeshException> unknownWorld = Optional.empty();
   private int backlog;
@@ -130,6 +130,7 @@ final class OutputReceiver {
     if (scope.worlds(state).isEmpty()) {
       unknownWorld = scope.world().map(world -> scope.noOutput(world, state, client.commands()));
     }
+    unmentioned.putAll(scope.ifUnmentioned(state));
     isDraining = !scope.follows() || unknownWorld.isPresent();
     if (!isDraining) {
       subscribe();
@@ -180,6 +181,7 @@ final class OutputReceiver {
       return Behaviors.same();
     }
     List<RankOutput> output = host.onBatch(batch);
+    batch.begun().forEach(begun -> unmentioned.remove(begun.proc()));
     deliver(output);
     if (!output.isEmpty() && backlog >= MAX_BACKLOG && host.state() == State.READING) {
       host.pause();
@@ -191,6 +193,7 @@ final class OutputReceiver {
   private void deliver(List<RankOutput> output) {
     if (!output.isEmpty()) {
       unknownWorld = Optional.empty();
+      output.forEach(event -> unmentioned.remove(event.proc()));
       backlog++;
       context.pipeToSelf(
           consumer.deliver(output), (done, failure) -> new Consumed(Optional.ofNullable(failure)));
@@ -276,8 +279,7 @@ final class OutputReceiver {
   }
 
   private void onState(SystemSnapshot state) {
-    Set<String> members =
-        state.nodes().orElseThrow().stream().map(NodeVersion::node).collect(Collectors.toSet());
+    Set<String> members = OutputScope.members(state);
     scope.hosts(state).filter(members::contains).forEach(this::host);
     for (HostPoll host : hosts.values()) {
       if (!members.contains(host.node())) {
@@ -405,6 +407,10 @@ final class OutputReceiver {
   }
 
   private Behavior<Command> complete() {
+    if (!unmentioned.isEmpty() && unknownWorld.isEmpty() && silentHosts.isEmpty()) {
+      deliver(List.copyOf(unmentioned.values()));
+      return Behaviors.same();
+    }
     if (scope.world().isPresent() && !silentHosts.isEmpty()) {
       return fail(
           new MeshException(

@@ -1,5 +1,12 @@
 package io.rankmesh.internal.output;
 
+import static java.util.stream.Collectors.toSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.RankOutput.Lost;
+import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.MeshCommands;
@@ -56,11 +63,42 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
   /** Returns the error for a world that does not exist, and of which no host has output. */
   MeshException noOutput(WorldId world, SystemSnapshot state, MeshCommands commands) {
     String gone =
-        "world %s: it has finished, and no host has its output; `%s` has its failures"
-            + " with their last lines";
+        "world %s: it has finished, and no host has the requested output: hosts keep it for a limited"
+            + " time, and lose it when they stop; `%s` has the world's history";
     return finished.isPresent()
         ? new MeshException(gone.formatted(world, commands.line("world show", world)))
         : WorldLookup.unknown(world, state);
+  }
+
+  /**
+   * Returns what to say about ranks if no host mentions them: those whose host has left the mesh,
+   * and all ranks of a finished world.
+   */
+  Map<ProcId, Lost> ifUnmentioned(SystemSnapshot state) {
+    Map<ProcId, Lost> lost = new TreeMap<>();
+    Optional<WorldSnapshot> selected =
+        finished.map(FinishedWorld::last).or(() -> worlds(state).stream().findFirst());
+    if (world().isEmpty() || selected.isEmpty()) {
+      return lost;
+    }
+    Set<String> members = members(state);
+    Set<ProcId> joined = selected.get().procs().stream().map(ProcInfo::proc).collect(toSet());
+    for (HostInfo host : selected.get().hosts()) {
+      boolean hasLeft = !members.contains(host.node());
+      String cause = hasLeft ? "is no longer in the mesh" : "was restarted or has discarded it";
+      String why = "its output is missing, because host " + host.node() + " " + cause;
+      if (hasLeft || finished.isPresent()) {
+        host.ranks().stream()
+            .mapToObj(selected.get().world()::proc)
+            .filter(proc -> includes(proc) && joined.contains(proc))
+            .forEach(proc -> lost.put(proc, new Lost(proc, why)));
+      }
+    }
+    return lost;
+  }
+
+  static Set<String> members(SystemSnapshot state) {
+    return state.nodes().orElseThrow().stream().map(NodeVersion::node).collect(toSet());
   }
 
   /**

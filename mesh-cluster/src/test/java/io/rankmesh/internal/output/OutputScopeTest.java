@@ -1,0 +1,57 @@
+package io.rankmesh.internal.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.NodeVersion;
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankOutput.Lost;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.protocol.host.OutputSelection.OfRanks;
+import io.rankmesh.topology.HostId;
+import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+class OutputScopeTest {
+  private static final WorldId TRAIN = new WorldId("train");
+  private static final WorldSnapshot WORLD = new WorldSnapshot(TRAIN, Shape.of(2), new WorldStatus.Live(), Labels.none(),
+      List.of(host(0, "a"), host(1, "b")), List.of(proc(0), proc(1)), List.of());
+
+  @Test
+  @DisplayName("US-25: output that no host has is reported for the selected ranks, with the cause")
+  void explainsMissingOutput() {
+    Optional<FinishedWorld> finished = Optional.of(new FinishedWorld("1", WORLD, FinishedWorld.Outcome.STOPPED, List.of(), List.of(), Instant.EPOCH, Instant.EPOCH));
+    String left = "its output is missing, because host b is no longer in the mesh";
+
+    assertThat(causes(0, finished, List.of())).containsExactly("its output is missing, because host a was restarted or has discarded it", left);
+    assertThat(causes(1, finished, List.of())).containsExactly(left);
+    assertThat(causes(0, Optional.empty(), List.of(WORLD))).containsExactly(left);
+  }
+
+  private static List<String> causes(int firstRank, Optional<FinishedWorld> finished, List<WorldSnapshot> worlds) {
+    SystemSnapshot state = new SystemSnapshot(worlds, List.of(), List.of(), "run", 1, Optional.of(List.of(new NodeVersion("a", false, "1"))));
+    OutputScope scope = new OutputScope(new OfRanks(TRAIN, RankSet.range(firstRank, 2), 0, false), finished);
+    return scope.ifUnmentioned(state).values().stream().map(Lost::why).toList();
+  }
+
+  private static HostInfo host(int rank, String node) {
+    return new HostInfo(HostId.parse("hosttrain[" + rank + "]"), node, RankSet.range(rank, rank + 1));
+  }
+
+  private static ProcInfo proc(int rank) {
+    return new ProcInfo(TRAIN.proc(rank), new Incarnation(1, 1), "jvm", 1, new ProcAddress("akka://mesh@127.0.0.1:1/user/proc"), Labels.none(), new ProcHealth.Alive(), Optional.empty(), List.of());
+  }
+}
