@@ -2,9 +2,11 @@ package io.rankmesh.metrics;
 
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.metrics.Metric.Series;
 import io.rankmesh.report.Aggregate;
+import io.rankmesh.report.UsageReport;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.List;
@@ -45,13 +47,21 @@ final class UsageGauges {
     return new Gauge(metric, measure, Aggregate::max, Math::max);
   }
 
-  /** Returns the gauges of the worlds that are in the snapshot and have samples. */
+  /**
+   * Returns the gauges of the worlds that are in the snapshot and have samples of running ranks.
+   */
   static Map<Series, Double> of(SystemSnapshot snapshot, List<WorldUsage> worlds) {
     Map<WorldId, String> tags = SnapshotGauges.tags(snapshot);
     Map<Series, Double> samples = new HashMap<>();
-    for (WorldUsage usage : worlds) {
-      String tag = tags.get(usage.world());
-      if (tag != null && !usage.ranks().isEmpty()) {
+    Map<WorldId, WorldUsage> byName = new HashMap<>();
+    worlds.forEach(usage -> byName.put(usage.world(), usage));
+    for (WorldSnapshot world : snapshot.worlds()) {
+      String tag = tags.get(world.world());
+      if (tag == null || !byName.containsKey(world.world())) {
+        continue;
+      }
+      WorldUsage usage = UsageReport.current(byName.get(world.world()), world);
+      if (!usage.ranks().isEmpty()) {
         samples.putIfAbsent(Metric.WORLD_WAIT.with("world", tag), 0.0); // without collectives
         add(samples, tag, Aggregate.of(usage));
       }

@@ -2,6 +2,7 @@ package io.rankmesh.report;
 
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldTimeline;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -28,9 +29,12 @@ public final class HistoryReport {
    * @param finishedId as for {@link io.rankmesh.MeshAdmin#timeline}
    */
   public static CompletableFuture<Report> extend(
-      Report report, Mesh mesh, WorldId world, Optional<String> finishedId) {
+      Report report, Mesh mesh, WorldSnapshot state, Optional<String> finishedId) {
+    WorldId world = state.world();
+    boolean isOver = finishedId.isPresent() || state.status().isOver();
     return mesh.admin()
         .usage(world, finishedId)
+        .thenApply(usage -> isOver ? usage : UsageReport.current(usage, state))
         .thenCombine(
             mesh.admin().timeline(SliceName.all(world), finishedId),
             (usage, timeline) -> extend(report, new UsageReport(usage), timeline))

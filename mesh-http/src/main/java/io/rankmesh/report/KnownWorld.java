@@ -51,7 +51,7 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
 
   /** Returns the {@link #report} with the world's history, and the others of its name. */
   public CompletableFuture<Report> reportWithHistory(Mesh mesh) {
-    return HistoryReport.extend(report(), mesh, state.world(), id())
+    return HistoryReport.extend(report(), mesh, state, id())
         .thenCombine(
             allFinished(mesh),
             (report, all) -> {
@@ -92,7 +92,8 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
                     FinishedReport.entry(world, usage, now).with("commands", commands.of(world)))
             .orElseGet(
                 () ->
-                    OverviewReport.entry(state, usage, now).with("commands", commands.of(state))));
+                    OverviewReport.entry(state, usage.current(state), now)
+                        .with("commands", commands.of(state))));
   }
 
   /** Returns the last lines of standard error of a rank that has exited on its own. */

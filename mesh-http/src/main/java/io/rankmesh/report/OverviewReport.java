@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -69,7 +70,7 @@ public final class OverviewReport {
       Map<WorldId, WorldStacks> stacks,
       Map<WorldId, UsageReport> usage,
       Instant now) {
-    this(system, stacks, usage, List.of(), Optional.empty(), List.of(), now);
+    this(system, stacks, current(system, usage), List.of(), Optional.empty(), List.of(), now);
   }
 
   private OverviewReport(
@@ -170,7 +171,17 @@ public final class OverviewReport {
     return (world.status() + " " + severity(world).remark(world.status())).strip();
   }
 
-  /** Returns the resource usage of a world. */
+  private static Map<WorldId, UsageReport> current(
+      SystemSnapshot system, Map<WorldId, UsageReport> usage) {
+    Map<WorldId, UsageReport> current = new HashMap<>(usage);
+    system
+        .worlds()
+        .forEach(
+            world -> current.computeIfPresent(world.world(), (name, all) -> all.current(world)));
+    return current;
+  }
+
+  /** Returns the resource usage of a world's running ranks. */
   public UsageReport usage(WorldSnapshot world) {
     return usage.getOrDefault(world.world(), UsageReport.unknown(world.world()));
   }
@@ -375,7 +386,14 @@ public final class OverviewReport {
   /** Returns the entry that a world would have in an overview. */
   static Json entry(WorldSnapshot world, UsageReport usage, Instant now) {
     SystemSnapshot alone = new SystemSnapshot(List.of(world), List.of(), "", 0);
-    return new OverviewReport(alone, Map.of(), Map.of(world.world(), usage), now)
+    return new OverviewReport(
+            alone,
+            Map.of(),
+            Map.of(world.world(), usage),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            now)
         .json(world, Measure.CPU);
   }
 

@@ -105,9 +105,11 @@ public final class ProcReport {
    */
   public static Report list(Inspection inspection, Map<WorldId, UsageReport> usage) {
     Map<ProcId, RankUsage> byProc = new HashMap<>();
-    usage.forEach(
-        (world, its) ->
-            its.byRank().forEach((rank, values) -> byProc.put(world.proc(rank), values)));
+    for (WorldSnapshot world : inspection.system().worlds()) {
+      WorldId name = world.world();
+      UsageReport its = usage.getOrDefault(name, UsageReport.unknown(name)).current(world);
+      its.byRank().forEach((rank, values) -> byProc.put(name.proc(rank), values));
+    }
     return new ProcReport(inspection)
         .list(proc -> byProc.getOrDefault(proc.info().proc(), RankUsage.UNKNOWN));
   }

@@ -61,6 +61,10 @@ enum RankState {
     return this == ALIVE || this == STOPPED || this == COMPLETED;
   }
 
+  boolean hasEnded() {
+    return this == LOST || this == STOPPED || this == COMPLETED;
+  }
+
   String word() {
     return word;
   }

@@ -3,6 +3,7 @@ package io.rankmesh.report;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.UsageOutlier;
+import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.WorldId;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -35,6 +37,31 @@ public final class UsageReport {
   /** Returns the report of a world without samples. */
   public static UsageReport unknown(WorldId world) {
     return new UsageReport(new WorldUsage(world, Instant.EPOCH, List.of(), List.of()));
+  }
+
+  /** Returns the usage without the last samples of ranks that have ended. Keeps the outliers. */
+  public static WorldUsage current(WorldUsage usage, WorldSnapshot world) {
+    Set<Integer> ended =
+        world.procs().stream()
+            .filter(proc -> RankState.of(proc.health()).hasEnded())
+            .map(proc -> proc.proc().rank().value())
+            .collect(Collectors.toSet());
+    if (ended.isEmpty()) {
+      return usage;
+    }
+    List<Usage> running = new ArrayList<>();
+    for (Usage sample : usage.ranks()) {
+      RankSet ranks = RankSet.of(sample.ranks().stream().filter(rank -> !ended.contains(rank)));
+      if (!ranks.isEmpty()) {
+        running.add(new Usage(ranks, sample.isShared(), sample.values()));
+      }
+    }
+    return new WorldUsage(usage.world(), usage.at(), running, usage.outliers());
+  }
+
+  UsageReport current(WorldSnapshot world) {
+    WorldUsage current = current(usage, world);
+    return current.equals(usage) ? this : new UsageReport(current);
   }
 
   List<UsageOutlier> outliers() {

@@ -3,18 +3,22 @@ package io.rankmesh.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,30 @@ class UsageGaugesTest {
         .containsEntry(Metric.WORLD_CPU.with("world", "(others)"), 3.0)
         .containsEntry(Metric.WORLD_CPU_MAX.with("world", "(others)"), 1.0)
         .hasSize(3 * (SnapshotGauges.MAX_WORLDS + 1));
+  }
+
+  @Test
+  @DisplayName("US-38: the last sample of a rank that has ended does not count")
+  void omitsEndedRanks() {
+    WorldId name = new WorldId("w");
+    WorldSnapshot.ProcInfo ended =
+        new WorldSnapshot.ProcInfo(
+            name.proc(1),
+            new Incarnation(1, 1),
+            "a",
+            1,
+            new ProcAddress("akka://mesh@127.0.0.1:1/user/proc"),
+            Labels.none(),
+            new ProcHealth.Expired(true, Optional.empty()),
+            Optional.empty(),
+            List.of());
+    WorldSnapshot world = world(name).with(List.of(), List.of(ended), List.of());
+
+    assertThat(
+            UsageGauges.of(
+                new SystemSnapshot(List.of(world), List.of(), "run", 1),
+                List.of(new WorldUsage(name, Instant.EPOCH, RANKS, List.of()))))
+        .containsEntry(Metric.WORLD_CPU.with("world", "w"), 1.25);
   }
 
   private static WorldSnapshot world(WorldId name) {

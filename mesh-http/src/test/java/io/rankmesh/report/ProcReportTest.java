@@ -22,7 +22,8 @@ class ProcReportTest {
     List<Usage> samples =
         List.of(
             new Usage(RankSet.range(0, 1), false, Map.of(Measure.CPU, 1.5)),
-            new Usage(RankSet.range(0, 1), true, Map.of(Measure.MEMORY, 3e8)));
+            new Usage(RankSet.range(0, 1), true, Map.of(Measure.MEMORY, 3e8)),
+            new Usage(RankSet.range(1, 2), false, Map.of(Measure.MEMORY, 1e8)));
     UsageReport usage =
         new UsageReport(new WorldUsage(Scenes.TRAIN, Instant.EPOCH, samples, List.of()));
 

@@ -71,7 +71,8 @@ class UsageReaderTest {
       Mesh mesh = Mesh.get(node.system());
       Report state = WorldReport.of(Scenes.UNHEALTHY);
 
-      Report shown = Waiting.get(HistoryReport.extend(state, mesh, Scenes.TRAIN, Optional.empty()));
+      Report shown =
+          Waiting.get(HistoryReport.extend(state, mesh, Scenes.UNHEALTHY, Optional.empty()));
 
       assertThat(Waiting.get(new UsageReader(mesh, SnapshotFilter.all()).await())).isEmpty();
       assertThat(shown.text()).startsWith(state.text()).contains("usage and timeline are unknown");

@@ -135,10 +135,10 @@ class UsageReportTest {
             .report();
 
     assertThat(overview.text())
-        .contains("  CPU 139%, memory 400 MiB*\n", "\nSLOW  train[2] held up the others\n")
+        .contains("  CPU 129%, memory 400 MiB*\n", "\nSLOW  train[2] held up the others\n")
         .containsPattern("WAIT\ntrain\\[2] +99%");
     assertThat(json(overview.json()))
-        .contains("'kind':'STRAGGLER'", "'usage':{'cpu':{'total':1.388,", "'topRanks':[{");
+        .contains("'kind':'STRAGGLER'", "'usage':{'cpu':{'total':1.288,", "'topRanks':[{");
   }
 
   @Test

@@ -128,12 +128,12 @@ class TopViewTest {
     view.show(overview(Map.of(train, usage), "plane", "train"));
 
     assertThat(lines(15, 80))
-        .contains("> train  UNHEALTHY for 0s  3 of 4 ranks alive, 1 lost  CPU 150%, memory 3.5 KiB")
+        .contains("> train  UNHEALTHY for 0s  3 of 4 ranks alive, 1 lost  CPU 100%, memory 2.6 KiB")
         .containsSequence(
             "  RANK      CPU  MEMORY",
             "  train[3]  75%   897 B",
-            "  train[2]  50%   898 B",
-            "  and 2 more ranks, sorted by cpu",
+            "  train[1]  25%   899 B",
+            "  and 1 more rank, sorted by cpu",
             "train, shape slot=4");
     press("o");
     assertThat(lines(ROWS, 80))

@@ -1,19 +1,17 @@
 package io.rankmesh.internal.output;
 
 import static java.util.stream.Collectors.toSet;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
-import io.rankmesh.admin.RankOutput.Lost;
-import io.rankmesh.admin.NodeVersion;
+
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.MeshCommands;
+import io.rankmesh.admin.NodeVersion;
+import io.rankmesh.admin.RankOutput.Lost;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.protocol.host.OutputSelection;
@@ -24,7 +22,10 @@ import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**

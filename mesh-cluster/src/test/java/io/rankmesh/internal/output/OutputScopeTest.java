@@ -27,31 +27,68 @@ import org.junit.jupiter.api.Test;
 
 class OutputScopeTest {
   private static final WorldId TRAIN = new WorldId("train");
-  private static final WorldSnapshot WORLD = new WorldSnapshot(TRAIN, Shape.of(2), new WorldStatus.Live(), Labels.none(),
-      List.of(host(0, "a"), host(1, "b")), List.of(proc(0), proc(1)), List.of());
+  private static final WorldSnapshot WORLD =
+      new WorldSnapshot(
+          TRAIN,
+          Shape.of(2),
+          new WorldStatus.Live(),
+          Labels.none(),
+          List.of(host(0, "a"), host(1, "b")),
+          List.of(proc(0), proc(1)),
+          List.of());
 
   @Test
   @DisplayName("US-25: output that no host has is reported for the selected ranks, with the cause")
   void explainsMissingOutput() {
-    Optional<FinishedWorld> finished = Optional.of(new FinishedWorld("1", WORLD, FinishedWorld.Outcome.STOPPED, List.of(), List.of(), Instant.EPOCH, Instant.EPOCH));
+    Optional<FinishedWorld> finished =
+        Optional.of(
+            new FinishedWorld(
+                "1",
+                WORLD,
+                FinishedWorld.Outcome.STOPPED,
+                List.of(),
+                List.of(),
+                Instant.EPOCH,
+                Instant.EPOCH));
     String left = "its output is missing, because host b is no longer in the mesh";
 
-    assertThat(causes(0, finished, List.of())).containsExactly("its output is missing, because host a was restarted or has discarded it", left);
+    assertThat(causes(0, finished, List.of()))
+        .containsExactly(
+            "its output is missing, because host a was restarted or has discarded it", left);
     assertThat(causes(1, finished, List.of())).containsExactly(left);
     assertThat(causes(0, Optional.empty(), List.of(WORLD))).containsExactly(left);
   }
 
-  private static List<String> causes(int firstRank, Optional<FinishedWorld> finished, List<WorldSnapshot> worlds) {
-    SystemSnapshot state = new SystemSnapshot(worlds, List.of(), List.of(), "run", 1, Optional.of(List.of(new NodeVersion("a", false, "1"))));
-    OutputScope scope = new OutputScope(new OfRanks(TRAIN, RankSet.range(firstRank, 2), 0, false), finished);
+  private static List<String> causes(
+      int firstRank, Optional<FinishedWorld> finished, List<WorldSnapshot> worlds) {
+    SystemSnapshot state =
+        new SystemSnapshot(
+            worlds,
+            List.of(),
+            List.of(),
+            "run",
+            1,
+            Optional.of(List.of(new NodeVersion("a", false, "1"))));
+    OutputScope scope =
+        new OutputScope(new OfRanks(TRAIN, RankSet.range(firstRank, 2), 0, false), finished);
     return scope.ifUnmentioned(state).values().stream().map(Lost::why).toList();
   }
 
   private static HostInfo host(int rank, String node) {
-    return new HostInfo(HostId.parse("hosttrain[" + rank + "]"), node, RankSet.range(rank, rank + 1));
+    return new HostInfo(
+        HostId.parse("hosttrain[" + rank + "]"), node, RankSet.range(rank, rank + 1));
   }
 
   private static ProcInfo proc(int rank) {
-    return new ProcInfo(TRAIN.proc(rank), new Incarnation(1, 1), "jvm", 1, new ProcAddress("akka://mesh@127.0.0.1:1/user/proc"), Labels.none(), new ProcHealth.Alive(), Optional.empty(), List.of());
+    return new ProcInfo(
+        TRAIN.proc(rank),
+        new Incarnation(1, 1),
+        "jvm",
+        1,
+        new ProcAddress("akka://mesh@127.0.0.1:1/user/proc"),
+        Labels.none(),
+        new ProcHealth.Alive(),
+        Optional.empty(),
+        List.of());
   }
 }

@@ -61,14 +61,16 @@ function otherCauses({causes = [], problems}) {
 function cause(world) {
   const [first] = world.problems.causes;
   const subject = first && !first.lostHost ? (first.actor ?? first.proc) + ' ' : '';
-  return otherCauses(world)[0] ?? (first ? subject + first.cause : '');
+  const outlier = subject && world.outliers.find(({ranks}) => numbers(ranks).includes(first.rank));
+  const hint = outlier?.measure ? `; it ${outlier.text}` : '';
+  return otherCauses(world)[0] ?? (first ? subject + first.cause + hint : '');
 }
 
 /** Returns what is wrong with a world as a `claim`, and its `cause` if it is failing. */
 export function verdict(world, at) {
   const {name, status, finishedAt, problems} = world;
   if (showsFailures(world)) {
-    const when = problems.causes[0]?.at ?? finishedAt;
+    const when = finishedAt ?? problems.causes[0]?.at;
     const failed = `failed${when ? ' ' + ago(at - Date.parse(when)) : ''}`;
     const what = {FAILED: failed, EVICTED: failed + ' and was evicted'};
     return {

@@ -16,8 +16,8 @@ const LANE_HEIGHT = 20;
 const LABEL_WIDTH = 70;
 
 /** Returns an entry in one line. */
-export function describe({ranks, text}) {
-  return `${ranks ? ranksText(ranks) : 'world'} ${text}`;
+export function describe({kind, ranks, text}) {
+  return kind === 'CHECKPOINT' ? text : `${ranks ? ranksText(ranks) : 'world'} ${text}`;
 }
 
 /** The plot of timeline entries, with a lane for each kind that has some. Times are numbers. */

@@ -1,8 +1,8 @@
 package io.rankmesh.internal.history;
 
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.Problem;
+import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.TimelineEntry.Kind;
 import io.rankmesh.internal.history.Entries.Entry;

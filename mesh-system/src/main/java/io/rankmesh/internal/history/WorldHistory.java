@@ -119,7 +119,9 @@ public final class WorldHistory {
     firstSampledAt = sampledAt == 0 ? now : firstSampledAt;
     sampledAt = now;
     List<Usage> samples = new ArrayList<>(ranks.size());
-    ranks.stream().filter(WorldHistory::isValid).forEach(usage -> split(withoutZeroMemory(usage), samples));
+    ranks.stream()
+        .filter(WorldHistory::isValid)
+        .forEach(usage -> split(withoutZeroMemory(usage), samples));
     series.add(now, samples);
     trends.add(now, samples).ifPresent(this::straggler);
   }
