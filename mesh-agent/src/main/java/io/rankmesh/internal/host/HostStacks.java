@@ -63,7 +63,7 @@ record HostStacks(
     }
   }
 
-  /** Replies when all processes have replied or the timeout has expired. */
+  /** Replies when all processes have replied or have run out of time. */
   void read(ReadStacks request) {
     List<Child> procs = table.select(request.world(), request.ranks());
     RankSet local = RankSet.of(procs.stream().filter(this::isLocal).map(Child::rank).toList());

@@ -33,6 +33,12 @@ public final class PythonSampler {
   /** When samples are due. The intervals differ, so that they don't match a program's steps. */
   private static final List<Long> DUE_MS = List.of(0L, 130L, 360L, 530L, 810L, 1000L);
 
+  /**
+   * How many timeouts the samples may take. On a busy machine, too few fit into one to judge a
+   * rank. The client waits for five.
+   */
+  private static final int TIMEOUTS = 3;
+
   private static final int MAX_PROCESSES = 32;
   private static final int MAX_FAILURES = 3;
 
@@ -85,7 +91,7 @@ public final class PythonSampler {
    *
    * @param pid the process that the host has started
    * @param startNanos when the timeout began, as a value of {@link System#nanoTime}
-   * @return the program, followed by its other threads. Completes within the timeout.
+   * @return the program, followed by its other threads. Completes within three timeouts.
    */
   public static CompletableFuture<List<Activity>> describe(
       long pid, Activity.Program program, long startNanos, Duration timeout) {
@@ -97,7 +103,7 @@ public final class PythonSampler {
     if (processes.isEmpty()) {
       return CompletableFuture.completedFuture(List.of(program));
     }
-    PythonSampler sampler = new PythonSampler(processes, timeout, startNanos + timeout.toNanos());
+    PythonSampler sampler = new PythonSampler(processes, timeout, startNanos + TIMEOUTS * timeout.toNanos());
     sampler.schedule(0);
     return sampler
         .done
@@ -160,7 +166,7 @@ public final class PythonSampler {
     schedule(Math.max(0, dueMs - NANOSECONDS.toMillis(System.nanoTime() - startNanos)));
   }
 
-  /** A dump that hangs leaves half of the time to the other ranks. */
+  /** A dump that hangs leaves most of the time to the other ranks. */
   private Dump dump(long pid) throws Unavailable {
     Duration limit = Collections.min(List.of(timeout.dividedBy(2), remaining()));
     List<PythonThread> threads = PySpy.find(pid).dump(pid, limit);
