@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The state of a mesh on one screen. For each world: its failures first, then hosts with ranks that
@@ -107,6 +108,10 @@ public final class OverviewReport {
   OverviewReport withoutRecorder() {
     String note = "usage and finished worlds are unknown: " + LatestReply.NO_REPLY;
     return new OverviewReport(system, stacks, usage, finished, commands, List.of(note), now);
+  }
+
+  private List<String> notes() {
+    return Stream.concat(notes.stream(), ProgramsText.firstNote(stacks.values()).stream()).toList();
   }
 
   /** Returns the table of finished worlds on at most this number of lines; empty without any. */
@@ -204,7 +209,7 @@ public final class OverviewReport {
     String drainingHosts = draining == 0 ? "" : ", " + draining + " draining";
     int versions = VersionsReport.lines(system).size();
     String mixed = versions > 0 ? ", " + versions + " versions" : "";
-    String missing = notes.stream().map("; "::concat).collect(Collectors.joining());
+    String missing = notes().stream().map("; "::concat).collect(Collectors.joining());
     return worlds
         + Words.count(hosts().size(), "host")
         + idleHosts
@@ -363,7 +368,7 @@ public final class OverviewReport {
     return new Json()
         .with("at", now.toString())
         .with("epoch", system.epoch())
-        .with("notes", notes)
+        .with("notes", notes())
         .with("commands", commands.map(SuggestedCommands::ofMesh).orElse(Map.of()))
         .with(
             "hosts",

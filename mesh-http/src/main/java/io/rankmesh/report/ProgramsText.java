@@ -6,6 +6,7 @@ import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.stacks.ProgramWaits;
 import io.rankmesh.topology.RankSet;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +60,14 @@ final class ProgramsText {
         .map(
             why -> "No Python frames for " + name(RankSet.of(why.getValue())) + ": " + why.getKey())
         .toList();
+  }
+
+  /** Returns one of the {@link #notes} of these worlds, as an overview has no room for all. */
+  static Optional<String> firstNote(Collection<WorldStacks> worlds) {
+    return worlds.stream()
+        .flatMap(stacks -> new ProgramsText(stacks).notes().stream())
+        .min(String::compareTo)
+        .map(Words::printable);
   }
 
   private String name(RankSet ranks) {

@@ -52,6 +52,23 @@ class OverviewReportTest {
   }
 
   @Test
+  @DisplayName("ST-9: the overview says why it has no Python frames")
+  void saysThatFramesAreMissing() {
+    Activity python =
+        new Activity.Program("python3", "sleeps", false, "").withoutStack("no py-spy");
+    WorldStacks stacks =
+        new WorldStacks(
+            Scenes.TRAIN, List.of(new RankActivity(RankSet.range(0, 1), python)), List.of());
+
+    Report overview =
+        new OverviewReport(Scenes.snapshot(Scenes.UNHEALTHY), Map.of(Scenes.TRAIN, stacks), NOW)
+            .report();
+
+    assertThat(List.of(overview.text(), overview.jsonLine()))
+        .allMatch(text -> text.contains("No Python frames for train[0]: no py-spy"));
+  }
+
+  @Test
   @DisplayName("SA-29: draining hosts are listed")
   void listsDrainingHosts() {
     SystemSnapshot system =

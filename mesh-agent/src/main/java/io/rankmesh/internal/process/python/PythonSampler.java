@@ -103,7 +103,8 @@ public final class PythonSampler {
     if (processes.isEmpty()) {
       return CompletableFuture.completedFuture(List.of(program));
     }
-    PythonSampler sampler = new PythonSampler(processes, timeout, startNanos + TIMEOUTS * timeout.toNanos());
+    PythonSampler sampler =
+        new PythonSampler(processes, timeout, startNanos + TIMEOUTS * timeout.toNanos());
     sampler.schedule(0);
     return sampler
         .done

@@ -1,0 +1,116 @@
+package io.rankmesh.report;
+
+import io.rankmesh.admin.Activity;
+import io.rankmesh.admin.RankActivity;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.topology.RankSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One read of the stacks of a world for a view that refreshes itself: what of it may be shown, and
+ * when the next is due. A first read, which may be inconclusive, and one that finds a rank newly
+ * unresponsive are repeated soon, once. Times are values of {@link System#nanoTime}.
+ *
+ * @param starts what identifies the start of each rank that was read
+ * @param confirmed the ranks that needed attention in the previous read too
+ */
+record StacksReading(
+    WorldStacks stacks, Map<Integer, Object> starts, long at, RankSet confirmed, Duration pause) {
+  static final Duration INTERVAL = Duration.ofSeconds(30);
+  static final Duration SOON = Duration.ofSeconds(5);
+  static final Duration MAX_AGE = Duration.ofSeconds(45);
+
+  /** Returns the first reading of a world, whose snapshot was taken before the stacks. */
+  static StacksReading first(WorldSnapshot world, WorldStacks stacks, long now) {
+    return new StacksReading(stacks, starts(world), now, RankSet.of(List.of()), SOON);
+  }
+
+  /** Returns the reading that follows this one. */
+  StacksReading next(WorldSnapshot world, WorldStacks next, long now) {
+    if (isStale(world, now)) {
+      return first(world, next, now);
+    }
+    RankSet before = only(troubled(stacks), isSameStart(world));
+    RankSet again = only(troubled(next), before::contains);
+    boolean repeats = !pause.equals(SOON) && !again.equals(troubled(next));
+    return new StacksReading(next, starts(world), now, again, repeats ? SOON : INTERVAL);
+  }
+
+  boolean isDue(long now) {
+    return now - at >= pause.toNanos();
+  }
+
+  /** Returns whether this is too old to be shown, or all of its ranks have been replaced. */
+  boolean isStale(WorldSnapshot world, long now) {
+    return now - at > MAX_AGE.toNanos()
+        || starts.keySet().stream().noneMatch(isSameStart(world)::test);
+  }
+
+  /**
+   * Returns the stacks without the ranks that have started since. A rank that has missed only one
+   * reply, as happens on a busy machine, does not need attention.
+   */
+  Optional<WorldStacks> shown(WorldSnapshot world, long now) {
+    if (isStale(world, now)) {
+      return Optional.empty();
+    }
+    IntPredicate isSame = isSameStart(world);
+    List<RankActivity> activities =
+        stacks.activities().stream().flatMap(one -> shown(one, only(one.ranks(), isSame))).toList();
+    return Optional.of(
+        new WorldStacks(stacks.world(), activities, stacks.asks(), stacks.progress()));
+  }
+
+  private Stream<RankActivity> shown(RankActivity one, RankSet ranks) {
+    if (one.activity() instanceof Activity.Other other && other.needsAttention()) {
+      return Stream.concat(
+          part(one, only(ranks, confirmed::contains), other),
+          part(
+              one,
+              only(ranks, rank -> !confirmed.contains(rank)),
+              new Activity.Other(other.what(), false)));
+    }
+    return part(one, ranks, one.activity());
+  }
+
+  private static Stream<RankActivity> part(RankActivity of, RankSet ranks, Activity activity) {
+    return ranks.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            new RankActivity(
+                ranks, activity, of.shortest(), of.longest(), of.minMessages(), of.maxMessages()));
+  }
+
+  private IntPredicate isSameStart(WorldSnapshot world) {
+    Map<Integer, Object> current = starts(world);
+    return rank -> Objects.equals(starts.get(rank), current.get(rank));
+  }
+
+  private static Map<Integer, Object> starts(WorldSnapshot world) {
+    return world.procs().stream()
+        .collect(
+            Collectors.toMap(
+                proc -> proc.proc().rank().value(),
+                proc -> List.of(proc.incarnation(), proc.address()),
+                (first, second) -> second));
+  }
+
+  private static RankSet troubled(WorldStacks stacks) {
+    return RankSet.of(
+        stacks.activities().stream()
+            .filter(one -> one.activity() instanceof Activity.Other other && other.needsAttention())
+            .flatMapToInt(one -> one.ranks().stream()));
+  }
+
+  private static RankSet only(RankSet ranks, IntPredicate condition) {
+    return RankSet.of(ranks.stream().filter(condition));
+  }
+}
