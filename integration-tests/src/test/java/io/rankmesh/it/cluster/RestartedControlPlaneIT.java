@@ -144,6 +144,7 @@ class RestartedControlPlaneIT {
   private static List<String> procs(String seed, String... options) {
     Stream<String> show = Stream.concat(Stream.of("world", "show", "train"), Stream.of(options));
     return RunningMesh.runAt(seed, show.toArray(String[]::new)).stdout().stream()
+        .takeWhile(line -> !line.contains("MEMORY")) // the table of usage
         .filter(line -> line.startsWith("train["))
         .map(line -> line.split(" +")[0] + " " + line.split(" +")[2])
         .toList();
