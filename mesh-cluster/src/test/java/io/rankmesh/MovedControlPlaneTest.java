@@ -67,6 +67,7 @@ class MovedControlPlaneTest {
     assertThat(get(echo.ask(Echo.Heard.class, Echo.Recall::new).gather()).failures()).isEmpty();
     // A world that begins and ends between two renewals would have no events.
     Waiting.until("the other world", () -> events.contains(new WorldEvent.Live(get(other).id())));
+    get(mesh.admin().finishedWorlds()); // answered once the recorder has subscribed again
     assertThat(get(mesh.stop(world.id(), new WorldId("other"))).worlds()).hasSize(2);
     List<String> told = new ArrayList<>();
     while (told.stream().filter(one -> one.startsWith("Stopped")).count() < 2) {

@@ -50,6 +50,17 @@ class StopReportTest {
         .isEqualTo("there were no worlds");
   }
 
+  @Test
+  @DisplayName("SA-16: a program counts as a proc even if it exits before its agent replies")
+  void countsProcsWithoutAReply() {
+    List<ProcTermination> exited = outcome(List.of()).exited();
+    ShutdownReport outcome =
+        new ShutdownReport(
+            List.of(Scenes.TRAIN), List.of(), List.of(), List.of(), exited, List.of());
+
+    assertThat(WorldStopReport.ofWorlds(outcome).text()).contains("train      1 ");
+  }
+
   private static ShutdownReport outcome(List<WorldId> worlds, String... unanswered) {
     return new ShutdownReport(
         worlds,

@@ -11,12 +11,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.admin.ShutdownReport;
+import io.rankmesh.admin.SnapshotFilter;
+import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.HostStopResult;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.system.JoinReply;
+import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.protocol.system.StopReply;
 import io.rankmesh.protocol.system.StopScope;
 import io.rankmesh.protocol.system.SystemMessage;
@@ -178,6 +181,25 @@ class SystemStopTest {
     assertThat(outcome(caller).unresponsive()).containsExactly("proc train[0] on n", "host on h");
     caller.expectTerminated(plane.system);
     assertThat(plane.ends).hasValue(1);
+  }
+
+  @Test
+  @DisplayName("US-22: a job that fails because its world is being stopped is not recorded")
+  void ignoresResultsDuringTheStop() {
+    TestProbe<Object> recorder = KIT.createTestProbe();
+    plane.system.tell(
+        new SystemMessage.Subscribe(SnapshotFilter.all(), true, recorder.ref().narrow()));
+    recorder.expectMessageClass(WorldEvent.Current.class);
+    SystemMessage result = new SystemMessage.ReportResult(TRAIN, Optional.of("interrupted"));
+    plane.system.tell(result);
+    recorder.expectMessage(result);
+
+    plane.stop(worlds(TRAIN), false);
+    plane.system.tell(result);
+    procResponsiveness();
+    worldStopped(stopWorld());
+
+    recorder.expectMessageClass(LastState.class);
   }
 
   private void procResponsiveness() {

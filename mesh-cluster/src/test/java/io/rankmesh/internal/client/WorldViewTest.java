@@ -18,11 +18,14 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -73,6 +76,19 @@ class WorldViewTest {
         .containsExactly(lost(1, SUPERSEDED), joined(1));
     assertThat(known.apply(state(LIVE, proc(0, 2, KILLED), proc(1, 2, ALIVE))))
         .containsExactly(lost(0, SUPERSEDED), joined(0), lost(0, KILLED));
+  }
+
+  @Test
+  @DisplayName("SA-19: a missed join names the host of a proc that has a node of its own")
+  void aMissedJoinNamesTheHost() {
+    var host = new WorldSnapshot.HostInfo(HostId.of(TRAIN, 0), "h", RankSet.range(0, 2));
+    WorldSnapshot train =
+        Events.world(List.of()).with(List.of(host), List.of(proc(1, 2, ALIVE)), List.of());
+
+    assertThat(known.apply(new SystemSnapshot(List.of(train), List.of(), "run", 1)))
+        .last()
+        .extracting(joined -> ((WorldEvent.ProcJoined) joined).host())
+        .isEqualTo(Optional.of("h"));
   }
 
   @Test

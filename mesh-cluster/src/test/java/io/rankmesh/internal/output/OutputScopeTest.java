@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.RankOutput.Lost;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
@@ -12,6 +13,7 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.protocol.host.OutputSelection.OfRanks;
+import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
@@ -57,6 +59,21 @@ class OutputScopeTest {
             "its output is missing, because host a was restarted or has discarded it", left);
     assertThat(causes(1, finished, List.of())).containsExactly(left);
     assertThat(causes(0, Optional.empty(), List.of(WORLD))).containsExactly(left);
+  }
+
+  @Test
+  @DisplayName("US-25: the output of a lost host is reported, although the world no longer has it")
+  void explainsTheOutputOfALostHost() {
+    ProcHealth health = new ProcHealth.Expired(true, Optional.of("b"));
+    WorldSnapshot world =
+        WORLD
+            .with(List.of(host(0, "a")), List.of(proc(0)), List.of())
+            .with(
+                RootCauses.of(
+                    List.of(RankFailure.ofProc(TRAIN.proc(1), health, Instant.EPOCH, "b", 1))));
+
+    assertThat(causes(0, Optional.empty(), List.of(world)))
+        .containsExactly("its output is missing, because host b is no longer in the mesh");
   }
 
   private static List<String> causes(

@@ -16,6 +16,7 @@ import io.rankmesh.protocol.system.HistoryReply;
 import io.rankmesh.protocol.system.LastState;
 import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,6 +87,10 @@ class MeshHistoryTest {
     }
 
     assertThat(discarded).isNotEmpty();
+    var query = new HistoryQuery.Timeline(SliceName.all(discarded.get(0)), Optional.empty());
+    assertThat(((HistoryReply.Timeline) history.answer(query)).timeline().entries())
+        .singleElement()
+        .matches(entry -> entry.text().contains("mesh.history.max-memory"));
     assertThat(finished()).hasSize(1);
   }
 

@@ -49,6 +49,15 @@ class TimelineTest {
   }
 
   @Test
+  @DisplayName("US-12: an eviction is recorded with its cause")
+  void namesTheCauseOfAnEviction() {
+    Job job = new Job(1, 1);
+    job.record(new WorldEvent.Evicted(WORLD, List.of("its creator at a has terminated")));
+
+    assertThat(job.lines()).endsWith("WORLD [] evicted: its creator at a has terminated");
+  }
+
+  @Test
   @DisplayName("US-12: restarts, moves, resizes and checkpoints are told apart from failures")
   void namesPlannedChanges() {
     Job job = new Job(4, 1);

@@ -99,6 +99,16 @@ class UsageSeriesTest {
   }
 
   @Test
+  @DisplayName("US-23: a world that reuses the name of a completed one during a gap is sampled")
+  void samplesAWorldThatIsLiveAgain() {
+    Job job = new Job(1, 1);
+    job.record(new WorldEvent.Completed(WORLD));
+    job.record(new WorldEvent.Live(WORLD));
+
+    assertThat(job.run(10, rank -> Map.of(CPU, 1.0)).points(CPU, ALL)).hasSize(2);
+  }
+
+  @Test
   @DisplayName("US-19: a clock that is set back changes neither the order nor the age of the past")
   void survivesAClockChange() {
     Job job = new Job(1, 1);
