@@ -36,7 +36,7 @@ final class Archive {
     /** Leaves out the procs and hosts if it is too large, and then the history. */
     Entry reducedTo(long max) {
       Entry summary = bytes <= max ? this : of(world.summary(), history);
-      return summary.bytes <= max ? summary : of(summary.world, new WorldHistory(world.world()));
+      return summary.bytes <= max ? summary : of(summary.world, WorldHistory.discarded(world.world(), world.finishedAt()));
     }
   }
 

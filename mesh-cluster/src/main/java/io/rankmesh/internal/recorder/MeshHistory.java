@@ -60,7 +60,7 @@ final class MeshHistory {
     if (event instanceof WorldEvent.Stopped || evictedFor.isPresent()) {
       existing.remove(event.world());
       archive.add(recording.finish(at, evictedFor), recording.history());
-      limitMemory();
+      limitMemory(at);
     }
   }
 
@@ -89,27 +89,27 @@ final class MeshHistory {
             recording.history().sample(at, worlds.getOrDefault(world, List.of()));
           }
         });
-    limitMemory();
+    limitMemory(at);
   }
 
   /** Existing worlds take memory from finished ones, but leave them a quarter of it. */
-  private void limitMemory() {
+  private void limitMemory(Instant at) {
     long used = existing.values().stream().mapToLong(world -> world.history().bytes()).sum();
     archive.limitBytes(Math.max(maxBytes - used, maxBytes / 4));
     long excess = used + archive.bytes() - maxBytes;
     if (excess > 0) {
-      discard(excess);
+      discard(at, excess);
     }
   }
 
-  private void discard(long bytes) {
+  private void discard(Instant at, long bytes) {
     List<WorldId> largestFirst = new ArrayList<>(existing.keySet());
     largestFirst.sort(Comparator.comparingLong(world -> -existing.get(world).history().bytes()));
     long freed = 0;
     for (int i = 0; i < largestFirst.size() && freed < bytes; i++) {
       Recording recording = existing.get(largestFirst.get(i));
       freed += recording.history().bytes();
-      recording.discardHistory();
+      recording.discardHistory(at);
       freed -= recording.history().bytes();
       onDiscarded.accept(largestFirst.get(i));
     }

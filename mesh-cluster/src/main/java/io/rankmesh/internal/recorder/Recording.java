@@ -61,8 +61,8 @@ final class Recording {
   }
 
   /** Frees the memory of the history, and begins a new one. */
-  void discardHistory() {
-    history = new WorldHistory(world);
+  void discardHistory(Instant at) {
+    history = WorldHistory.discarded(world, at);
   }
 
   void observe(Instant at, WorldSnapshot state) {

@@ -65,8 +65,9 @@ final class Timeline {
       world(now, "failed", "failed: all programs exited, at least one with a failure");
     } else if (event instanceof WorldEvent.Stopped) {
       world(now, "stopped", "stopped");
-    } else if (event instanceof WorldEvent.Evicted) {
-      world(now, "evicted", "evicted because it did not recover in time");
+    } else if (event instanceof WorldEvent.Evicted evicted) {
+      String cause = evicted.causes().stream().findFirst().map(": "::concat).orElse("");
+      world(now, "evicted", "evicted" + cause);
     } else if (event instanceof WorldEvent.Checkpointed saved) {
       String text = "committed checkpoint " + saved.checkpoint();
       entries.add(new Entry(Kind.CHECKPOINT, "", now, now, new BitSet(), text), CLOSE_MILLIS);
@@ -114,7 +115,6 @@ final class Timeline {
     } else if (lost.health() instanceof ProcHealth.Restarting) {
       stoppedOnRequest.set(rank);
     } else if (!lost.health().equals(ProcHealth.ConnectionFailure.SUPERSEDED)) {
-
       failed(now, RankFailure.ofProc(lost.proc(), lost.health(), at, "", 0));
     }
   }

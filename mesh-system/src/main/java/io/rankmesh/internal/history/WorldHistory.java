@@ -46,6 +46,15 @@ public final class WorldHistory {
     this.world = world;
   }
 
+  /** Returns a history whose only entry says that the earlier one was discarded. */
+  public static WorldHistory discarded(WorldId world, Instant at) {
+    WorldHistory history = new WorldHistory(world);
+    history.advance(at);
+    history.timeline.world(
+        history.now, "discarded", "earlier history was discarded; raise mesh.history.max-memory");
+    return history;
+  }
+
   /** Records an event of this world. */
   public void record(Instant at, WorldEvent.Change event) {
     advance(at);
@@ -60,6 +69,8 @@ public final class WorldHistory {
       changed(lost.proc().rank().value(), lost.health());
     } else if (event instanceof WorldEvent.ProcCompleted completed) {
       trends.completed(completed.proc().rank().value());
+    } else if (event instanceof WorldEvent.Live) {
+      isOver = false; // its name may have been reused during a gap in the events
     }
     isOver |=
         event instanceof WorldEvent.Completed
