@@ -193,8 +193,8 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Reports how a job in a world has ended. A client sends this message once, and there is no
-   * reply. The control plane only passes it on to all recorders. If it is lost, the history lacks
-   * the result.
+   * reply. The control plane records a failure and forwards the message to all recorders, unless
+   * the world is being stopped. If it is lost, the history lacks the result.
    *
    * @param failure why the job has failed; empty if it has succeeded
    */

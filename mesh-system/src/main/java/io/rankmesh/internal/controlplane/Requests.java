@@ -69,8 +69,7 @@ final class Requests {
     } else if (request instanceof SystemMessage.ReadHistory read) {
       return () -> subscriptions.forward(read);
     } else if (request instanceof SystemMessage.ReportResult result) {
-      result.failure().ifPresent(report -> worlds.procs().jobFailed(report, setup.now()));
-      return () -> subscriptions.tellRecorders(result);
+      return onResult(result);
     } else if (request instanceof SystemMessage.Resolve resolve) {
       worlds.resolve(resolve.asker(), resolve.proc(), effects.addressOf(resolve.replyTo()));
       return NO_REPLY;
@@ -104,6 +103,14 @@ final class Requests {
         };
     awaitedStops.put(stop, worlds.stop(stop.scope(), stop.gracePeriod(), Optional.of(caller)));
     return NO_REPLY;
+  }
+
+  private Runnable onResult(SystemMessage.ReportResult result) {
+    if (worlds.procs().isStopping(result.world())) {
+      return NO_REPLY;
+    }
+    result.failure().ifPresent(report -> worlds.procs().jobFailed(report, setup.now()));
+    return () -> subscriptions.tellRecorders(result);
   }
 
   private Runnable onSnapshot(SystemMessage.Snapshot request) {

@@ -29,6 +29,7 @@ import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.system.ProcSupervisionState;
 import io.rankmesh.protocol.system.RankGoal;
 import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -67,13 +68,18 @@ public record Supervision(
         .ifPresent(world -> world.publish(new WorldEvent.Checkpointed(proc, checkpoint)));
   }
 
-  /** Records the exception of a job's function. Its ranks keep running, so the world stays up. */
+  /** Records the exception of a job's function. The ranks keep running, so the world stays up. */
   public void jobFailed(String report, Instant now) {
     Optional<RankFailure> thrown = RankFailure.ofReport(report, now);
     thrown
         .flatMap(failure -> state.slot(failure.proc()))
-        .filter(slot -> worldOf(slot).status().isUp() && !worldOf(slot).isStopping())
+        .filter(slot -> worldOf(slot).status().isUp())
         .ifPresent(slot -> worldOf(slot).failures().addHandled(slot.failure(thrown.get())));
+  }
+
+  /** Returns whether a world is being stopped, which makes its jobs fail. */
+  public boolean isStopping(WorldId world) {
+    return state.isStopping(world);
   }
 
   /** Records that a host has started the process of a proc. */
