@@ -147,7 +147,11 @@ final class WorldView {
                 : new WorldEvent.Resized(id, now.shape()));
         shape = Optional.of(now.shape());
       }
-      now.procs().forEach(proc -> apply(proc, missed));
+      Map<Integer, String> hosts = new HashMap<>();
+      now.hosts().forEach(host -> host.ranks().stream().forEach(r -> hosts.put(r, host.node())));
+      for (ProcInfo proc : now.procs()) {
+        apply(proc, Optional.ofNullable(hosts.get(proc.proc().rank().value())), missed);
+      }
       now.pending().forEach(ranks -> apply(ranks, missed));
       removeAllOutside(now.shape(), missed);
       Optional<Change> before = upSince;
@@ -199,7 +203,7 @@ final class WorldView {
       }
     }
 
-    private void apply(ProcInfo proc, List<Change> missed) {
+    private void apply(ProcInfo proc, Optional<String> host, List<Change> missed) {
       Proc known = procs.get(proc.proc());
       if (known == null || proc.incarnation().isNewerThan(known.incarnation())) {
         if (known != null && known.health() instanceof ProcHealth.Alive) {
@@ -207,7 +211,7 @@ final class WorldView {
         }
         missed.add(
             new WorldEvent.ProcJoined(
-                proc.proc(), proc.incarnation(), proc.node(), proc.pid(), proc.address()));
+                proc.proc(), proc.incarnation(), proc.node(), proc.pid(), proc.address(), host.filter(node -> !node.equals(proc.node()))));
       }
       boolean isSame = known != null && known.incarnation().equals(proc.incarnation());
       if (!(proc.health() instanceof ProcHealth.Alive)
