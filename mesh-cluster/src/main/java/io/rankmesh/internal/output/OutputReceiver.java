@@ -57,7 +57,7 @@ final class OutputReceiver {
   private final Map<String, HostPoll> hosts = new HashMap<>();
   private final Map<Long, HostPoll> subscriptions = new HashMap<>();
   private final Set<String> silentHosts = new TreeSet<>();
-  private final Map<ProcId, RankOutput> unmentioned = new TreeMap<>();
+  private final Map<ProcId, RankOutput> unreported = new TreeMap<>();
   private Optional<ActorRef<EventStream.Command>> events = Optional.empty();
   private Optional<MeshException> unknownWorld = Optional.empty();
   private int backlog;
@@ -130,7 +130,7 @@ final class OutputReceiver {
     if (scope.worlds(state).isEmpty()) {
       unknownWorld = scope.world().map(world -> scope.noOutput(world, state, client.commands()));
     }
-    unmentioned.putAll(scope.ifUnmentioned(state));
+    unreported.putAll(scope.lostUnlessReported(state));
     isDraining = !scope.follows() || unknownWorld.isPresent();
     if (!isDraining) {
       subscribe();
@@ -181,7 +181,7 @@ final class OutputReceiver {
       return Behaviors.same();
     }
     List<RankOutput> output = host.onBatch(batch);
-    batch.begun().forEach(begun -> unmentioned.remove(begun.proc()));
+    batch.begun().forEach(begun -> unreported.remove(begun.proc()));
     deliver(output);
     if (!output.isEmpty() && backlog >= MAX_BACKLOG && host.state() == State.READING) {
       host.pause();
@@ -193,7 +193,7 @@ final class OutputReceiver {
   private void deliver(List<RankOutput> output) {
     if (!output.isEmpty()) {
       unknownWorld = Optional.empty();
-      output.forEach(event -> unmentioned.remove(event.proc()));
+      output.forEach(event -> unreported.remove(event.proc()));
       backlog++;
       context.pipeToSelf(
           consumer.deliver(output), (done, failure) -> new Consumed(Optional.ofNullable(failure)));
@@ -407,8 +407,8 @@ final class OutputReceiver {
   }
 
   private Behavior<Command> complete() {
-    if (!unmentioned.isEmpty() && unknownWorld.isEmpty() && silentHosts.isEmpty()) {
-      deliver(List.copyOf(unmentioned.values()));
+    if (!unreported.isEmpty() && unknownWorld.isEmpty() && silentHosts.isEmpty()) {
+      deliver(List.copyOf(unreported.values()));
       return Behaviors.same();
     }
     if (scope.world().isPresent() && !silentHosts.isEmpty()) {

@@ -3,6 +3,7 @@ package io.rankmesh.internal.output;
 import static java.util.stream.Collectors.toSet;
 
 import io.rankmesh.MeshException;
+import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.FinishedWorld;
 import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.admin.NodeVersion;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -72,27 +74,36 @@ record OutputScope(OutputSelection selection, Optional<FinishedWorld> finished) 
   }
 
   /**
-   * Returns what to say about ranks if no host mentions them: those whose host has left the mesh,
-   * and all ranks of a finished world.
+   * Returns the ranks whose output is lost unless a host reports them: the ranks of hosts that have
+   * left the mesh, and all ranks of a finished world.
    */
-  Map<ProcId, Lost> ifUnmentioned(SystemSnapshot state) {
+  Map<ProcId, Lost> lostUnlessReported(SystemSnapshot state) {
     Map<ProcId, Lost> lost = new TreeMap<>();
     Optional<WorldSnapshot> selected =
         finished.map(FinishedWorld::last).or(() -> worlds(state).stream().findFirst());
     if (world().isEmpty() || selected.isEmpty()) {
       return lost;
     }
+    WorldSnapshot world = selected.get();
     Set<String> members = members(state);
-    Set<ProcId> joined = selected.get().procs().stream().map(ProcInfo::proc).collect(toSet());
-    for (HostInfo host : selected.get().hosts()) {
-      boolean hasLeft = !members.contains(host.node());
-      String cause = hasLeft ? "is no longer in the mesh" : "was restarted or has discarded it";
-      String why = "its output is missing, because host " + host.node() + " " + cause;
-      if (hasLeft || finished.isPresent()) {
-        host.ranks().stream()
-            .mapToObj(selected.get().world()::proc)
-            .filter(proc -> includes(proc) && joined.contains(proc))
-            .forEach(proc -> lost.put(proc, new Lost(proc, why)));
+    BiConsumer<String, Stream<ProcId>> add =
+        (host, procs) -> {
+          String cause =
+              members.contains(host)
+                  ? "was restarted or has discarded it"
+                  : "is no longer in the mesh";
+          String why = "its output is missing, because host " + host + " " + cause;
+          procs.filter(this::includes).forEach(proc -> lost.put(proc, new Lost(proc, why)));
+        };
+    for (FailureGroup group : world.problems().groups()) { // a world forgets its lost hosts
+      Stream<ProcId> procs = group.ranks().stream().mapToObj(world.world()::proc);
+      group.first().health().lostHost().ifPresent(host -> add.accept(host, procs));
+    }
+    Set<ProcId> joined = world.procs().stream().map(ProcInfo::proc).collect(toSet());
+    for (HostInfo host : world.hosts()) {
+      if (finished.isPresent() || !members.contains(host.node())) {
+        Stream<ProcId> procs = host.ranks().stream().mapToObj(world.world()::proc);
+        add.accept(host.node(), procs.filter(joined::contains));
       }
     }
     return lost;

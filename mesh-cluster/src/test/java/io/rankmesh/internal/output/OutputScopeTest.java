@@ -88,7 +88,7 @@ class OutputScopeTest {
             Optional.of(List.of(new NodeVersion("a", false, "1"))));
     OutputScope scope =
         new OutputScope(new OfRanks(TRAIN, RankSet.range(firstRank, 2), 0, false), finished);
-    return scope.ifUnmentioned(state).values().stream().map(Lost::why).toList();
+    return scope.lostUnlessReported(state).values().stream().map(Lost::why).toList();
   }
 
   private static HostInfo host(int rank, String node) {
