@@ -8,6 +8,7 @@ import io.rankmesh.topology.WorldId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The report of a stop, with one row per world. */
 public final class WorldStopReport {
@@ -59,13 +60,22 @@ public final class WorldStopReport {
     for (WorldId world : sorted(outcome.worlds())) {
       table.row(
           world,
-          count(outcome.stopped(), name -> name.world().equals(world)),
+          procs(outcome, world),
           count(outcome.actorsStopped(), actor -> actor.world().equals(world)),
           count(outcome.actorsAborted(), actor -> actor.world().equals(world)),
           terminations(outcome, world, Step.TERMINATED),
           terminations(outcome, world, Step.KILLED));
     }
     return table.text();
+  }
+
+  /** A process may exit before its agent has replied, and a detached proc has no reported exit. */
+  private static long procs(ShutdownReport outcome, WorldId world) {
+    return Stream.concat(
+            outcome.stopped().stream(), outcome.exited().stream().map(ProcTermination::proc))
+        .filter(proc -> proc.world().equals(world))
+        .distinct()
+        .count();
   }
 
   private static long terminations(ShutdownReport outcome, WorldId world, Step step) {
