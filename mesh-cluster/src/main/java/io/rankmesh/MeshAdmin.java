@@ -93,8 +93,8 @@ public final class MeshAdmin {
 
   /**
    * Returns the worlds that were stopped or evicted, newest first, each as its {@linkplain
-   * FinishedWorld#summary summary}. The history is limited by {@code mesh.history}, and ends with
-   * the last control plane node that has recorded it.
+   * FinishedWorld#summary summary}. The history is limited by {@code mesh.history}. It is kept in
+   * memory, and is lost when all control plane nodes have restarted.
    */
   public CompletableFuture<List<FinishedWorld>> finishedWorlds() {
     return client
@@ -114,15 +114,15 @@ public final class MeshAdmin {
 
   /**
    * Changes the outcome of a {@code STOPPED} world to {@code FAILED}, for a failure that became
-   * known only after its stop. The request is sent once and not confirmed.
+   * known only after its stop. Best effort: the request is sent once and not acknowledged. If it is lost, the world remains {@code STOPPED}.
    */
   public void markFailed(FinishedWorld world, String cause) {
     client.markFailed(world, cause);
   }
 
   /**
-   * Returns the latest resource usage of the existing worlds that match, by name. No host or rank
-   * is asked. The labels of procs are ignored.
+   * Returns the latest resource usage of the existing worlds that match, sorted by name. It
+   * comes from the history, so no host or rank is contacted. Proc labels are ignored.
    */
   public CompletableFuture<List<WorldUsage>> usage(SnapshotFilter filter) {
     if (filter.worldLabels().equals(Labels.none())) {
@@ -154,7 +154,7 @@ public final class MeshAdmin {
   }
 
   /**
-   * Returns what has happened to ranks, and the resources that they have used over time.
+   * Returns the events of a world or slice, and its resource usage over time.
    *
    * @param finishedId as for {@link #usage(WorldId, Optional)}
    * @return fails with {@link MeshException} if the world or the ranks do not exist
@@ -342,7 +342,7 @@ public final class MeshAdmin {
     return ManualDowning.request(system, List.copyOf(contacts), List.copyOf(nodes), timeout);
   }
 
-  /** Returns a writer of {@code mesh} commands that reach this mesh from this machine. */
+  /** Returns a builder of {@code mesh} command lines that reach this mesh from this machine. */
   public MeshCommands commands() {
     return client.commands();
   }

@@ -213,12 +213,13 @@ public sealed class WorldSlice permits World {
   }
 
   /**
-   * Records in the history how a job on these ranks has ended, without affecting them. A world that
-   * is stopped after a failed job, and before one succeeds, finishes as {@code FAILED}. The report
-   * is sent once and not confirmed.
+   * Records the result of a job in the world's history, without affecting its ranks. {@code Compute}
+   * calls this for each job. A world whose last job has failed finishes as {@code FAILED} instead of
+   * {@code STOPPED}. Best effort: the report is sent once and not acknowledged, and is ignored while
+   * the world is being stopped.
    *
-   * @param failure empty for a success. A failure is attributed to an actor if it is the actor's
-   *     name, a colon, and a printed exception.
+   * @param failure empty for a success. A failure is attributed to an actor if the text consists of
+   *     the actor's name, a colon, and a stack trace.
    */
   public void reportResult(Optional<String> failure) {
     client.controlPlaneClient().reportResult(id(), failure);

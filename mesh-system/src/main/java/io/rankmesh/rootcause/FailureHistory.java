@@ -58,7 +58,7 @@ public final class FailureHistory {
     store(failure);
   }
 
-  /** Replaces all failures with one that has left the world LIVE. */
+  /** Adds a failure after which the world stays LIVE. The next failure replaces it. */
   public void addHandled(RankFailure failure) {
     add(failure);
     hasRecovered = true;

@@ -15,8 +15,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The finished worlds. Those that have failed and those that have not share the space: the group
- * that takes more of it loses its oldest world, so neither can displace the other.
+ * The finished worlds, in two groups: failed and other. When the archive is full, the larger group
+ * loses its oldest world, so neither group can displace the other.
  */
 final class Archive {
   private static final int WORLD_BYTES = 2_000;
@@ -33,7 +33,7 @@ final class Archive {
       return new Entry(world, history, Archive.bytes(world.last()) + history.bytes());
     }
 
-    /** Leaves out the procs and hosts if it is too large, and then the history. */
+    /** If the entry is too large, drops its procs and hosts, and if necessary its history. */
     Entry reducedTo(long max) {
       Entry summary = bytes <= max ? this : of(world.summary(), history);
       return summary.bytes <= max ? summary : of(summary.world, WorldHistory.discarded(world.world(), world.finishedAt()));
@@ -49,7 +49,7 @@ final class Archive {
     limit(entry -> 1, maxWorlds);
   }
 
-  /** Changes the outcome of a world that was merely stopped. */
+  /** Changes the outcome of a world from STOPPED to FAILED. */
   void markFailed(String id, String cause) {
     entries.replaceAll(
         entry -> {
@@ -70,7 +70,7 @@ final class Archive {
         });
   }
 
-  /** Returns the worlds, the one that was removed last first. */
+  /** Returns the worlds, most recently removed first. */
   Stream<Entry> entries() {
     return entries.stream();
   }
@@ -87,7 +87,7 @@ final class Archive {
     return entries().mapToLong(Entry::bytes).sum();
   }
 
-  /** A world that would displace the rest of its group loses its details instead. */
+  /** Reduces worlds that take more than half of the limit before it drops any world. */
   void limitBytes(long max) {
     if (bytes() > max) {
       entries.replaceAll(entry -> entry.reducedTo(max / 2));

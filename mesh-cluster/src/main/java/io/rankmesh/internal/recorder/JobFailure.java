@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The failure of a job in a world whose ranks are healthy, as its caller has reported it.
+ * The failure of a job in a world whose ranks are healthy, as reported by its caller.
  *
  * @param text the first line of the report
  * @param thrown the exception of a rank, if the report names an actor
@@ -25,7 +25,7 @@ record JobFailure(String text, Optional<RankFailure> thrown) {
     return List.of(thrown.map(RankFailure::toString).orElse(text));
   }
 
-  /** Returns the state with this failure, instead of those from which the world has recovered. */
+  /** Returns the snapshot with this failure in place of its earlier, recovered ones. */
   WorldSnapshot addTo(WorldSnapshot world) {
     return new WorldSnapshot(
         world.world(),

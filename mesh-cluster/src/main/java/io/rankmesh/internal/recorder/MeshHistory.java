@@ -32,7 +32,7 @@ final class MeshHistory {
   private final Archive archive;
 
   /**
-   * @param onDiscarded is told when the history of an existing world was discarded to free memory
+   * @param onDiscarded called when the history of an existing world is discarded to free memory
    */
   MeshHistory(HistorySettings settings, Consumer<WorldId> onDiscarded) {
     this.maxBytes = settings.maxBytes();
@@ -40,7 +40,7 @@ final class MeshHistory {
     this.archive = new Archive(settings.maxFinishedWorlds());
   }
 
-  /** Continues with the whole state. Worlds that are missing from it have finished unobserved. */
+  /** Applies a full snapshot. Worlds that are missing from it are recorded as stopped. */
   void observe(Instant at, List<WorldSnapshot> worlds) {
     Set<WorldId> gone = new TreeSet<>(existing.keySet());
     for (WorldSnapshot world : worlds) {
@@ -64,11 +64,11 @@ final class MeshHistory {
     }
   }
 
-  void endsIn(Instant at, LastState last) {
-    recording(at, last.state().world()).endsIn(last);
+  void recordLastState(Instant at, LastState last) {
+    recording(at, last.state().world()).recordLastState(last);
   }
 
-  /** Notes the result of a job, unless its world has already finished. */
+  /** Records the result of a job, unless its world has already finished. */
   void jobEnded(Instant at, WorldId world, Optional<String> failure) {
     Optional.ofNullable(existing.get(world)).ifPresent(known -> known.jobEnded(at, failure));
   }
@@ -92,7 +92,7 @@ final class MeshHistory {
     limitMemory(at);
   }
 
-  /** Existing worlds take memory from finished ones, but leave them a quarter of it. */
+  /** Existing worlds have priority, but a quarter of the memory is reserved for finished ones. */
   private void limitMemory(Instant at) {
     long used = existing.values().stream().mapToLong(world -> world.history().bytes()).sum();
     archive.limitBytes(Math.max(maxBytes - used, maxBytes / 4));

@@ -69,7 +69,7 @@ public final class Recorder {
 
   private record Queried(ReadHistory request) implements Command {}
 
-  /** Begins a round of sampling. Sent by the recorder's timer, or else by a benchmark. */
+  /** Begins a round of sampling. Sent by the recorder's timer, or by a benchmark. */
   public record Sample(Duration interval) implements Command {}
 
   private record HostReplied(String host, Optional<HostUsage> usage) implements Command {}
@@ -138,7 +138,7 @@ public final class Recorder {
     return Behaviors.same();
   }
 
-  /** Renews early, because the control plane may have failed over, and short jobs are missed. */
+  /** Renews at once after a possible failover, so that short jobs are not missed. */
   private Behavior<Command> onMember(Member member) {
     if (member.hasRole(MeshRoles.SYSTEM)) {
       subscription.on(new WorldSubscription.Renew());
@@ -146,7 +146,7 @@ public final class Recorder {
     return Behaviors.same();
   }
 
-  /** After a gap, the missed changes precede the state. The first state has none. */
+  /** After a gap, records the missed changes and then the snapshot. */
   private void onUpdate(WorldSubscription.Update update, Instant now) {
     if (!update.isNewRun()) {
       update.changes().forEach(change -> history.record(now, change));
@@ -158,7 +158,7 @@ public final class Recorder {
   }
 
   private Behavior<Command> onEnding(Ending ending) {
-    history.endsIn(WallClock.now(), ending.last());
+    history.recordLastState(WallClock.now(), ending.last());
     return Behaviors.same();
   }
 
@@ -180,8 +180,8 @@ public final class Recorder {
   }
 
   /**
-   * A host's sample may serve the other recorders, but never two rounds of this one. A host is
-   * asked until it has no ranks, because only then does it stop measuring.
+   * The maximum age lets recorders share a host's sample, but gives each round a new one. A host is
+   * polled until it reports no ranks, because only then does it stop measuring.
    */
   private Behavior<Command> onSample(Duration interval) {
     Duration maxAge = interval.multipliedBy(3).dividedBy(4);

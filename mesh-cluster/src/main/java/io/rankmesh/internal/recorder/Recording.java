@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One existing world: its history so far, and what is known about how it will have ended. */
+/** The history of an existing world, and the state from which its outcome is derived. */
 final class Recording {
   private final WorldId world;
   private final Instant createdAt;
@@ -96,7 +96,7 @@ final class Recording {
     overAt = next.isOver() ? overAt.or(() -> Optional.of(at)) : Optional.empty();
   }
 
-  /** The exception of a rank explains more than the failures that follow from it. */
+  /** A success clears the failure. A failure replaces an earlier one only if it names a rank. */
   void jobEnded(Instant at, Optional<String> failure) {
     Optional<JobFailure> next = failure.map(text -> JobFailure.of(text, at));
     Optional<RankFailure> thrown = next.flatMap(JobFailure::thrown);
@@ -111,7 +111,7 @@ final class Recording {
         });
   }
 
-  void endsIn(LastState state) {
+  void recordLastState(LastState state) {
     last = Optional.of(state);
     WorldSnapshot end = state.state();
     status = end.status();
@@ -119,7 +119,7 @@ final class Recording {
   }
 
   /**
-   * Returns the world after its removal.
+   * Returns the finished world. Called when the world is removed.
    *
    * @param evictedFor the causes, if it was evicted
    */
@@ -145,7 +145,7 @@ final class Recording {
     return new FinishedWorld(id, state, outcome, exits(state), why, createdAt, overAt.orElse(at));
   }
 
-  /** The programs of a world that is over have decided its outcome, however it is removed. */
+  /** Once all programs have exited, their exit codes determine the outcome, even after an eviction. */
   private Outcome outcome(boolean isEvicted) {
     if (status.isOver()) {
       return status instanceof WorldStatus.Completed ? Outcome.COMPLETED : Outcome.FAILED;

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 final class SamplingRounds {
   /**
-   * Rounds that ask all hosts after a rank has joined, as a host may reply with an older sample.
+   * Number of rounds that poll all hosts after a join. One is not enough: samples are cached.
    */
   private static final int ROUNDS_AFTER_JOIN = 3;
 
@@ -37,7 +37,7 @@ final class SamplingRounds {
     this.onRound = onRound;
   }
 
-  /** Notes that any host may have a new rank. Events do not say which. */
+  /** Resumes polling idle hosts, since any of them may have the new rank. */
   void rankJoined() {
     roundsWithAllHosts = ROUNDS_AFTER_JOIN;
   }

@@ -59,7 +59,7 @@ class MeshHistoryTest {
 
   @Test
   @DisplayName("US-24: neither many successes nor many failures displace the other kind")
-  void sharesThePlaces() {
+  void sharesTheCapacity() {
     run("failure", true);
     IntStream.range(0, 200).forEach(i -> run("success" + i, false));
     assertThat(finished()).hasSize(10).last().matches(FinishedWorld::hasFailed);
@@ -102,7 +102,7 @@ class MeshHistoryTest {
         new ProcHealth.Exited(
             new ProcExit(new ProcExit.Outcome.Exited(1), List.of("x".repeat((int) MAX_BYTES))));
     WorldSnapshot state = ((WorldEvent.Current) Events.current(health)).snapshot().worlds().get(0);
-    history.endsIn(now, new LastState("id", state));
+    history.recordLastState(now, new LastState("id", state));
 
     record(new WorldEvent.Evicted(state.world(), List.of("why")));
 
@@ -113,8 +113,8 @@ class MeshHistoryTest {
   }
 
   @Test
-  @DisplayName("US-21: a world whose programs have exited keeps that time and outcome")
-  void keepsTheEndOfThePrograms() {
+  @DisplayName("US-21: a world whose programs have exited keeps their end time and outcome")
+  void keepsTheOutcomeOfPrograms() {
     record(new WorldEvent.Created(TRAIN, Shape.parse("slot=2")), new WorldEvent.Completed(TRAIN));
     now = now.plusSeconds(3600);
     record(new WorldEvent.Evicted(TRAIN, List.of("its creator has terminated")));

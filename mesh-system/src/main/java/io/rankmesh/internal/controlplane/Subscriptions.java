@@ -160,7 +160,7 @@ final class Subscriptions {
     recorders.forEach(recorder -> deliver(recorder, message));
   }
 
-  /** Passes a query to the recorder of this node, which is the oldest and has seen the most. */
+  /** Forwards a query to the local recorder: this node is the oldest, so it has the longest history. */
   void forward(ReadHistory query) {
     recorders.stream()
         .filter(recorder -> recorder.path().address().hasLocalScope())

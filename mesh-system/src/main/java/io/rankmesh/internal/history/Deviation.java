@@ -42,7 +42,7 @@ final class Deviation {
       };
     }
 
-    /** The rules for CPU usage are weaker once they have fired, so that an outlier is stable. */
+    /** Hysteresis: the CPU thresholds are lower once a rule has fired, so that outliers do not flap. */
     boolean stillHolds(double own, double others) {
       return switch (this) {
         case HIGH_CPU -> own - others >= 0.04 && own >= 2.5 * others;

@@ -26,7 +26,7 @@ final class Entries {
   private Optional<Entry> firstFailure = Optional.empty();
   private int omitted;
 
-  /** An entry that can absorb later ones of its topic, and then has the text of the latest. */
+  /** An entry into which later ones of its topic can be merged. It keeps the latest text. */
   static final class Entry {
     private final Kind kind;
     private final String topic;

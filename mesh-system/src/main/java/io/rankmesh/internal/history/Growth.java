@@ -62,9 +62,7 @@ final class Growth {
     }
     times[count] = now;
     levels[count++] = bytes;
-
     if (!isGrowing && count > STEPS && isSteady()) {
-
       isGrowing = true;
       from = times[0];
       fromLevel = levels[0];
@@ -87,7 +85,7 @@ final class Growth {
     return (levels[last] - levels[first]) / (double) (times[last] - times[first]);
   }
 
-  /** Returns whether the size grows, or has stopped only recently. The other queries require it. */
+  /** Returns whether the size grows, or has stopped only recently. The other queries are valid only then. */
   boolean isGrowing() {
     return isGrowing;
   }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Failures that are close in time. They make a few entries, with the probable cause first. */
+/** Failures that are close in time. They are summarized in a few entries, with the probable cause first. */
 final class Incident {
   private static final int MAX_GROUPS = 4;
 
@@ -69,7 +69,7 @@ final class Incident {
     return entries;
   }
 
-  /** Failures have the times of their hosts' clocks, so only their differences are used. */
+  /** Failure times come from the hosts' clocks, so only their differences are used. */
   private long time(Instant began, Instant at) {
     return Math.min(to, from + Math.max(0, Duration.between(began, at).toMillis()));
   }

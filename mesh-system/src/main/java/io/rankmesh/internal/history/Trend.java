@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The latest sample of one rank or one shared JVM, and what its earlier samples add up to. */
+/** The latest sample of one rank or one shared JVM, and statistics of its earlier samples. */
 final class Trend {
   /** The measures that are sizes. All others are rates. */
   static final List<Measure> SIZES = List.of(Measure.HEAP, Measure.MEMORY);
@@ -44,7 +44,7 @@ final class Trend {
     sample.values().forEach((measure, value) -> add(measure, value.floatValue(), weight));
   }
 
-  /** The sample of a process that is just exiting lacks the sizes, which may explain the exit. */
+  /** Keeps the previous sizes if the sample of an exiting process lacks them: they may explain the exit. */
   private Usage withSizes(Usage sample) {
     for (Measure size : SIZES) {
       if (has(size) && !sample.values().containsKey(size)) {

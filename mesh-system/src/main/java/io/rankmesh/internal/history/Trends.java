@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The trends of a world's ranks. That of a rank is kept until the rank starts again. */
+/** The trends of a world's ranks. A rank's trend is kept until the rank restarts. */
 final class Trends {
   private static final int TREND_BYTES = 800;
 
@@ -66,7 +66,7 @@ final class Trends {
     completed.set(rank);
   }
 
-  /** Returns the latest samples, and the last sizes of failed ranks; or all last samples. */
+  /** Returns the current samples and the last sizes of failed ranks, or each rank's last sample if the world is over. */
   List<Usage> usage(boolean isOver) {
     return trends(isOver, sampledAt).stream()
         .map(trend -> isOver || trend.at() == sampledAt ? trend.usage() : sizes(trend.usage()))

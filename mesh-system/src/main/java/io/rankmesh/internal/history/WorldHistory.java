@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The history of one life of one world. Its size does not grow with the world's age. Not
+ * The history of one world, from its creation to its removal. Its size does not grow with the world's age. Not
  * thread-safe.
  *
- * <p>Times are those of a wall clock. If it is set back, all earlier times move back with it, so
- * their order and their age stay right.
+ * <p>Times are wall-clock times. If the clock is set back, all recorded times shift with it, which
+ * preserves their order and age.
  */
 public final class WorldHistory {
-  /** Times that are out of order by less than this are not taken for a change of the clock. */
-  private static final long DISORDER_MILLIS = 10_000;
+  /** A smaller step back in time is treated as jitter, not as a clock change. */
+  private static final long JITTER_MILLIS = 10_000;
 
   private final WorldId world;
   private final Timeline timeline = new Timeline();
@@ -79,7 +79,7 @@ public final class WorldHistory {
             || event instanceof WorldEvent.Evicted;
   }
 
-  /** Records what a state reveals, at first sight or after a gap in the events. Idempotent. */
+  /** Catches up from a snapshot: the first one, or one after a gap in the events. Idempotent. */
   public void observe(Instant at, WorldSnapshot state) {
     advance(at);
     if (!isKnown) {
@@ -141,7 +141,7 @@ public final class WorldHistory {
     return !usage.ranks().isEmpty() && usage.values().values().stream().allMatch(Double::isFinite);
   }
 
-  /** A process that is exiting has released its memory, which says nothing about the rank. */
+  /** An exiting process reports zero memory, which is not a real sample. */
   private static Usage withoutZeroMemory(Usage usage) {
     if (usage.values().getOrDefault(Measure.MEMORY, 1.0) > 0) {
       return usage;
@@ -169,7 +169,7 @@ public final class WorldHistory {
     }
   }
 
-  /** Returns the latest usage; without ranks, at the epoch, before the first sample. */
+  /** Returns the latest usage. Before the first sample, it has no ranks and its time is the epoch. */
   public WorldUsage usage() {
     if (usage.isEmpty()) {
       List<UsageOutlier> outliers = new ArrayList<>(trends.outliers(isOver));
@@ -208,7 +208,7 @@ public final class WorldHistory {
 
   private void advance(Instant at) {
     long behind = now - (at.toEpochMilli() + setBackMillis);
-    setBackMillis += behind > DISORDER_MILLIS ? behind : 0;
+    setBackMillis += behind > JITTER_MILLIS ? behind : 0;
     now -= Math.min(0, behind);
     usage = Optional.empty();
   }

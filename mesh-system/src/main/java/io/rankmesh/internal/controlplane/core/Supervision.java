@@ -250,8 +250,8 @@ public record Supervision(
   }
 
   /**
-   * Returns whether the loss of a proc counts as a failure. A world may be stopped for a failure
-   * before the cause of that failure is reported.
+   * Returns whether the loss of a proc counts as a failure. It can during a stop, because a failed
+   * world may be stopped before the root cause is reported.
    */
   private boolean isFailure(WorldState world, ProcSlot slot, ProcHealth health) {
     return !world.isStopping()

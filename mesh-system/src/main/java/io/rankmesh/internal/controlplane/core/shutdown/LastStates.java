@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Tells the ranks that a stop has ended from those that have failed: their exits look alike. */
+/** Builds the last state of a world, in which stopped ranks are distinguished from failed ones. */
 final class LastStates {
   private LastStates() {}
 
   /**
    * Returns the state in which a world has ended.
    *
-   * @param before the state when the stop began; empty if another control plane has begun it. Only
-   *     the ranks that have failed are known then.
+   * @param before the state when the stop began; empty if it began before a failover, in which case
+   *     only the failed ranks are listed
    * @param after the state when the stop is complete
    */
   static WorldSnapshot of(Optional<WorldSnapshot> before, WorldSnapshot after) {
@@ -47,7 +47,7 @@ final class LastStates {
         state.gracePeriod());
   }
 
-  /** A world only seemed to be up if the failure of an actor was reported during its stop. */
+  /** A world counts as unhealthy if an actor failure was reported during its stop. */
   private static WorldStatus status(WorldSnapshot state, WorldSnapshot after) {
     List<FailureGroup> known = state.problems().groups();
     return after.problems().groups().stream()
