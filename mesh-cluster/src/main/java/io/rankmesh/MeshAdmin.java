@@ -114,15 +114,16 @@ public final class MeshAdmin {
 
   /**
    * Changes the outcome of a {@code STOPPED} world to {@code FAILED}, for a failure that became
-   * known only after its stop. Best effort: the request is sent once and not acknowledged. If it is lost, the world remains {@code STOPPED}.
+   * known only after its stop. Best effort: the request is sent once and not acknowledged. If it is
+   * lost, the world remains {@code STOPPED}.
    */
   public void markFailed(FinishedWorld world, String cause) {
     client.markFailed(world, cause);
   }
 
   /**
-   * Returns the latest resource usage of the existing worlds that match, sorted by name. It
-   * comes from the history, so no host or rank is contacted. Proc labels are ignored.
+   * Returns the latest resource usage of the existing worlds that match, sorted by name. It comes
+   * from the history, so no host or rank is contacted. Proc labels are ignored.
    */
   public CompletableFuture<List<WorldUsage>> usage(SnapshotFilter filter) {
     if (filter.worldLabels().equals(Labels.none())) {

@@ -213,10 +213,10 @@ public sealed class WorldSlice permits World {
   }
 
   /**
-   * Records the result of a job in the world's history, without affecting its ranks. {@code Compute}
-   * calls this for each job. A world whose last job has failed finishes as {@code FAILED} instead of
-   * {@code STOPPED}. Best effort: the report is sent once and not acknowledged, and is ignored while
-   * the world is being stopped.
+   * Records the result of a job in the world's history, without affecting its ranks. {@code
+   * Compute} calls this for each job. A world whose last job has failed finishes as {@code FAILED}
+   * instead of {@code STOPPED}. Best effort: the report is sent once and not acknowledged, and is
+   * ignored while the world is being stopped.
    *
    * @param failure empty for a success. A failure is attributed to an actor if the text consists of
    *     the actor's name, a colon, and a stack trace.

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class StopReportTest {
+class WorldStopReportTest {
   private static final WorldId OTHER = new WorldId("other");
 
   @Test

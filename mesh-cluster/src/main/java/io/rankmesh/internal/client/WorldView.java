@@ -211,7 +211,12 @@ final class WorldView {
         }
         missed.add(
             new WorldEvent.ProcJoined(
-                proc.proc(), proc.incarnation(), proc.node(), proc.pid(), proc.address(), host.filter(node -> !node.equals(proc.node()))));
+                proc.proc(),
+                proc.incarnation(),
+                proc.node(),
+                proc.pid(),
+                proc.address(),
+                host.filter(node -> !node.equals(proc.node()))));
       }
       boolean isSame = known != null && known.incarnation().equals(proc.incarnation());
       if (!(proc.health() instanceof ProcHealth.Alive)

@@ -36,7 +36,9 @@ final class Archive {
     /** If the entry is too large, drops its procs and hosts, and if necessary its history. */
     Entry reducedTo(long max) {
       Entry summary = bytes <= max ? this : of(world.summary(), history);
-      return summary.bytes <= max ? summary : of(summary.world, WorldHistory.discarded(world.world(), world.finishedAt()));
+      return summary.bytes <= max
+          ? summary
+          : of(summary.world, WorldHistory.discarded(world.world(), world.finishedAt()));
     }
   }
 

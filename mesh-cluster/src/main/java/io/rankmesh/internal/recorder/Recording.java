@@ -145,7 +145,9 @@ final class Recording {
     return new FinishedWorld(id, state, outcome, exits(state), why, createdAt, overAt.orElse(at));
   }
 
-  /** Once all programs have exited, their exit codes determine the outcome, even after an eviction. */
+  /**
+   * Once all programs have exited, their exit codes determine the outcome, even after an eviction.
+   */
   private Outcome outcome(boolean isEvicted) {
     if (status.isOver()) {
       return status instanceof WorldStatus.Completed ? Outcome.COMPLETED : Outcome.FAILED;

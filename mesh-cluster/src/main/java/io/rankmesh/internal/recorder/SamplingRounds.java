@@ -18,9 +18,7 @@ import java.util.function.Consumer;
  * so a silent one holds up a single round per timeout. Not thread-safe.
  */
 final class SamplingRounds {
-  /**
-   * Number of rounds that poll all hosts after a join. One is not enough: samples are cached.
-   */
+  /** Number of rounds that poll all hosts after a join. One is not enough: samples are cached. */
   private static final int ROUNDS_AFTER_JOIN = 3;
 
   private final Consumer<Map<WorldId, List<Usage>>> onRound;

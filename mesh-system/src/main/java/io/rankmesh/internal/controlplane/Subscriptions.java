@@ -160,7 +160,9 @@ final class Subscriptions {
     recorders.forEach(recorder -> deliver(recorder, message));
   }
 
-  /** Forwards a query to the local recorder: this node is the oldest, so it has the longest history. */
+  /**
+   * Forwards a query to the local recorder: this node is the oldest, so it has the longest history.
+   */
   void forward(ReadHistory query) {
     recorders.stream()
         .filter(recorder -> recorder.path().address().hasLocalScope())

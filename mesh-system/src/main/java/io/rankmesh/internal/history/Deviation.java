@@ -42,7 +42,9 @@ final class Deviation {
       };
     }
 
-    /** Hysteresis: the CPU thresholds are lower once a rule has fired, so that outliers do not flap. */
+    /**
+     * Hysteresis: the CPU thresholds are lower once a rule has fired, so that outliers do not flap.
+     */
     boolean stillHolds(double own, double others) {
       return switch (this) {
         case HIGH_CPU -> own - others >= 0.04 && own >= 2.5 * others;

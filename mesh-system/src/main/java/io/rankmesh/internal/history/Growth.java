@@ -85,7 +85,10 @@ final class Growth {
     return (levels[last] - levels[first]) / (double) (times[last] - times[first]);
   }
 
-  /** Returns whether the size grows, or has stopped only recently. The other queries are valid only then. */
+  /**
+   * Returns whether the size grows, or has stopped only recently. The other queries are valid only
+   * then.
+   */
   boolean isGrowing() {
     return isGrowing;
   }

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Failures that are close in time. They are summarized in a few entries, with the probable cause first. */
+/**
+ * Failures that are close in time. They are summarized in a few entries, with the probable cause
+ * first.
+ */
 final class Incident {
   private static final int MAX_GROUPS = 4;
 

@@ -44,7 +44,10 @@ final class Trend {
     sample.values().forEach((measure, value) -> add(measure, value.floatValue(), weight));
   }
 
-  /** Keeps the previous sizes if the sample of an exiting process lacks them: they may explain the exit. */
+  /**
+   * Keeps the previous sizes if the sample of an exiting process lacks them: they may explain the
+   * exit.
+   */
   private Usage withSizes(Usage sample) {
     for (Measure size : SIZES) {
       if (has(size) && !sample.values().containsKey(size)) {

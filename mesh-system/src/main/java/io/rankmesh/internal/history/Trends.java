@@ -66,7 +66,10 @@ final class Trends {
     completed.set(rank);
   }
 
-  /** Returns the current samples and the last sizes of failed ranks, or each rank's last sample if the world is over. */
+  /**
+   * Returns the current samples and the last sizes of failed ranks, or each rank's last sample if
+   * the world is over.
+   */
   List<Usage> usage(boolean isOver) {
     return trends(isOver, sampledAt).stream()
         .map(trend -> isOver || trend.at() == sampledAt ? trend.usage() : sizes(trend.usage()))

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The history of one world, from its creation to its removal. Its size does not grow with the world's age. Not
- * thread-safe.
+ * The history of one world, from its creation to its removal. Its size does not grow with the
+ * world's age. Not thread-safe.
  *
  * <p>Times are wall-clock times. If the clock is set back, all recorded times shift with it, which
  * preserves their order and age.
@@ -169,7 +169,9 @@ public final class WorldHistory {
     }
   }
 
-  /** Returns the latest usage. Before the first sample, it has no ranks and its time is the epoch. */
+  /**
+   * Returns the latest usage. Before the first sample, it has no ranks and its time is the epoch.
+   */
   public WorldUsage usage() {
     if (usage.isEmpty()) {
       List<UsageOutlier> outliers = new ArrayList<>(trends.outliers(isOver));
