@@ -224,7 +224,7 @@ public final class StackAnalysis {
         all.stream().mapToInt(RankActivity::maxMessages).max().orElseThrow());
   }
 
-  /** Returns the activity that stands for those with the same {@link #key}. */
+  /** Returns the activity that represents those with the same {@link #key}. */
   private static Activity common(List<Activity> same) {
     if (same.get(0) instanceof Activity.Program first) {
       boolean isSimilar =
@@ -263,7 +263,7 @@ public final class StackAnalysis {
   /**
    * Returns what ranks must have in common to be merged. Mailboxes are similar if their lengths
    * have the same number of digits. Output may differ in its numbers, and entirely if the stacks
-   * are equal. The frames of actors that go from message to message may differ, as may the details
+   * are equal. The frames of actors that work through a long mailbox may differ, as may the details
    * of tasks.
    */
   private static Object key(RankActivity one) {

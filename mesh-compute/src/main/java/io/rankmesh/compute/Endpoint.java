@@ -375,8 +375,8 @@ final class Endpoint {
   }
 
   /**
-   * Empty for a rank that has ended, which waits for nobody but is no straggler. The last report
-   * has the total again, or the waits of a job between two samples would be lost.
+   * Empty for a rank that has ended, so that it does not look like a straggler. The final report
+   * has the total again; otherwise the waits of a job that ran between two samples would be lost.
    */
   private Optional<Duration> waited() {
     return matching.hasEnded() && !isClosing

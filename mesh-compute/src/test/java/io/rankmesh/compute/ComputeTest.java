@@ -262,7 +262,6 @@ class ComputeTest {
   @Test
   @DisplayName("US-30: ranks wait in collectives and receives; a slow or finished rank does not")
   void reportsHowLongRanksHaveWaited(TestMesh mesh) {
-
     CompletableFuture<?> job =
         Compute.on(world)
             .execute(

@@ -29,9 +29,9 @@ public interface ActorRuntime {
   }
 
   /**
-   * Like {@link #runBlocking(String, Runnable)}, for code that works on one thing after another.
+   * Like {@link #runBlocking(String, Runnable)}, for code that processes a sequence of items.
    *
-   * @param detail what the code works on now, such as {@code item 17}. Called on any thread, and
+   * @param detail what the code is working on, such as {@code item 17}. Called on any thread, and
    *     only when stacks are requested. Must not block or throw.
    */
   Future<?> runBlocking(String task, Supplier<Optional<String>> detail, Runnable code);
@@ -50,10 +50,11 @@ public interface ActorRuntime {
    * Publishes a committed checkpoint as a {@link io.rankmesh.admin.WorldEvent.Checkpointed}. If
    * several members have written it together, only one of them should call this.
    *
-   * <p>The report is sent at once, and not repeated if it is lost. Of the calls in the second after
-   * a report, only the last is reported, when that second or the actor ends.
+   * <p>Events are limited to one per second. Of the calls within that second, only the last is
+   * reported, when the second is over or the actor terminates. Delivery is at most once, so any
+   * event can be missing, including the last.
    *
-   * @param checkpoint names the checkpoint, for example by its path; cut to 1,000 characters
+   * @param checkpoint names the checkpoint, for example by its path; truncated to 1,000 characters
    */
   void reportCheckpoint(String checkpoint);
 }

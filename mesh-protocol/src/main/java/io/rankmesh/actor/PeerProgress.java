@@ -13,7 +13,7 @@ import java.util.Optional;
  *     PeerWait.Collective#group group}; a missing group counts as 0
  * @param waits the calls in which it waits now
  * @param waited how long it has waited for other members so far, including the current waits.
- *     Concurrent waits count once. Empty if it is not to be compared with the others.
+ *     Concurrent waits count once. Empty if it should not be compared with the others.
  */
 public record PeerProgress(
     Map<String, Long> entered, List<PeerWait> waits, Optional<Duration> waited) {

@@ -85,7 +85,7 @@ public sealed interface Activity {
     }
   }
 
-  /** A thread that runs the user's code outside actors, or beside the main thread of a program. */
+  /** A thread that runs the user's code outside actors, or a secondary thread of a program. */
   record UserThread(
       String name,
       State state,

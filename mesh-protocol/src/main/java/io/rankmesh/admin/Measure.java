@@ -6,11 +6,11 @@ public enum Measure {
   CPU,
   /** Resident set size of the process and its descendants, in bytes. */
   MEMORY,
-  /** Heap in use after the latest garbage collection, in bytes. Only JVMs have it. */
+  /** Heap in use after the latest garbage collection, in bytes. JVMs only. */
   HEAP,
-  /** Fraction of the time spent in garbage collection pauses, from 0 to 1. Only JVMs have it. */
+  /** Fraction of the time spent in garbage collection pauses, from 0 to 1. JVMs only. */
   GC,
-  /** Bytes per second sent through the mesh to other nodes. Only JVMs have it. */
+  /** Bytes per second sent through the mesh to other nodes. JVMs only. */
   TRAFFIC,
   /**
    * Fraction of the time spent waiting for peers in collectives, from 0 to 1. Only ranks that take

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Writes {@code mesh} commands that a user can paste into a POSIX shell or zsh. Errors, reports and
  * the web page take their suggestions from here.
  *
- * @param options those that a command needs to reach the mesh, such as {@code --seed} and its value
+ * @param options the options that a command needs to reach the mesh, such as {@code --seed} and its value
  */
 public record MeshCommands(List<String> options) {
   /** For commands that need no mesh, or reach it with their defaults. */
@@ -55,7 +55,7 @@ public record MeshCommands(List<String> options) {
    * Returns a command line, such as {@code mesh logs 'train[3]' --seed 10.0.0.1:25520}.
    *
    * @param command the name of the command, such as {@code world show}
-   * @param arguments each becomes one word, through its {@code toString}
+   * @param arguments each is converted with {@code toString} and quoted as one word
    */
   public String line(String command, Object... arguments) {
     return Stream.concat(Stream.of(arguments), options.stream())

@@ -10,8 +10,8 @@ import java.util.Set;
  * How the process of a proc exited.
  *
  * @param stderrTail the last lines of standard error, oldest first
- * @param at when the process ended without a request of the control plane, on its host's clock;
- *     empty if it was only stopped, or there was no process
+ * @param at when the process exited or began to fail, on its host's clock; empty if it was merely
+ *     stopped on request, or there was no process
  * @param restartableActors names of the actors that their owners start again in the next start of
  *     the rank; empty unless the proc was stopped on request
  */
@@ -42,7 +42,7 @@ public record ProcExit(
     return new ProcExit(outcome, stderrTail, at, actors);
   }
 
-  /** Returns this exit as the effect of the shutdown of its host, which began at the given time. */
+  /** Attributes this exit to the shutdown of its host, which began at the given time. */
   public ProcExit withHostShutDown(String host, Instant began) {
     if (!(outcome instanceof Outcome.Exited || outcome instanceof Outcome.Signaled)) {
       return this;
@@ -60,7 +60,7 @@ public record ProcExit(
   /**
    * Returns the exit code as a shell reports it: 128 + n for signal n, 127 for a program that does
    * not exist, and 126 for one that is not executable. Returns 1 if the process was not started for
-   * another reason, was stopped while it was failing, or its exit was not observed.
+   * another reason, was stopped after printing an exception, or its exit was not observed.
    */
   public int code() {
     if (outcome instanceof Outcome.Exited exited) {
@@ -132,13 +132,13 @@ public record ProcExit(
     }
 
     /**
-     * A program had just printed an exception when its host stopped it. It was probably about to
-     * exit with code 1, as Java and Python do after an uncaught exception.
+     * The host stopped a program at most 15 s after it had printed an exception. It may have
+     * handled the exception, but was probably about to exit with code 1, as Java and Python do.
      */
     record Failing() implements Outcome {
       @Override
       public String toString() {
-        return "was stopped while it was failing";
+        return "was stopped after printing an exception";
       }
     }
 

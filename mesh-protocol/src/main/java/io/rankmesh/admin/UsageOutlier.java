@@ -10,7 +10,7 @@ import io.rankmesh.topology.RankSet;
  */
 public record UsageOutlier(RankSet ranks, Kind kind, Measure measure, String text) {
 
-  /** What stands out, the most important first. */
+  /** The kinds of outliers, the most important first. */
   public enum Kind {
     /** The other ranks wait for it in collectives. */
     STRAGGLER,

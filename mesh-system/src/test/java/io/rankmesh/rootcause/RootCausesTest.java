@@ -306,7 +306,7 @@ class RootCausesTest {
   }
 
   @Test
-  @DisplayName("FA-20: a victim that was stopped while it was failing is one of the other victims")
+  @DisplayName("FA-20: a victim that was stopped after its exception is grouped with the others")
   void aStoppedVictimIsNoCause() {
     List<RankFailure> failures = new ArrayList<>();
     IntStream.range(0, 3)

@@ -57,7 +57,7 @@ class SummaryIT {
       assertThat(mesh.run("world", "show").succeeds().stdout())
           .anyMatch(line -> line.matches("FIRST FAILURE .* cascade-\\w+\\[1].*"))
           .contains(
-              "  was stopped while it was failing: java.lang.Error: bad shard at a.B.c(B.java:1)");
+              "  was stopped after printing an exception: java.lang.Error: bad shard at a.B.c(B.java:1)");
       assertThat(mesh.run("logs").exitCode()).isZero();
     }
   }

@@ -47,7 +47,7 @@ final class ProcStopper {
   private final Map<ProcStart, Stop> stops = new HashMap<>();
   private final Map<ProcStart, Set<String>> restartable = new HashMap<>();
 
-  /** For procs that the control plane's request does not explain: adds the cause to their exit. */
+  /** Adds the cause to the exit of a proc that is stopped with its host, or after an exception. */
   private final Map<ProcStart, UnaryOperator<ProcExit>> causes = new HashMap<>();
 
   /** Why a proc stops. */

@@ -404,7 +404,7 @@ public final class Links implements Extension {
     }
   }
 
-  /** Returns the total size of the payloads that all links have sent, also discarded links. */
+  /** Returns the total size of the payloads that all links have sent, including closed ones. */
   public long sentBytes() {
     return sentBytes.sum();
   }

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the kernel reports about a process in {@code /proc}. Only methods that say so read files
- * that block while the process hangs.
+ * What the kernel reports about a process in {@code /proc}. Unless a method says otherwise, it
+ * does not block while the process hangs.
  *
  * @param pid process ID of the process or, if it waits for its only child, of that child
  * @param command name of its program
@@ -53,12 +53,12 @@ public record ProcessState(long pid, String command, char state, long ticks) {
     return of(pid, MAX_DEPTH);
   }
 
-  /** Like {@link #of}, but never returns a child. */
+  /** Like {@link #of}, but never substitutes a child for the process. */
   public static Optional<ProcessState> ofOnly(long pid) {
     return of(pid, 0);
   }
 
-  /** Returns a process and its descendants, level by level. */
+  /** Returns a process and its descendants, in breadth-first order. */
   public static List<Long> tree(long root) {
     List<Long> tree = new ArrayList<>(List.of(root));
     for (int i = 0; i < tree.size(); i++) {
@@ -81,7 +81,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
 
   /**
    * Returns the directory through which a program was started, such as that of a virtual
-   * environment, and the one that it is in. May block.
+   * environment, and that of its executable. May block.
    */
   public static List<String> programDirectories(long pid) {
     String started = read(pid, "cmdline").split("\0", 2)[0];
@@ -94,7 +94,7 @@ public record ProcessState(long pid, String command, char state, long ticks) {
         .toList();
   }
 
-  /** Returns a variable of the environment with which a process has started. May block. */
+  /** Returns a variable from the initial environment of a process. May block. */
   public static Optional<String> variable(long pid, String name) {
     return Stream.of(read(pid, "environ").split("\0"))
         .filter(variable -> variable.startsWith(name + "="))

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Scans {@code /proc} for the processes that this JVM may have started. Older ones, such as the
- * threads of the kernel, are read only once. Not thread-safe.
+ * Scans {@code /proc} for the processes that this JVM may have started. Processes that are older
+ * than the JVM, such as kernel threads, are read only once. Not thread-safe.
  */
 public final class ProcessTable {
   /** USER_HZ is 100 on all architectures that Java supports. */
@@ -40,7 +40,7 @@ public final class ProcessTable {
   /**
    * A process. Times are in nanoseconds.
    *
-   * @param start time from the boot to its start
+   * @param start its start time since boot
    * @param ownCpu CPU time of its threads
    * @param reapedCpu CPU time of the children that it has reaped, and of those that they had reaped
    */
@@ -54,10 +54,10 @@ public final class ProcessTable {
       long residentBytes) {}
 
   /**
-   * The result of a scan; without processes if the system has no {@code /proc}.
+   * The result of a scan; it has no processes if the system has no {@code /proc}.
    *
    * @param nanos when it began, as a value of {@link System#nanoTime}
-   * @param uptime time from the boot to the scan
+   * @param uptime the time since boot
    */
   public record Scan(long nanos, Duration uptime, List<Entry> processes) {}
 

@@ -21,7 +21,7 @@ import java.util.Set;
  * that no scan has seen. The time that earlier scans have counted is deducted.
  */
 public final class ProcessTreeMeter {
-  /** The kernel counts CPU time in steps of 10 ms, so a shorter interval yields no useful rate. */
+  /** The kernel counts CPU time in ticks of 10 ms, so a shorter interval yields no useful rate. */
   private static final long MIN_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private Map<Long, Tree> trees = Map.of(); // by root
@@ -44,8 +44,9 @@ public final class ProcessTreeMeter {
   /**
    * A tree at the scan that ended its latest interval.
    *
-   * @param pending counted time of exited members that no parent showed yet. A scan is not atomic,
-   *     so the next one may show it. It never appears if a process outside the tree reaped them.
+   * @param pending CPU time of exited members that was counted, but not yet added to a parent. A
+   *     scan is not atomic, so it may appear in the next one. It never does if a process outside
+   *     the tree has reaped them.
    */
   private record Tree(long nanos, Map<Identity, Entry> members, long pending) {}
 
@@ -76,7 +77,7 @@ public final class ProcessTreeMeter {
     return usage;
   }
 
-  /** Returns a tree before its first process. That is in the future if a container fakes uptime. */
+  /** Returns the empty tree at its start time, which is in the future if a container fakes uptime. */
   private static Tree atStart(Scan scan, Map<Identity, Entry> members) {
     long start = members.keySet().stream().mapToLong(Identity::start).min().orElseThrow();
     return new Tree(scan.nanos() - (scan.uptime().toNanos() - start), Map.of(), 0);

@@ -173,7 +173,7 @@ class GracePeriodTest {
   }
 
   @Test
-  @DisplayName("FA-20: a program that has just printed an exception is stopped while it is failing")
+  @DisplayName("FA-20: a program that is stopped just after printing an exception has failed")
   void aProgramThatIsAboutToExitHasFailed() {
     host.running(
         TestHost.sh("printf 'java.lang.Error: a\\n\\tat a.B.c(B.java:1)\\n' >&2; exec sleep 600"),

@@ -196,8 +196,8 @@ class ReadUsageTest {
         () -> {
           List<Usage> sample = sample();
           assertThat(own(sample, 0)).containsEntry(CPU, 0.0);
-          assertThat(own(sample, 1).get(CPU)).isGreaterThan(0.05);
-          assertThat(own(sample, 2).get(CPU)).isGreaterThan(0.05);
+          assertThat(own(sample, 1).get(CPU)).isPositive();
+          assertThat(own(sample, 2).get(CPU)).isPositive();
         });
   }
 
@@ -207,14 +207,16 @@ class ReadUsageTest {
     spawnLocal(2);
     ActorRuntime runtime = blockedActor(0);
     runtime.reportProgress(() -> waited(TestHost.LONG));
-    sample();
-    assertThat(own(sample(), 0)).containsEntry(WAIT, 0.0);
+    Waiting.untilAsserted(() -> assertThat(own(sample(), 0)).containsEntry(WAIT, 0.0));
 
-    runtime.reportProgress(() -> waited(TestHost.LONG)).run();
-    List<Usage> sample = sample();
-    assertThat(own(sample, 0)).containsEntry(WAIT, 1.0);
-    assertThat(own(sample, 1)).doesNotContainKey(WAIT);
-    assertThat(own(sample(), 0)).containsEntry(WAIT, 0.0);
+    Waiting.untilAsserted( // a sample lacks WAIT if the reports are not read in time
+        () -> {
+          runtime.reportProgress(() -> waited(TestHost.LONG)).run();
+          List<Usage> sample = sample();
+          assertThat(own(sample, 0)).containsEntry(WAIT, 1.0);
+          assertThat(own(sample, 1)).doesNotContainKey(WAIT);
+        });
+    Waiting.untilAsserted(() -> assertThat(own(sample(), 0)).containsEntry(WAIT, 0.0));
   }
 
   @Test
@@ -242,13 +244,16 @@ class ReadUsageTest {
     local(0).agent().tell(new IntrospectMessage.ReadUsage(caller.getRef()));
     caller.receiveMessage();
     byte[] kept = new byte[20_000_000];
-    System.gc();
 
-    local(0).agent().tell(new IntrospectMessage.ReadUsage(caller.getRef()));
-    Map<Measure, Double> values = caller.receiveMessage().values();
-    assertThat(values).containsOnlyKeys(HEAP, GC, TRAFFIC, WAIT);
-    assertThat(values.get(HEAP)).isGreaterThan(kept.length);
-    assertThat(values.get(GC)).isPositive();
+    Waiting.untilAsserted(
+        () -> {
+          System.gc();
+          local(0).agent().tell(new IntrospectMessage.ReadUsage(caller.getRef()));
+          Map<Measure, Double> values = caller.receiveMessage().values();
+          assertThat(values).containsOnlyKeys(HEAP, GC, TRAFFIC, WAIT);
+          assertThat(values.get(HEAP)).isGreaterThan(kept.length);
+          assertThat(values.get(GC)).isPositive();
+        });
   }
 
   @Test

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a client wants to know from a recorder. An {@code id} selects a finished world. Without it,
+ * A query to a recorder. An {@code id} selects a finished world. Without it,
  * a name means the existing world, or else the newest finished one.
  */
 public sealed interface HistoryQuery {

@@ -6,7 +6,7 @@ import io.rankmesh.admin.WorldSnapshot;
 /**
  * The state in which a world has ended. The control plane sends it once to each recorder, as part
  * of its subscription, just before the event that the world was stopped or evicted. If it is lost,
- * the recorder keeps what the events have told it.
+ * the recorder derives the state from the events.
  *
  * @param id the id of the request that has created the world
  * @param state the world when its stop began, with all failures that are known

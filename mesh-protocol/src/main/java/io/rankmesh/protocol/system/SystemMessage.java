@@ -186,7 +186,7 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Reads the history of worlds. A client sends this message and repeats it until it receives a
-   * {@link HistoryReply}. The control plane passes it on to the recorder of its node, behind all
+   * {@link HistoryReply}. The control plane forwards it to the recorder of its node, after all
    * earlier events, and the recorder replies. It is dropped until that recorder has subscribed.
    */
   record ReadHistory(HistoryQuery query, ActorRef<HistoryReply> replyTo) implements Request {}
@@ -202,7 +202,7 @@ public sealed interface SystemMessage extends MeshSerializable
 
   /**
    * Changes the outcome of a finished world from stopped to failed. A client sends this message
-   * once, and there is no reply. The control plane only passes it on to all recorders.
+   * once, and there is no reply. The control plane only forwards it to all recorders.
    */
   record MarkFailed(WorldId world, String id, String cause) implements Request {}
 

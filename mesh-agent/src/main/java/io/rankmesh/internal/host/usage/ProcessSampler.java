@@ -34,14 +34,14 @@ import java.util.concurrent.Executor;
  * are asked for the rest. Accessed only by the sampler's thread.
  */
 final class ProcessSampler {
-  /** How long a sample waits for JVMs. Constant, because the next sample takes a late reply. */
-  private static final Duration PATIENCE = Duration.ofMillis(250);
+  /** How long a sample waits for JVMs. Constant, because the next sample uses late replies. */
+  private static final Duration REPLY_WAIT = Duration.ofMillis(250);
 
   /** Time after which a request counts as lost. Exceeds the pauses that a proc survives. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** A JVM that is thrashing replies rarely, so these values last until its next reply. */
-  private static final Set<Measure> LASTING = Set.of(Measure.HEAP, Measure.GC);
+  /** A thrashing JVM rarely replies, so these values are kept until its next reply. */
+  private static final Set<Measure> RETAINED = Set.of(Measure.HEAP, Measure.GC);
 
   private final ActorSystem<?> system;
   private final Executor thread;
@@ -49,7 +49,7 @@ final class ProcessSampler {
   private final ProcessTreeMeter trees = new ProcessTreeMeter();
   private final Map<ProcStart, Jvm> jvms = new HashMap<>();
 
-  /** A JVM proc. It has at most one request, so none pile up while it is paused. */
+  /** A JVM proc. It has at most one pending request, so none pile up while it is paused. */
   private static final class Jvm {
     private final Map<Measure, Double> values = new EnumMap<>(Measure.class);
     private boolean isAsked;
@@ -78,7 +78,7 @@ final class ProcessSampler {
       proc.agent().filter(any -> !jvm.isAsked).ifPresent(agent -> replies.add(ask(jvm, agent)));
     }
     return CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0]))
-        .orTimeout(PATIENCE.toMillis(), MILLISECONDS)
+        .orTimeout(REPLY_WAIT.toMillis(), MILLISECONDS)
         .handleAsync((all, timeout) -> collect(procs, byPid), thread);
   }
 
@@ -95,7 +95,7 @@ final class ProcessSampler {
     for (ProcProcess process : procs) {
       Map<Measure, Double> replied = jvms.get(process.proc()).values;
       Map<Measure, Double> values = new EnumMap<>(replied);
-      replied.keySet().retainAll(LASTING);
+      replied.keySet().retainAll(RETAINED);
       TreeUsage tree = byPid.get(process.pid());
       if (tree != null) {
         tree.cores().ifPresent(cores -> values.put(Measure.CPU, cores));

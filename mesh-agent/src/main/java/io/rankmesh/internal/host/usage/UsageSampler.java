@@ -62,8 +62,8 @@ public final class UsageSampler implements AutoCloseable {
   /**
    * Returns the latest sample if it is in progress or younger than maxAge, else a new one.
    *
-   * @param now of a wall clock, which may have been set back
-   * @return fails if the sample does, because an empty one means that the host has no procs
+   * @param now the time of the wall clock, which may have been set back
+   * @return fails if sampling fails, because an empty sample means that the host has no procs
    */
   public CompletableFuture<HostUsage> read(Instant now, Duration maxAge, Supplier<Procs> procs) {
     Sample sample =

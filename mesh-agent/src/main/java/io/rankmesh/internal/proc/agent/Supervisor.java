@@ -86,7 +86,7 @@ final class Supervisor {
     }
   }
 
-  /** Reports the failures so far at once, because they may be the reason, and no later ones. */
+  /** Reports pending failures at once, as they may have caused the stop. Later ones are not reported. */
   void stopping() {
     if (!isStopping && hasJoined() && inFlight == 0 && failures.size() > acknowledged) {
       report();

@@ -10,14 +10,14 @@ import java.util.Map;
  */
 public final class CpuProfile {
   /**
-   * A proc gets at most this multiple of the time for which it was seen. The thread also runs code
-   * of no proc, such as futures, which must not be charged to a proc that was seen by chance.
+   * A proc is charged at most this multiple of the time for which it was observed. The thread also
+   * runs other code, such as futures, which must not be charged to a proc that was seen by chance.
    */
   private static final int MAX_FACTOR = 2;
 
   private final Map<ProcId, Long> seen = new HashMap<>();
 
-  /** Records an observation that stands for this much time. */
+  /** Records an observation that represents this much time. */
   public void add(ProcId proc, long time) {
     seen.merge(proc, time, Long::sum);
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * nothing to the cost of a message. Not thread-safe.
  */
 public final class ActorCpuMeter {
-  /** Interval between calls of {@link #observe}. A prime, to avoid the rhythm of other timers. */
+  /** Interval between calls of {@link #observe}. A prime, to avoid aliasing with other timers. */
   public static final Duration PERIOD = Duration.ofMillis(47);
 
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -25,7 +25,7 @@ public final class ActorCpuMeter {
   private long observedAt = System.nanoTime();
   private Optional<Long> sampledAt = Optional.empty();
 
-  /** Notes which procs are running now. */
+  /** Records which procs are running now. */
   public void observe() {
     long now = System.nanoTime();
     long elapsed = now - observedAt;

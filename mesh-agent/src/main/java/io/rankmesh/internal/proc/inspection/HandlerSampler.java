@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Catches the stacks of actors whose handlers are shorter than a dump of all threads. Takes a few
- * dumps of only their threads, until it has seen each actor in the user's code.
+ * Samples the stacks of actors whose handlers finish faster than a full thread dump. Dumps only
+ * their threads a few times, until it has seen each actor in the user's code.
  */
 final class HandlerSampler {
   private static final int ROUNDS = 10;
@@ -36,12 +36,12 @@ final class HandlerSampler {
           ManagementFactory.getThreadMXBean().getThreadInfo(ids, Integer.MAX_VALUE);
       for (int i = 0; i < threads.length; i++) {
         Observation before = running.get(i);
-        // A handler of microseconds never lasts for a dump, but its actor keeps the thread.
-        boolean isIts =
+        // A very short handler never outlasts a dump, so later rounds accept the same thread.
+        boolean isSameActor =
             round < ROUNDS / 2
                 ? before.isCurrent()
                 : before.source().observe().threadId() == ids[i];
-        if (threads[i] != null && isIts) {
+        if (threads[i] != null && isSameActor) {
           List<String> its = UserCode.frames(threads[i].getStackTrace());
           if (!its.isEmpty()) {
             frames.put(before.source(), its);

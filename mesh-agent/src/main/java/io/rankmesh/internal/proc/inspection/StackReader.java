@@ -53,7 +53,7 @@ public final class StackReader {
   /** Main class of the mesh's own programs. */
   private static final String MAIN = "io.rankmesh.cli.Main";
 
-  /** The messages and asks of this package mean nothing to the user, who sees its tasks. */
+  /** The messages and asks of this package are internal, so only its tasks are shown. */
   private static final String COMPUTE = "io.rankmesh.compute";
 
   private final WorldId world;
@@ -180,7 +180,7 @@ public final class StackReader {
     return observed.isBusy() && now - observed.since() >= LONG_NANOS;
   }
 
-  /** Returns whether an actor goes from message to message, but has many more. */
+  /** Returns whether an actor makes progress, but has a long mailbox. */
   private boolean isBehind(Observation observed, int messages) {
     return messages >= RankActivity.LONG_QUEUE && !isStuck(observed);
   }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Measures how long procs in this JVM wait for their peers. Their progress reports are user code,
- * so they run on a thread of their own: one that blocks affects no other measure. Not thread-safe.
+ * so they run on a separate thread, where blocking affects no other measure. Not thread-safe.
  */
 public final class WaitMeter {
   private static final Logger LOG = LoggerFactory.getLogger(WaitMeter.class);
@@ -43,7 +43,7 @@ public final class WaitMeter {
     if (!latest.isDone()) {
       if (++skipped == 2) {
         reading.ifPresent(
-            proc -> LOG.warn("{}: a progress report blocks, so waits are not measured", proc));
+            proc -> LOG.warn("{}: waits are not measured, because a supplier of reportProgress blocks", proc));
       }
       return completedFuture(Map.of());
     }

@@ -29,7 +29,7 @@ public final class WaitedTime {
   }
 
   /**
-   * Returns the waiting time since the previous call; empty if no report tells. Current reports
+   * Returns the waiting time since the previous call; empty if no report has one. Current reports
    * overlap in time, so the longest wait counts. Calls user code.
    */
   public Optional<Long> takeNanos() {

@@ -18,18 +18,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * An installation of py-spy. It only reads the memory of a process and never suspends it, so it can
- * be killed at any time. In return, a dump of a running process may fail.
+ * Runs py-spy in its non-blocking mode. It never suspends a process, so it can be killed at any
+ * time, but the dump of a running process may fail.
  */
 record PySpy(Path program) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int ROOT = 0;
   private static final int WRITABLE_BY_ALL = 02;
 
-  /** In such a directory, as in /tmp, only its owner can replace a file. */
+  /** In a sticky directory, such as /tmp, only the owner of a file can replace it. */
   private static final int STICKY = 01000;
 
-  /** There is no dump. The message has the cause and the remedy, and is equal for equal causes. */
+  /** A dump has failed. The message names the cause and the remedy, and is the same on all ranks. */
   static final class Unavailable extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -64,7 +64,8 @@ record PySpy(Path program) {
         () ->
             new Unavailable(
                 "py-spy was not found; run \"pip install py-spy\" on the host, in the"
-                    + " environment of the program; if another user can change that, put py-spy on the PATH of the host"));
+                    + " environment of the program; if other users can modify that environment,"
+                    + " put py-spy on the PATH of the host"));
   }
 
   private static Stream<String> directories(String path) {
@@ -80,7 +81,7 @@ record PySpy(Path program) {
 
   /**
    * Returns the real path of a file if it and its directories belong to root or the host's user,
-   * and are not writable by all. A link to it must have such an owner too.
+   * and are not world-writable. The same applies to a symbolic link to it.
    */
   private static Optional<Path> ifProtected(Path file) {
     try {

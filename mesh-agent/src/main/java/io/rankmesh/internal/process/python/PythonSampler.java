@@ -34,8 +34,8 @@ public final class PythonSampler {
   private static final List<Long> DUE_MS = List.of(0L, 130L, 360L, 530L, 810L, 1000L);
 
   /**
-   * How many timeouts the samples may take. On a busy machine, too few fit into one to judge a
-   * rank. The client waits for five.
+   * The time limit for all samples, as a multiple of the request's timeout, which is too short on a
+   * busy machine. The client waits five times the timeout.
    */
   private static final int TIMEOUTS = 3;
 
@@ -55,7 +55,7 @@ public final class PythonSampler {
   private final PythonSamples samples = new PythonSamples();
   private Unavailable failure = PySpy.outOfTime();
 
-  // Accessed by one task after the other.
+  // Accessed by one task at a time.
   private final List<Dump> launchers = new ArrayList<>();
   private Optional<Long> main = Optional.empty();
   private int failures;
@@ -91,7 +91,7 @@ public final class PythonSampler {
    *
    * @param pid the process that the host has started
    * @param startNanos when the timeout began, as a value of {@link System#nanoTime}
-   * @return the program, followed by its other threads. Completes within three timeouts.
+   * @return the program, followed by its other threads. Completes within three times the timeout.
    */
   public static CompletableFuture<List<Activity>> describe(
       long pid, Activity.Program program, long startNanos, Duration timeout) {
@@ -167,7 +167,7 @@ public final class PythonSampler {
     schedule(Math.max(0, dueMs - NANOSECONDS.toMillis(System.nanoTime() - startNanos)));
   }
 
-  /** A dump that hangs leaves most of the time to the other ranks. */
+  /** Limits the time of a dump, so that one that hangs does not starve the other ranks. */
   private Dump dump(long pid) throws Unavailable {
     Duration limit = Collections.min(List.of(timeout.dividedBy(2), remaining()));
     List<PythonThread> threads = PySpy.find(pid).dump(pid, limit);

@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the samples of one rank show. A single one can't tell a rank that waits for long from one
- * that is passing through a barrier.
+ * What the samples of one rank show. A single sample can't distinguish a long wait from a brief
+ * one at a barrier.
  */
 final class PythonSamples {
-  /** Number of samples from which a rank can be called busy or waiting. */
+  /** Minimum number of samples to classify a rank as busy or waiting. */
   private static final int ENOUGH = 4;
 
   /**
-   * With more samples than this, one may differ: a rank works between its waits for a straggler.
+   * This many waiting samples suffice, because a rank works between its waits for a straggler.
    */
   private static final int ENOUGH_WAITS = 5;
 
@@ -109,7 +109,7 @@ final class PythonSamples {
     return thread.isActive() || thread.usersFrame().isPresent();
   }
 
-  /** The numbers of threads are left out, so that those of a pool are one entry. */
+  /** Masks the numbers in the name, so that the threads of a pool become one entry. */
   private static Activity describe(PythonThread thread, String suffix) {
     return new Activity.UserThread(
         thread.name().replaceAll("\\d+", "*") + suffix,

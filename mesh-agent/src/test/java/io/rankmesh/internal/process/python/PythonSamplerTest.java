@@ -3,6 +3,7 @@ package io.rankmesh.internal.process.python;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Activity;
+import io.rankmesh.internal.os.ProcessState;
 import io.rankmesh.testing.Prerequisites;
 import io.rankmesh.testing.Waiting;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("faults")
 class PythonSamplerTest {
   @Test
-  @DisplayName("ST-10: a rank is judged although a busy host has used up the timeout")
+  @DisplayName("ST-10: a rank is classified even if a busy host has used up the timeout")
   void samplesBeyondTheTimeout() throws IOException {
     Prerequisites.program("python3", "python3");
     Prerequisites.programFrom("py-spy", "pip install py-spy");
@@ -22,6 +23,7 @@ class PythonSamplerTest {
     Process python = new ProcessBuilder("python3", "-c", code).start();
     try {
       assertThat(python.getInputStream().read()).isEqualTo('\n');
+      Waiting.until("recv", () -> ProcessState.ofOnly(python.pid()).orElseThrow().isBlocked());
       Duration timeout = Duration.ofMinutes(1);
       Activity.Program seen = new Activity.Program("python3", "waits", false, "");
 
