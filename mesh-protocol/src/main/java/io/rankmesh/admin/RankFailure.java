@@ -1,6 +1,7 @@
 package io.rankmesh.admin;
 
 import io.rankmesh.topology.ActorId;
+import io.rankmesh.topology.MalformedNameException;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
 import java.util.List;
@@ -110,6 +111,7 @@ public record RankFailure(
     }
     String name = named.group("name");
     String why = named.group("why");
+    try {
     return Optional.of(
         new RankFailure(
             ProcId.parse(named.group("proc")),
@@ -119,6 +121,9 @@ public record RankFailure(
             Optional.of(new StackTrace(why, Optional.empty())),
             "",
             0));
+    } catch (MalformedNameException notAName) {
+      return Optional.empty();
+    }
   }
 
   /**
