@@ -27,6 +27,10 @@ record Fault(int rank, boolean isLoss, String text, Optional<Thrown> thrown)
     return new Fault(proc.rank().value(), true, proc + " is lost: " + cause, Optional.empty());
   }
 
+  static Fault stoppedOnRequest(ProcId proc) {
+    return new Fault(proc.rank().value(), true, proc + " was stopped on request", Optional.empty());
+  }
+
   /** Returns the fault for a returned message. One that is too large would be so again. */
   static Fault returned(ProcId sender, ProcId receiver, UndeliverableReason why) {
     return why instanceof TooLarge || why instanceof Overflow || why instanceof CannotDeserialize

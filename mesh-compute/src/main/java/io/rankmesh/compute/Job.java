@@ -89,6 +89,7 @@ final class Job {
   private final CompletableFuture<List<byte[]>> result;
   private CompletableFuture<?> aborted = CompletableFuture.completedFuture(null);
   private Optional<CompletableFuture<Done>> procsRunning = Optional.empty(); // while it is awaited
+  private int loggedAttempt;
 
   private Job(
       ActorContext<Command> context,
@@ -222,7 +223,7 @@ final class Job {
 
   private void onStoppedOnRequest(int index) {
     ProcId proc = ranks.id().proc(members.slice().baseRank(index));
-    state.onStoppedOnRequest(index, Fault.lost(proc, "proc " + proc + " was stopped on request"));
+    state.onStoppedOnRequest(index, Fault.stoppedOnRequest(proc));
   }
 
   /** A member that was stopped on request has not been reported as lost, but its function is. */
@@ -274,6 +275,7 @@ final class Job {
   }
 
   private Behavior<Command> advance() {
+    logRecovery();
     while (state.advance()) {
       timers.cancelAll();
       switch (state.phase()) {
@@ -299,6 +301,10 @@ final class Job {
   }
 
   private void logRecovery() {
+    if (!state.isRecoveryExplained() || loggedAttempt == state.attempt()) {
+      return;
+    }
+    loggedAttempt = state.attempt();
     String text = state.fault().text() + "\n  so the job will resume from its last checkpoint";
     if (state.isPlanned()) {
       context.getLog().info("{}", text);

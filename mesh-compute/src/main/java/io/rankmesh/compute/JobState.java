@@ -89,6 +89,14 @@ final class JobState {
     return hasStoppedMember && !hasLostMember;
   }
 
+  /**
+   * Returns whether the job is recovering, and has the cause or will resume without it. Peers may
+   * notice a planned change long before it is reported, and can't tell it from a loss.
+   */
+  boolean isRecoveryExplained() {
+    return phase == Phase.RECOVERING && (hasLostMember || hasStoppedMember || canResume);
+  }
+
   private boolean isRecoverable() {
     return recovers && fault().isLoss();
   }

@@ -152,7 +152,7 @@ class JobStateTest {
   @Test
   @DisplayName("CO-15: an attempt that a planned change ends is not counted, even as the tenth")
   void countsNoPlannedStop() {
-    Fault stopped = Fault.lost(ProcId.parse("w[1]"), "stopped on request");
+    Fault stopped = Fault.stoppedOnRequest(SECOND);
     for (int i = 0; i < 9; i++) {
       failByALink();
       resume();
@@ -166,6 +166,23 @@ class JobStateTest {
     loseAMember();
 
     assertThat(phase()).isEqualTo(FAILED);
+  }
+
+  @Test
+  @DisplayName("CO-15: a planned change that is reported late is not taken for a loss")
+  void waitsForTheCauseOfARecovery() {
+    failByALink();
+    assertThat(phase()).isEqualTo(RECOVERING);
+    assertThat(job.isRecoveryExplained()).isFalse();
+    job.onStoppedOnRequest(1, Fault.stoppedOnRequest(SECOND));
+    assertThat(job.isRecoveryExplained()).isTrue();
+    assertThat(job.fault().text()).isEqualTo("w[1] was stopped on request");
+    resume();
+
+    failByALink();
+    assertThat(phase()).isEqualTo(RECOVERING);
+    job.onProcsRunning();
+    assertThat(job.isRecoveryExplained()).isTrue();
   }
 
   @Test

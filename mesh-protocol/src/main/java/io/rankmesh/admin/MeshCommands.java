@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * Writes {@code mesh} commands that a user can paste into a POSIX shell or zsh. Errors, reports and
  * the web page take their suggestions from here.
  *
- * @param options the options that a command needs to reach the mesh, such as {@code --seed} and its value
+ * @param options the options that a command needs to reach the mesh, such as {@code --seed} and its
+ *     value
  */
 public record MeshCommands(List<String> options) {
   /** For commands that need no mesh, or reach it with their defaults. */

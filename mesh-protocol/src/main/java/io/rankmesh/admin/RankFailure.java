@@ -112,15 +112,15 @@ public record RankFailure(
     String name = named.group("name");
     String why = named.group("why");
     try {
-    return Optional.of(
-        new RankFailure(
-            ProcId.parse(named.group("proc")),
-            Instant.EPOCH,
-            new ProcHealth.ConnectionFailure(why),
-            Optional.of(name).filter(any -> any.contains("].")).map(ActorId::parse),
-            Optional.of(new StackTrace(why, Optional.empty())),
-            "",
-            0));
+      return Optional.of(
+          new RankFailure(
+              ProcId.parse(named.group("proc")),
+              Instant.EPOCH,
+              new ProcHealth.ConnectionFailure(why),
+              Optional.of(name).filter(any -> any.contains("].")).map(ActorId::parse),
+              Optional.of(new StackTrace(why, Optional.empty())),
+              "",
+              0));
     } catch (MalformedNameException notAName) {
       return Optional.empty();
     }

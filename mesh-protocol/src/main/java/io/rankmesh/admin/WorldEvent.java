@@ -211,7 +211,10 @@ public sealed interface WorldEvent extends MeshSerializable {
     }
   }
 
-  /** The world was removed: it did not recover in time, exceeded its restart limit, or lost its creator. */
+  /**
+   * The world was removed: it did not recover in time, exceeded its restart limit, or lost its
+   * creator.
+   */
   record Evicted(WorldId world, List<String> causes) implements Change {
     public Evicted {
       causes = List.copyOf(causes);

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the kernel reports about a process in {@code /proc}. Unless a method says otherwise, it
- * does not block while the process hangs.
+ * What the kernel reports about a process in {@code /proc}. Unless a method says otherwise, it does
+ * not block while the process hangs.
  *
  * @param pid process ID of the process or, if it waits for its only child, of that child
  * @param command name of its program

@@ -77,7 +77,9 @@ public final class ProcessTreeMeter {
     return usage;
   }
 
-  /** Returns the empty tree at its start time, which is in the future if a container fakes uptime. */
+  /**
+   * Returns the empty tree at its start time, which is in the future if a container fakes uptime.
+   */
   private static Tree atStart(Scan scan, Map<Identity, Entry> members) {
     long start = members.keySet().stream().mapToLong(Identity::start).min().orElseThrow();
     return new Tree(scan.nanos() - (scan.uptime().toNanos() - start), Map.of(), 0);

@@ -32,7 +32,9 @@ import java.util.stream.Collectors;
 public final class ChildProcess {
   private static final Outcome SIGKILL = new Outcome.Signaled(9);
 
-  /** A program that still runs this long after printing an exception is assumed to have handled it. */
+  /**
+   * A program that still runs this long after printing an exception is assumed to have handled it.
+   */
   private static final Duration SLOW_EXIT = Duration.ofSeconds(15);
 
   // Signals are sent through the handle. Process.destroy would also close the pipes, and the last

@@ -86,7 +86,10 @@ final class Supervisor {
     }
   }
 
-  /** Reports pending failures at once, as they may have caused the stop. Later ones are not reported. */
+  /**
+   * Reports pending failures at once, as they may have caused the stop. Later ones are not
+   * reported.
+   */
   void stopping() {
     if (!isStopping && hasJoined() && inFlight == 0 && failures.size() > acknowledged) {
       report();

@@ -43,7 +43,10 @@ public final class WaitMeter {
     if (!latest.isDone()) {
       if (++skipped == 2) {
         reading.ifPresent(
-            proc -> LOG.warn("{}: waits are not measured, because a supplier of reportProgress blocks", proc));
+            proc ->
+                LOG.warn(
+                    "{}: waits are not measured, because a supplier of reportProgress blocks",
+                    proc));
       }
       return completedFuture(Map.of());
     }

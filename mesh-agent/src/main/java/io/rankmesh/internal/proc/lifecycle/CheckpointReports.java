@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reports the checkpoints of one actor to the control plane. The first is sent at once, because
- * the process may be about to crash. Later ones are throttled to the latest of each second.
+ * Reports the checkpoints of one actor to the control plane. The first is sent at once, because the
+ * process may be about to crash. Later ones are throttled to the latest of each second.
  * Thread-safe.
  */
 final class CheckpointReports {

@@ -29,7 +29,9 @@ record PySpy(Path program) {
   /** In a sticky directory, such as /tmp, only the owner of a file can replace it. */
   private static final int STICKY = 01000;
 
-  /** A dump has failed. The message names the cause and the remedy, and is the same on all ranks. */
+  /**
+   * A dump has failed. The message names the cause and the remedy, and is the same on all ranks.
+   */
   static final class Unavailable extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -11,16 +11,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the samples of one rank show. A single sample can't distinguish a long wait from a brief
- * one at a barrier.
+ * What the samples of one rank show. A single sample can't distinguish a long wait from a brief one
+ * at a barrier.
  */
 final class PythonSamples {
   /** Minimum number of samples to classify a rank as busy or waiting. */
   private static final int ENOUGH = 4;
 
-  /**
-   * This many waiting samples suffice, because a rank works between its waits for a straggler.
-   */
+  /** This many waiting samples suffice, because a rank works between its waits for a straggler. */
   private static final int ENOUGH_WAITS = 5;
 
   /**
