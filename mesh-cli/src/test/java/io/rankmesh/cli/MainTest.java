@@ -66,6 +66,12 @@ class MainTest {
     assertThat(text(err)).contains("?[2J/app already exists");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"world stop", "world create --shape slot=1", "run"})
+  void aGracePeriodMayBeZero(String command) {
+    assertThat(Main.line().parseArgs((command + " --grace 0s a").split(" ")).errors()).isEmpty();
+  }
+
   @Test
   void everyCommandHasHelp() {
     assertHasHelp(Main.line());
@@ -159,7 +165,7 @@ class MainTest {
         "world resize a | Missing required parameter: 'DIMENSION=SIZE'",
         "world resize a host=2,slot=4 | host=2,slot=4: give one dimension with its new size, such as host=4",
         "world stop | Missing required parameter: 'NAME'",
-        "world stop a --grace 0s | Invalid value for option '--grace': must be more",
+        "world stop a --grace 25h | Invalid value for option '--grace': must be at most 24h",
         "snapshot --world 1 | Invalid value for option '--world' (NAME)",
         "snapshot --label =1 | Invalid value for option '--label' (KEY=VALUE): must look like",
         "snapshot --proc-label a=1 --proc-label a=2 | Invalid value for option '--proc-label': a has"
@@ -185,6 +191,8 @@ class MainTest {
         "actor status w a b | Unmatched argument",
         "actor status w 1 | must look",
         "logs w[x] | Invalid value for positional parameter at index 0 (WORLD): \"w[x]\"",
+        "logs w[0-3,5] | Invalid value for positional parameter at index 0 (WORLD): must name one"
+            + " rank or a slice, such as 'train[3]' or 'train[slot=0..4]', was w[0-3,5]",
         "logs w[0] --lines 0 | Invalid value for option '--lines': must be at least 1",
         "shutdown now | Unmatched argument"
       })

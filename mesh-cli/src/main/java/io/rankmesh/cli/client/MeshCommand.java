@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 
 /** Base class of the commands for a running mesh: common options, connection and output. */
 public abstract class MeshCommand implements Callable<Integer> {
-  /** Completes the help of an optional world; see {@link #onlyWorld}. */
+  /** The suffix of the help text of an optional world parameter; see {@link #onlyWorld}. */
   protected static final String ONLY_WORLD = " Default: the only world.";
 
   protected static final String ONLY_OR_FINISHED_WORLD =
@@ -123,9 +123,9 @@ public abstract class MeshCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the world of a command that only reads, and was given no name.
+   * Returns the default world of a read-only command.
    *
-   * @param orFinished whether the newest finished world will do if none exists
+   * @param orFinished whether to fall back to the newest finished world
    * @throws MeshException unless there is exactly one; the message lists the existing worlds
    */
   protected static WorldId onlyWorld(Mesh mesh, boolean orFinished) {
@@ -178,7 +178,7 @@ public abstract class MeshCommand implements Callable<Integer> {
    * @throws MeshException if there is none
    */
   protected static KnownWorld findOrFinished(Mesh mesh, WorldId name, Optional<String> id) {
-    String noId = "world %s: no finished world has id %s; without --id, the others are listed";
+    String noId = "world %s: no finished world has id %s; omit --id to list the ids";
     return Await.value(KnownWorld.find(mesh, name, id))
         .orElseThrow(
             () ->

@@ -38,7 +38,7 @@ public final class Arguments {
 
   /** Help text of a parameter that selects ranks. */
   public static final String RANKS =
-      "A world (train), a rank (train[3]) or a slice ('train[host=0,gpu=0..8:2]').";
+      "A world (train), a rank ('train[3]') or a slice ('train[host=0,gpu=0..8:2]').";
 
   private static final int MAX_PORT = 65_535;
 
@@ -49,7 +49,7 @@ public final class Arguments {
     return line.registerConverter(WorldId.class, checked(WorldId::new))
         .registerConverter(ProcId.class, checked(Arguments::proc))
         .registerConverter(HostId.class, checked(HostId::parse))
-        .registerConverter(SliceName.class, checked(SliceName::parse))
+        .registerConverter(SliceName.class, checked(Arguments::ranks))
         .registerConverter(Shape.class, checked(Arguments::shape))
         .registerConverter(Duration.class, Arguments::duration)
         .registerConverter(Measure.class, checked(Measures::parse))
@@ -67,8 +67,15 @@ public final class Arguments {
   }
 
   private static ProcId proc(String text) {
-    require(!text.matches("[\\w-]+"), "name a rank, such as " + text + "[0]", text);
+    require(!text.matches("[\\w-]+"), "name a rank, such as '" + text + "[0]'", text);
     return ProcId.parse(text);
+  }
+
+  /** Reports print sets of ranks, such as {@code train[0-3, 5]}, which are not slices. */
+  private static SliceName ranks(String text) {
+    String rule = "name one rank or a slice, such as 'train[3]' or 'train[slot=0..4]'";
+    require(!text.matches("[\\w-]+\\[\\d+[-,].*"), rule, text);
+    return SliceName.parse(text);
   }
 
   private static void require(boolean valid, String rule, String text) {
@@ -84,17 +91,23 @@ public final class Arguments {
   }
 
   static Duration duration(String text) {
+    return positive(durationOrZero(text), text);
+  }
+
+  private static Duration durationOrZero(String text) {
     require(text.matches("\\d{1,9}(ms|s|m|h)"), "be a number with ms, s, m or h, such as 5s", text);
     return duration(text, "24h");
+  }
+
+  private static Duration positive(Duration time, String text) {
+    require(!time.isZero(), "be more than 0", text);
+    return time;
   }
 
   private static Duration duration(String text, String max) {
     Config times = ConfigFactory.parseMap(Map.of("time", text, "max", max));
     Duration time = Duration.ofMillis(times.getDuration("time", TimeUnit.MILLISECONDS));
-    require(
-        !time.isZero() && time.compareTo(times.getDuration("max")) <= 0,
-        "be more than 0 and at most " + max,
-        text);
+    require(time.compareTo(times.getDuration("max")) <= 0, "be at most " + max, text);
     return time;
   }
 
@@ -173,7 +186,15 @@ public final class Arguments {
     public Duration convert(String text) {
       require(
           text.matches("\\d{1,9}(ms|s|m|h|d)"), "be a number with s, m, h or d, such as 90m", text);
-      return duration(text, "365d");
+      return positive(duration(text, "365d"), text);
+    }
+  }
+
+  /** A grace period, which may be 0. */
+  public static final class GracePeriod implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      return durationOrZero(text);
     }
   }
 

@@ -59,8 +59,8 @@ record JobWorlds(String id, Duration gracePeriod) {
   }
 
   /**
-   * Records the failure of the driver for the worlds that have stopped with it. That is often
-   * before its exit code is known. Worlds that it has stopped long before are not to blame.
+   * Marks the worlds that stopped with a failed driver as failed: those that finished within a
+   * grace period of the last one. They often stop before its exit code is known.
    */
   CompletableFuture<Void> markFailed(Mesh mesh, String cause) {
     return mesh.admin()

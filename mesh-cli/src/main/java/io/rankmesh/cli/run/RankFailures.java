@@ -39,7 +39,7 @@ final class RankFailures {
   /** Ranks that fail for the same reason usually do so within this time. */
   private static final long GRACE_MS = 1000;
 
-  /** How many such periods a rank may need to exit after it has closed its connections. */
+  /** How long a rank may take to exit after it has closed its connections, in grace periods. */
   private static final int GRACES_FOR_CAUSE = 3;
 
   private static final Restarts ANY = new Restarts(1, Duration.ofMinutes(1));

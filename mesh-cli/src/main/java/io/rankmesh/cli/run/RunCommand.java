@@ -126,6 +126,7 @@ public final class RunCommand implements Callable<Integer> {
 
   @Option(
       names = "--grace",
+      converter = Arguments.GracePeriod.class,
       paramLabel = "TIME",
       description =
           "Time between SIGTERM and SIGKILL when the job is stopped, such as 2m. Default: 30s.")

@@ -29,8 +29,8 @@ import org.jline.utils.ShutdownHooks;
 import org.jline.utils.Signals;
 
 /**
- * Draws on the whole terminal and reads keys, until it is closed or the JVM exits. Then it restores
- * the terminal, as it does while the job is suspended.
+ * Draws on the whole terminal and reads keys, until it is closed or the JVM exits. The terminal is
+ * restored on exit, and while the process is suspended.
  */
 final class FullScreen implements AutoCloseable {
   private static final String TYPED = "typed";
@@ -213,7 +213,7 @@ final class FullScreen implements AutoCloseable {
     }
   }
 
-  /** Takes over the terminal, or does so again if a shell may have used it meanwhile. */
+  /** Switches to raw mode and the alternate screen. Also called after a suspension. */
   private synchronized void enter() {
     if (isClosed) {
       return;
@@ -235,7 +235,7 @@ final class FullScreen implements AutoCloseable {
     display.clear();
   }
 
-  /** Gives the terminal back in the state from before. */
+  /** Restores the original screen and settings. */
   private synchronized void leave() {
     if (isShown) {
       isShown = false;

@@ -20,7 +20,7 @@ import org.jline.utils.AttributedStyle;
 /**
  * The overview of a mesh on a limited number of lines, with a selected world and rank. Each world
  * gets one line. The remaining lines go to the selected world first, then to the others in order.
- * What is left shows the top ranks of the selected world. Finished worlds come last.
+ * Any lines left over show the top ranks of the selected world. Finished worlds come last.
  */
 final class OverviewPane {
   private static final String INDENT = "    ";

@@ -1,5 +1,6 @@
 package io.rankmesh.cli.top;
 
+import io.rankmesh.admin.MeshCommands;
 import io.rankmesh.report.OverviewReport;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
@@ -37,7 +38,7 @@ final class TopView implements FullScreen.View {
   private String hint = "";
   private Optional<List<String>> confirmation = Optional.empty();
   private Optional<Output> output = Optional.empty();
-  private Optional<Output> running = Optional.empty(); // also while the overview is shown
+  private Optional<Output> running = Optional.empty(); // remains set while the overview is shown
 
   /** The output of a command, or the help. */
   private static final class Output {
@@ -54,7 +55,7 @@ final class TopView implements FullScreen.View {
 
   /** Keys that run a command for the selected world or rank. */
   private enum Action {
-    SHOW("enter", "show", "world show", "show the world in full"),
+    SHOW("enter", "show", "world show", "show the details of the world"),
     LOG("l", "log", "logs", "print the output"),
     STACKS("s", "stacks", "stacks", "show what the ranks are doing"),
     RESTART("r", "restart", "rank restart", "restart the rank on its host"),
@@ -94,7 +95,7 @@ final class TopView implements FullScreen.View {
     noReply = Optional.empty();
   }
 
-  /** Shows that the mesh does not reply. The last state remains on the screen. */
+  /** Reports that the mesh is not responding. The last state remains on the screen. */
   void showNoReply(String reason) {
     noReply = Optional.of(reason);
   }
@@ -104,10 +105,10 @@ final class TopView implements FullScreen.View {
     running
         .map(it -> it.lines)
         .filter(lines -> lines.size() < MAX_LINES)
-        .ifPresent(lines -> lines.add(line.replaceAll("\\p{Cntrl}", "  ")));
+        .ifPresent(lines -> lines.add(line.replaceAll("\\p{Cc}", "  ")));
   }
 
-  /** Shows that the command has finished. */
+  /** Marks the running command as done or failed. */
   void finished(int exitCode) {
     running.ifPresent(it -> it.state = exitCode == 0 ? "done" : "failed");
     running = Optional.empty();
@@ -222,17 +223,15 @@ final class TopView implements FullScreen.View {
     runner.accept(this, command);
   }
 
-  /** Returns a command as the user would type it. */
+  /** Formats a command for display, without the options that select the mesh. */
   private static String text(List<String> command) {
-    StringBuilder text = new StringBuilder("mesh");
-    command.forEach(word -> text.append(' ').append(word.contains("[") ? "'" + word + "'" : word));
-    return text.toString();
+    return MeshCommands.DEFAULTS.line(command.get(0), command.stream().skip(1).toArray());
   }
 
   private void help() {
     Output help = new Output("keys");
     help.lines.add("up, down     select a world");
-    help.lines.add("left, right  select a rank, those that need attention first");
+    help.lines.add("left, right  select a rank; those with problems come first");
     help.lines.add("0-9          type the number of a rank to select it");
     help.lines.add("o            sort the top ranks by the next column");
     help.lines.add("");

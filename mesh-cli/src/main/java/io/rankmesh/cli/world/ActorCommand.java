@@ -34,7 +34,7 @@ public final class ActorCommand {
         converter = Arguments.RankNumber.class)
     private List<Integer> ranks = List.of();
 
-    /** Returns the ranks that the arguments name; empty for those of the only world. */
+    /** Returns the selected ranks; empty if the world was omitted. */
     abstract Optional<SliceName> where();
 
     abstract String name();

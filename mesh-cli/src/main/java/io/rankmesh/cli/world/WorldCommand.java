@@ -10,6 +10,7 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.client.StopProgress;
+import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.report.WorldStopReport;
 import io.rankmesh.topology.Dimension;
@@ -131,6 +132,7 @@ public final class WorldCommand {
 
     @Option(
         names = "--grace",
+        converter = Arguments.GracePeriod.class,
         paramLabel = "TIME",
         description =
             "How long each rank may take to stop before it is killed. Default: the grace period"

@@ -121,6 +121,7 @@ public final class WorldCreateCommand extends MeshCommand {
 
   @Option(
       names = "--grace",
+      converter = Arguments.GracePeriod.class,
       paramLabel = "TIME",
       description = "How long each rank may take to stop before it is killed. Default: 30s.")
   private Optional<Duration> grace = Optional.empty();

@@ -203,10 +203,10 @@ class TopViewTest {
 
     press("r", "y");
     assertThat(commands).containsExactly(List.of("rank", "restart", "train[2]"));
-    view.print("train[2] runs on\there");
+    view.print("train[2] runs\u009bon\there");
     view.finished(0);
     assertThat(lines(ROWS, COLUMNS))
-        .contains("mesh rank restart 'train[2]'  (done)", "train[2] runs on  here");
+        .contains("mesh rank restart 'train[2]'  (done)", "train[2] runs  on  here");
     press("escape");
     assertThat(lines(ROWS, COLUMNS)).contains("  plane  LIVE  4 of 4 ranks alive");
   }
