@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Collects the last lines of one rank. */
@@ -20,6 +21,7 @@ final class RankLog implements Consumer<RankOutput> {
   private final Deque<Object> lines = new ArrayDeque<>();
   private final Map<Stream, LineDecoder> decoders = new EnumMap<>(Stream.class);
   private boolean hasExited;
+  private Optional<RankOutput.Lost> lost = Optional.empty();
 
   RankLog(int maxLines) {
     this.maxLines = maxLines;
@@ -38,6 +40,8 @@ final class RankLog implements Consumer<RankOutput> {
     } else if (event instanceof RankOutput.End) {
       hasExited = true;
       decoders.values().forEach(LineDecoder::end);
+    } else if (event instanceof RankOutput.Lost missing) {
+      lost = Optional.of(missing);
     } else if (event instanceof RankOutput.InHost local) {
       throw new MeshException(
           "proc %s: it runs inside the JVM of host %s, whose output it shares"
@@ -56,7 +60,7 @@ final class RankLog implements Consumer<RankOutput> {
     }
   }
 
-  /** Returns the log of a rank of which only these lines of standard error are left. */
+  /** Returns the log of an exited rank, made from the saved tail of its standard error. */
   static Report ofExited(ProcId proc, List<String> stderr, int maxLines) {
     RankLog log = new RankLog(maxLines);
     stderr.forEach(line -> log.add(proc, Stream.STDERR, line));
@@ -64,8 +68,14 @@ final class RankLog implements Consumer<RankOutput> {
     return log.report();
   }
 
+  /**
+   * @throws MeshException if all output is lost
+   */
   Report report() {
     decoders.values().forEach(LineDecoder::end);
+    if (lines.isEmpty() && lost.isPresent()) {
+      throw new MeshException("proc " + lost.get().proc() + ": " + lost.get().why());
+    }
     return new Report("", new Json().with("lines", List.copyOf(lines)).with("exited", hasExited));
   }
 }

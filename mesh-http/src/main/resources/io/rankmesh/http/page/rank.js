@@ -115,12 +115,8 @@ function rankLog(world, rank) {
     'section',
     {'data-key': 'log'},
     el('h3', {}, 'Latest output'),
-    el(
-      'pre',
-      {tabindex: 0, class: 'log'},
-      text || (world.commands.rankLogs ? 'No output.' : 'Its output was not kept.'),
-    ),
-    command(world.commands.rankLogs, {rank}),
+    el('pre', {tabindex: 0, class: 'log'}, text || (world.id ? 'No saved output.' : 'No output.')),
+    !error && command(world.commands.rankLogs, {rank}),
   );
 }
 
