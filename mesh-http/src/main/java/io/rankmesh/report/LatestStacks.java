@@ -3,6 +3,7 @@ package io.rankmesh.report;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,27 +14,35 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Keeps the latest {@link StacksReading} of each running world. It never fails. Thread-safe. */
+/**
+ * Caches a {@link StacksReading} for each running world, with at most one request in flight per
+ * world. A failed request leaves the cache unchanged and is retried by the next read. Thread-safe.
+ */
 final class LatestStacks {
-  /** How long a view waits for a world without stacks. A later reply is used by a later refresh. */
-  private static final long WAIT_MS = 3000;
-
   private final Function<WorldId, CompletableFuture<WorldStacks>> request;
+  private final Duration timeout;
   private final LongSupplier nanoTime;
   private final Map<WorldId, Entry> entries = new HashMap<>(); // guarded by this, with its values
 
   private static final class Entry {
     Optional<StacksReading> latest = Optional.empty();
-    CompletableFuture<?> reading = CompletableFuture.completedFuture(null);
-    CompletableFuture<?> awaited = reading;
+    CompletableFuture<?> request = CompletableFuture.completedFuture(null);
+    CompletableFuture<?> ready = request; // completes with a reply or the timeout
   }
 
-  LatestStacks(Function<WorldId, CompletableFuture<WorldStacks>> request, LongSupplier nanoTime) {
+  /**
+   * @param timeout how long {@link #read} waits on a cache miss; a later reply is still cached
+   */
+  LatestStacks(
+      Function<WorldId, CompletableFuture<WorldStacks>> request,
+      Duration timeout,
+      LongSupplier nanoTime) {
     this.request = request;
+    this.timeout = timeout;
     this.nanoTime = nanoTime;
   }
 
-  /** Starts the reads that are due, and returns what is known after a short wait for first ones. */
+  /** Sends the requests that are due, and returns the cached stacks. Waits only on a cache miss. */
   synchronized CompletableFuture<Map<WorldId, WorldStacks>> read(List<WorldSnapshot> all) {
     List<WorldSnapshot> worlds = running(all);
     entries
@@ -44,7 +53,7 @@ final class LatestStacks {
         .thenApply(done -> shown(worlds));
   }
 
-  /** Reads the stacks for a single report, which has no second read to confirm them. */
+  /** Reads the stacks for a one-off report, bypassing the cache. */
   CompletableFuture<Map<WorldId, WorldStacks>> readOnce(List<WorldSnapshot> all) {
     List<CompletableFuture<WorldStacks>> replies = running(all).stream().map(this::ask).toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
@@ -68,15 +77,19 @@ final class LatestStacks {
   private CompletableFuture<?> refresh(WorldSnapshot world) {
     long now = nanoTime.getAsLong();
     Entry entry = entries.computeIfAbsent(world.world(), id -> new Entry());
-    boolean hasNone = entry.latest.filter(latest -> !latest.isStale(world, now)).isEmpty();
-    if (entry.reading.isDone() && (hasNone || entry.latest.get().isDue(now))) {
-      entry.reading = ask(world).thenAccept(stacks -> store(entry, world, stacks));
-      if (hasNone) {
-        entry.awaited =
-            entry.reading.copy().completeOnTimeout(null, WAIT_MS, TimeUnit.MILLISECONDS);
+    boolean isMiss = entry.latest.filter(latest -> !latest.isStale(world, now)).isEmpty();
+    if (entry.request.isDone() && (isMiss || entry.latest.get().isDue(now))) {
+      entry.request =
+          request.apply(world.world()).thenAccept(stacks -> store(entry, world, stacks));
+      if (isMiss) {
+        entry.ready =
+            entry
+                .request
+                .exceptionally(failure -> null)
+                .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
       }
     }
-    return entry.awaited;
+    return entry.ready;
   }
 
   private synchronized void store(Entry entry, WorldSnapshot world, WorldStacks stacks) {

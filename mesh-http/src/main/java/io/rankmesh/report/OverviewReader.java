@@ -9,6 +9,7 @@ import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +18,11 @@ import java.util.function.Function;
 
 /**
  * Reads the overview of a mesh. Sampling the stacks of all ranks is expensive, so {@link #read}
- * normally does it every 30 s, and only waits briefly for worlds that have none. Thread-safe.
+ * caches them for 30 s, and waits at most 3 s for a world that is not in the cache. Thread-safe.
  */
 public final class OverviewReader {
+  private static final Duration STACKS_TIMEOUT = Duration.ofSeconds(3);
+
   private final Mesh mesh;
   private final SnapshotFilter filter;
   private final UsageReader usage;
@@ -33,15 +36,16 @@ public final class OverviewReader {
     this.usage = new UsageReader(mesh, filter);
     this.finished = new LatestReply<>(mesh, mesh.admin()::finishedWorlds);
     this.stacks =
-        new LatestStacks(world -> mesh.admin().stacks(SliceName.all(world)), System::nanoTime);
+        new LatestStacks(
+            world -> mesh.admin().stacks(SliceName.all(world)), STACKS_TIMEOUT, System::nanoTime);
   }
 
-  /** Returns the current overview, with what the ranks were doing up to 45 s ago, if known. */
+  /** Returns the overview for a live view. Its stacks, if any, are at most 45 s old. */
   public CompletableFuture<OverviewReport> read() {
     return overview(stacks::read, usage.read(), finished.read());
   }
 
-  /** Returns the current overview with what the ranks are doing, if their hosts reply. */
+  /** Returns the overview for a one-off report, with fresh stacks from the hosts that reply. */
   public CompletableFuture<OverviewReport> readAll() {
     return overview(stacks::readOnce, usage.await(), finished.await());
   }
@@ -64,11 +68,11 @@ public final class OverviewReader {
       Optional<List<FinishedWorld>> ended) {
     OverviewReport overview =
         new OverviewReport(system, doing, used.orElse(Map.of()), WallClock.now())
-            .withFinished(
+            .with(
                 ended.orElse(List.of()).stream()
                     .filter(one -> filter.matchesWorld(one.world(), one.last().labels()))
-                    .toList())
-            .withCommands(mesh.admin().commands());
+                    .toList(),
+                mesh.admin().commands());
     return used.isPresent() && ended.isPresent() ? overview : overview.withoutRecorder();
   }
 }

@@ -91,20 +91,13 @@ public final class OverviewReport {
     this.now = now;
   }
 
-  /** Returns the same overview with these finished worlds, newest first. */
-  public OverviewReport withFinished(List<FinishedWorld> worlds) {
-    return new OverviewReport(system, stacks, usage, worlds, commands, notes, now);
+  /** Returns a copy with these finished worlds, newest first, and with suggested commands. */
+  OverviewReport with(List<FinishedWorld> worlds, MeshCommands writer) {
+    SuggestedCommands suggested = new SuggestedCommands(writer, system, worlds);
+    return new OverviewReport(system, stacks, usage, worlds, Optional.of(suggested), notes, now);
   }
 
-  /**
-   * Returns the same overview with commands for its worlds. Call it after {@link #withFinished}.
-   */
-  public OverviewReport withCommands(MeshCommands writer) {
-    SuggestedCommands suggested = new SuggestedCommands(writer, system, finished);
-    return new OverviewReport(system, stacks, usage, finished, Optional.of(suggested), notes, now);
-  }
-
-  /** Returns the same overview with a note that what the recorder knows is missing. */
+  /** Returns a copy with a note that usage and finished worlds are missing. */
   OverviewReport withoutRecorder() {
     String note = "usage and finished worlds are unknown: " + LatestReply.NO_REPLY;
     return new OverviewReport(system, stacks, usage, finished, commands, List.of(note), now);
@@ -114,7 +107,7 @@ public final class OverviewReport {
     return Stream.concat(notes.stream(), ProgramsText.firstNote(stacks.values()).stream()).toList();
   }
 
-  /** Returns the table of finished worlds on at most this number of lines; empty without any. */
+  /** Returns the table of finished worlds in at most this many lines; empty if there are none. */
   public List<String> finished(int rows) {
     return FinishedReport.lines(finished, rows, now);
   }
@@ -171,9 +164,9 @@ public final class OverviewReport {
     return Severity.of(world, hasOutliers, now);
   }
 
-  /** Returns the status with what it does not tell, such as {@code LIVE but has outliers}. */
+  /** Returns the status and any warning, such as {@code LIVE but has outliers}. */
   private String headline(WorldSnapshot world) {
-    return (world.status() + " " + severity(world).remark(world.status())).strip();
+    return (world.status() + " " + severity(world).warning(world.status())).strip();
   }
 
   private static Map<WorldId, UsageReport> current(

@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** How much attention a world needs, the worst first. Every list of worlds has this order. */
-public enum Severity {
+/** The severity of a world's state, the worst first. The overview sorts worlds by it. */
+enum Severity {
   /** Its programs have exited, at least one with a failure. */
   FAILED,
   RANKS_LOST,
@@ -23,11 +23,11 @@ public enum Severity {
   STARTING,
   HEALTHY;
 
-  /** How long a failure counts after its world has recovered. */
+  /** How long a failure counts as recent. */
   static final Duration RECENT = Duration.ofMinutes(10);
 
   /** Returns the severity of a world at the time of its snapshot. */
-  public static Severity of(WorldSnapshot world, boolean hasOutliers, Instant now) {
+  static Severity of(WorldSnapshot world, boolean hasOutliers, Instant now) {
     WorldStatus status = world.status();
     if (status.isOver()) {
       return status instanceof WorldStatus.Failed ? FAILED : HEALTHY;
@@ -58,15 +58,15 @@ public enum Severity {
     return failures.last().plus(RECENT).isAfter(now);
   }
 
-  public boolean isHealthy() {
+  boolean isHealthy() {
     return this == HEALTHY;
   }
 
   /**
-   * Returns what the status of a world does not tell, such as {@code but has outliers}; empty if
-   * there is nothing to add.
+   * Returns the text that follows the status of a world that is up, such as {@code but has
+   * outliers}; empty if there is no warning.
    */
-  String remark(WorldStatus status) {
+  String warning(WorldStatus status) {
     if (!status.isUp()) {
       return "";
     }

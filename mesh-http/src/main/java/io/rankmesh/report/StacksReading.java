@@ -15,12 +15,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One read of the stacks of a world for a view that refreshes itself: what of it may be shown, and
- * when the next is due. A first read, which may be inconclusive, and one that finds a rank newly
- * unresponsive are repeated soon, once. Times are values of {@link System#nanoTime}.
+ * The cached stacks of a world, and when to read them again. The next read is due after {@link
+ * #INTERVAL}. It is due {@link #SOON}, but not twice in a row, after the first read and after one
+ * that finds a newly unresponsive rank.
  *
- * @param starts what identifies the start of each rank that was read
- * @param confirmed the ranks that needed attention in the previous read too
+ * @param starts the incarnation and address of each rank, to detect restarts
+ * @param at the time of the reply, from {@link System#nanoTime}
+ * @param confirmed the ranks that needed attention in both this read and the previous one
+ * @param pause the time until the next read
  */
 record StacksReading(
     WorldStacks stacks, Map<Integer, Object> starts, long at, RankSet confirmed, Duration pause) {
@@ -30,17 +32,14 @@ record StacksReading(
 
   /** Returns the first reading of a world, whose snapshot was taken before the stacks. */
   static StacksReading first(WorldSnapshot world, WorldStacks stacks, long now) {
-    return new StacksReading(stacks, starts(world), now, RankSet.of(List.of()), SOON);
+    return new StacksReading(stacks, starts(world), now, RankSet.none(), SOON);
   }
 
   /** Returns the reading that follows this one. */
   StacksReading next(WorldSnapshot world, WorldStacks next, long now) {
-    if (isStale(world, now)) {
-      return first(world, next, now);
-    }
     RankSet before = only(troubled(stacks), isSameStart(world));
     RankSet again = only(troubled(next), before::contains);
-    boolean repeats = !pause.equals(SOON) && !again.equals(troubled(next));
+    boolean repeats = isStale(world, now) || !pause.equals(SOON) && !again.equals(troubled(next));
     return new StacksReading(next, starts(world), now, again, repeats ? SOON : INTERVAL);
   }
 
@@ -55,8 +54,8 @@ record StacksReading(
   }
 
   /**
-   * Returns the stacks without the ranks that have started since. A rank that has missed only one
-   * reply, as happens on a busy machine, does not need attention.
+   * Returns the stacks without the ranks that have restarted since; empty if they are stale. A rank
+   * that has missed only one reply, which is common on a busy machine, is not flagged.
    */
   Optional<WorldStacks> shown(WorldSnapshot world, long now) {
     if (isStale(world, now)) {

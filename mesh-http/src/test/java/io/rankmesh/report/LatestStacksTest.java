@@ -36,6 +36,7 @@ class LatestStacksTest {
             requests.add(new CompletableFuture<>());
             return requests.get(requests.size() - 1);
           },
+          Duration.ofDays(1),
           () -> now);
 
   private static WorldStacks stacks(Activity ofRank2) {
@@ -101,6 +102,25 @@ class LatestStacksTest {
     assertThat(requests).hasSize(3);
 
     assertThat(readAt(65)).isCompletedWithValue(Map.of(TRAIN, FINE));
+    assertThat(requests).hasSize(4);
+  }
+
+  @Test
+  @DisplayName("ST-5: a client that polls rarely also sees an unresponsive rank")
+  void confirmsSilenceAfterALongPause() {
+    assertThat(outliersAt(0, SILENT)).isEmpty();
+    assertThat(outliersAt(60, SILENT)).hasSize(1);
+  }
+
+  @Test
+  @DisplayName("ST-5: a failed read keeps the outliers, and is retried by the next refresh")
+  void keepsTheStacksIfAReadFails() {
+    outliersAt(0, SILENT);
+    outliersAt(5, SILENT);
+    readAt(35);
+    requests.get(2).completeExceptionally(new IllegalStateException("no control plane"));
+
+    assertThat(StacksReport.outliers(readAt(36).join().get(TRAIN))).hasSize(1);
     assertThat(requests).hasSize(4);
   }
 
