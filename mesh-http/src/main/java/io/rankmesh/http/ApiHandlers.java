@@ -157,7 +157,7 @@ final class ApiHandlers {
         .thenCompose(log -> log);
   }
 
-  /** Hosts have only the output of the newest world of a name, and only for a while. */
+  /** Hosts keep output for a limited time, and only for the newest world of a name. */
   private CompletableFuture<Report> log(
       KnownWorld world, Optional<String> newestId, ProcId proc, int lines) {
     Report kept = RankLog.ofExited(proc, world.lastLines(proc), lines);
@@ -250,7 +250,7 @@ final class ApiHandlers {
                 id ->
                     "no finished world has id "
                         + id
-                        + "; api/v1/overview lists those that are kept")
+                        + "; api/v1/overview lists the finished worlds")
             .orElse("does not exist; api/v1/worlds lists the worlds");
     return KnownWorld.find(mesh, new WorldId(world), query.text("id"))
         .thenApply(

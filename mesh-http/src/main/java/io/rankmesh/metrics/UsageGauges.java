@@ -29,7 +29,7 @@ final class UsageGauges {
           new Gauge(Metric.WORLD_WAIT, Measure.WAIT, Aggregate::median, Math::max));
 
   /**
-   * @param combine for the worlds that share a tag
+   * @param combine merges the values of worlds that share a tag
    */
   private record Gauge(
       Metric metric,
@@ -57,7 +57,7 @@ final class UsageGauges {
     worlds.forEach(usage -> byName.put(usage.world(), usage));
     for (WorldSnapshot world : snapshot.worlds()) {
       String tag = tags.get(world.world());
-      if (tag == null || !byName.containsKey(world.world())) {
+      if (!byName.containsKey(world.world())) {
         continue;
       }
       WorldUsage usage = UsageReport.current(byName.get(world.world()), world);

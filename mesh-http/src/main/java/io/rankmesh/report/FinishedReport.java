@@ -43,7 +43,7 @@ final class FinishedReport {
         with(WorldReport.json(world.last()), world));
   }
 
-  /** Returns the causes that the failures of the ranks do not already give. */
+  /** Returns the causes that are not already listed as rank failures. */
   private static String causes(FinishedWorld world) {
     WorldSnapshot last = world.last();
     List<String> shown = last.status().isUp() ? List.of() : last.problems().lines();
@@ -70,10 +70,10 @@ final class FinishedReport {
   }
 
   /**
-   * Returns a table with a line for each of the first worlds, those that have failed first.
+   * Returns a table of as many worlds as fit, with failed worlds first.
    *
    * @param worlds newest first
-   * @param rows maximum number of lines; empty if that is too few
+   * @param rows maximum number of lines; the result is empty if no world fits
    */
   static List<String> lines(List<FinishedWorld> worlds, int rows, Instant now) {
     int free = Math.min(rows - 1, MAX_LISTED);
@@ -141,7 +141,7 @@ final class FinishedReport {
     return json;
   }
 
-  /** Adds to the JSON of the last state how the world has finished. */
+  /** Adds the outcome, causes and exits to the JSON of the last state. */
   private static Json with(Json json, FinishedWorld world) {
     return json.with("status", world.outcome())
         .with("id", world.id())

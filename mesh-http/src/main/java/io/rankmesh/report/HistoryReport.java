@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/** Adds to the report of a world its last events, its resource usage, and its outliers. */
+/** Adds the latest events, the resource usage and the outliers to the report of a world. */
 public final class HistoryReport {
   private static final int EVENTS = 10;
   private static final int TOP_RANKS = 10;
@@ -38,7 +38,7 @@ public final class HistoryReport {
         .thenCombine(
             mesh.admin().timeline(SliceName.all(world), finishedId),
             (usage, timeline) -> extend(report, new UsageReport(usage), timeline))
-        .orTimeout(LatestReply.patience(mesh).toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(LatestReply.timeout(mesh).toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(failure -> withoutHistory(report, world, failure));
   }
 

@@ -49,7 +49,7 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
         .orElseGet(() -> WorldReport.of(state));
   }
 
-  /** Returns the {@link #report} with the world's history, and the others of its name. */
+  /** Returns the {@link #report} with the world's history and other worlds of the same name. */
   public CompletableFuture<Report> reportWithHistory(Mesh mesh) {
     return HistoryReport.extend(report(), mesh, state, id())
         .thenCombine(
@@ -57,7 +57,7 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
             (report, all) -> {
               String others =
                   FinishedReport.others(
-                      all.stream().filter(this::isNamesake).toList(), WallClock.now());
+                      all.stream().filter(this::isOtherWithSameName).toList(), WallClock.now());
               return new Report(Words.blocks(List.of(report.text(), others)), report.json());
             });
   }
@@ -68,7 +68,7 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
         .thenApply(all -> all.orElse(List.of()));
   }
 
-  private boolean isNamesake(FinishedWorld other) {
+  private boolean isOtherWithSameName(FinishedWorld other) {
     return other.world().equals(state.world()) && !id().equals(Optional.of(other.id()));
   }
 
@@ -105,8 +105,8 @@ public record KnownWorld(WorldSnapshot state, Optional<FinishedWorld> finished) 
   }
 
   /**
-   * Returns the usage. That of an existing world is empty unless the recorder replies within a
-   * second. That of a finished world needs the reply, because clients read it only once.
+   * Returns the usage. For an existing world, it is empty unless the recorder replies within a
+   * second. For a finished world, a missing reply is an error, because clients cache the result.
    */
   public CompletableFuture<UsageReport> usage(Mesh mesh) {
     if (finished.isPresent()) {

@@ -8,16 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Repeats a request to the recorder for a report that is useful without it. It never fails: without
- * a reply, the result is empty. Thread-safe.
+ * Caches the reply to an optional request to the recorder, with at most one request in flight. If
+ * the request fails, the result is empty. Thread-safe.
  */
 final class LatestReply<T> {
   static final String NO_REPLY = "the recorder does not reply";
 
-  /** How long a view that refreshes itself waits. A later reply is used by the next refresh. */
+  /** The timeout of a live view. A later reply is cached for the next refresh. */
   private static final long REFRESH_MS = 1000;
 
-  /** How many times {@code mesh.client.inspect-timeout} a single report waits. */
+  /** The timeout of a one-off report, as a multiple of {@code mesh.client.inspect-timeout}. */
   private static final int INSPECT_TIMEOUTS = 3;
 
   private final Mesh mesh;
@@ -30,8 +30,8 @@ final class LatestReply<T> {
     this.request = request;
   }
 
-  /** Returns how long a single report waits for the recorder. */
-  static Duration patience(Mesh mesh) {
+  /** Returns how long a one-off report waits for the recorder. */
+  static Duration timeout(Mesh mesh) {
     return mesh.system()
         .settings()
         .config()
@@ -39,14 +39,14 @@ final class LatestReply<T> {
         .multipliedBy(INSPECT_TIMEOUTS);
   }
 
-  /** Returns the reply within a second. If the recorder takes longer, it is the previous one. */
+  /** Returns the reply, or the previous one if the recorder takes longer than a second. */
   CompletableFuture<Optional<T>> read() {
     return within(REFRESH_MS);
   }
 
-  /** Like {@link #read}, but with the {@link #patience} of a single report. */
+  /** Like {@link #read}, but with the {@link #timeout} of a one-off report. */
   CompletableFuture<Optional<T>> await() {
-    return within(patience(mesh).toMillis());
+    return within(timeout(mesh).toMillis());
   }
 
   private synchronized CompletableFuture<Optional<T>> within(long millis) {

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The hosts that a world has lost. Their ranks are shown under them until they have a new one. */
+/** The hosts that a world has lost. A rank is shown under its lost host until it is reassigned. */
 final class LostHosts {
   private LostHosts() {}
 
-  /** Returns the node of each lost host with the ranks that have no other, in rank order. */
+  /** Returns the unassigned ranks of each lost host, by node, in rank order. */
   static Map<String, RankSet> of(WorldSnapshot world) {
     Map<Integer, String> nodes = new TreeMap<>();
     for (FailureGroup group : world.problems().groups()) { // includes ranks that had not joined

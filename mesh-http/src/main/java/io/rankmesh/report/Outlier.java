@@ -9,15 +9,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything that stands out about some ranks, in one line: first what their usage shows over time,
- * then what they are doing now.
+ * The findings about a set of ranks in one line: those from their usage, then those from their
+ * stacks.
  */
 record Outlier(
     WorldId world, RankSet ranks, List<UsageOutlier> usage, List<StacksReport.Outlier> stacks) {
 
   /**
    * Combines the findings about the same ranks. Stragglers, memory growth and garbage collection
-   * come first, because they last; then stacks; then CPU usage, which is only a symptom.
+   * come first, because they persist; then stacks; then CPU usage, which is only a symptom.
    *
    * @param usage the most important first
    * @param stacks the most important first

@@ -62,7 +62,7 @@ final class ProgramsText {
         .toList();
   }
 
-  /** Returns one of the {@link #notes} of these worlds, as an overview has no room for all. */
+  /** Returns the first of the {@link #notes} of these worlds; an overview has room for only one. */
   static Optional<String> firstNote(Collection<WorldStacks> worlds) {
     return worlds.stream()
         .flatMap(stacks -> new ProgramsText(stacks).notes().stream())

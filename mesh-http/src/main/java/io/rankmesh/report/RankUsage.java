@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * The latest values of one rank.
  *
- * @param shared those of the host's JVM, if the rank is a local proc
+ * @param shared the values of the host's JVM, if the rank is a local proc
  */
 record RankUsage(Map<Measure, Double> own, Map<Measure, Double> shared) {
   static final RankUsage UNKNOWN = new RankUsage(Map.of(), Map.of());

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The commands that can work for a world in its state, by name. The reader replaces {@code {rank}}
- * and {@code {host}}.
+ * The command lines that apply to a world in its current state, by name. The client replaces the
+ * placeholders {@code {rank}} and {@code {host}}.
  *
  * @param finished newest first
  */
@@ -48,7 +48,10 @@ public record SuggestedCommands(
     return lines;
   }
 
-  /** Returns the commands for a finished world. Hosts have only the newest output of a name. */
+  /**
+   * Returns the commands for a finished world. Hosts keep output only for the newest world of a
+   * name.
+   */
   public Map<String, String> of(FinishedWorld world) {
     WorldId name = world.world();
     Map<String, String> lines = new LinkedHashMap<>();

@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Reads the resource usage of worlds for reports that are useful without it. It never fails: if the
- * recorder does not reply, the result is empty. Thread-safe.
+ * Reads the resource usage of worlds for reports in which it is optional. If the recorder does not
+ * reply, the result is empty. Thread-safe.
  */
 public final class UsageReader {
-  /** What a report says if the result is empty. */
+  /** The message for an empty result. */
   public static final String UNKNOWN = "usage is unknown: " + LatestReply.NO_REPLY;
 
   private final LatestReply<Map<WorldId, UsageReport>> usage;
@@ -26,12 +26,12 @@ public final class UsageReader {
         new LatestReply<>(mesh, () -> mesh.admin().usage(filter).thenApply(UsageReader::reports));
   }
 
-  /** Returns the usage within a second. If the recorder takes longer, it is the previous result. */
+  /** Returns the usage, or the previous result if the recorder takes longer than a second. */
   public CompletableFuture<Optional<Map<WorldId, UsageReport>>> read() {
     return usage.read();
   }
 
-  /** Like {@link #read}, but waits for a few seconds, for a report that is not refreshed. */
+  /** Like {@link #read}, but waits a few seconds. For one-off reports. */
   public CompletableFuture<Optional<Map<WorldId, UsageReport>>> await() {
     return usage.await();
   }

@@ -129,8 +129,9 @@ public final class UsageReport {
   /**
    * Returns a table of the top ranks. Ranks with equal values share a row.
    *
-   * @param order the highest values come first, but the shortest waits: those ranks are the slowest
-   * @param maxLines includes the header and the last line, which tells what is left out
+   * @param order the measure to sort by: descending, except for WAIT, where the slowest ranks have
+   *     the lowest values
+   * @param maxLines includes the header and the last line, which counts the omitted ranks
    * @return empty without samples, or if no row fits
    */
   public List<String> table(Measure order, int maxLines) {
@@ -176,7 +177,7 @@ public final class UsageReport {
    * Returns the values of all ranks, as one array for each measure.
    *
    * @param size the number of ranks of the world, and the length of the arrays
-   * @param isWanted the other ranks have no values
+   * @param isWanted selects the ranks that get values
    */
   public Report ranks(int size, IntPredicate isWanted) {
     IntPredicate isShown = rank -> rank < size && isWanted.test(rank);

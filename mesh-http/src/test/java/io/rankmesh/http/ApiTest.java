@@ -133,7 +133,8 @@ class ApiTest extends HttpTest {
 
     JsonNode memory = json(get(path(world, "/usage?slice=1"))).at("/measures/memory");
     assertThat(memory).extracting(JsonNode::isNumber).containsExactly(false, true);
-    assertThat(json(get(path(world, "/ranks/1"))).at("/usage/memory").asLong()).isPositive();
+    Waiting.until(
+        "usage", () -> json(get(path(world, "/ranks/1"))).at("/usage/memory").asLong() > 0);
     assertThat(get(path(world, "/usage?slice=2")).statusCode()).isEqualTo(400);
     assertThat(get(path(world, "/timeline?slice=2")).statusCode()).isEqualTo(400);
     assertThat(get("/api/v1/worlds/never/timeline").statusCode()).isEqualTo(404);

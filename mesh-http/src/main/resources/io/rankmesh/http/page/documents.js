@@ -13,7 +13,7 @@ export function pathOf({name, id}, resource, parameters = {}) {
 }
 
 /**
- * Returns what is known of a document: its latest `value`, and the `error` if the latest request
+ * Returns the cache entry of a document: its latest `value`, and the `error` if the latest request
  * has failed. Loads it if it is missing or old, and then renders the page again.
  */
 export function latest(world, resource, parameters) {
@@ -41,7 +41,7 @@ async function load(path, entry, isFinal) {
   scheduleRender();
 }
 
-/** Forgets the documents that nobody has asked for since the last call. */
+/** Evicts the documents that have not been used since the last call. */
 export function forgetUnused() {
   for (const [path, entry] of documents) {
     if (!entry.isUsed) {

@@ -2,11 +2,11 @@ import {command, rankLink} from './commands.js';
 import {el} from './elements.js';
 import {ago, count, duration, numbers, place, ranksText, time} from './format.js';
 
-/** What each kind of outlier means. These have no figures, as screen readers announce changes. */
+/** The headline for each kind of outlier. It has no numbers: screen readers announce each change. */
 const CLAIMS = {
   STRAGGLER: 'keeps the other ranks waiting',
   MEMORY_GROWTH: 'may be leaking memory',
-  HIGH_GC: 'spends much time in garbage collection',
+  HIGH_GC: 'spends a lot of time in garbage collection',
   HIGH_CPU: 'may be holding up the other ranks: it is busy while they are not',
   LOW_CPU: 'may be holding up the other ranks: it is idle while they are busy',
 };
@@ -39,7 +39,7 @@ function outliers({outliers, slowest}) {
   return last ? [...outliers, last] : outliers;
 }
 
-/** Returns the ranks to look at: that of the first failure, then one of each outlier. */
+/** Returns the ranks to highlight: the first to fail, then the first rank of each outlier. */
 export function suspects(world) {
   const [first] = world.problems.causes;
   const failed = first && !first.lostHost && showsFailures(world) ? [first.rank] : [];
@@ -51,7 +51,7 @@ export function evidence(world) {
   return [...new Set(world.outliers.map(({measure}) => measure).filter((measure) => measure))];
 }
 
-/** Returns why a finished world has failed if no rank is to blame, such as after its driver exited. */
+/** Returns the causes of a finished world that are not rank failures, such as a failed driver. */
 function otherCauses({causes = [], problems}) {
   const isOfRank = (text) => problems.causes.some(({cause}) => text.includes(cause));
   return causes.some(isOfRank) ? [] : causes;

@@ -33,7 +33,7 @@ export function statistics(values = []) {
   return sorted.length > 0 ? {median, max: sorted.at(-1)} : null;
 }
 
-/** Says whose values those of local procs are. */
+/** Returns the note on values that local procs share, if there are any. */
 export function sharedNote(usage) {
   return (
     usage?.shared && "Memory, heap, GC and traffic of local procs are those of their host's JVM."

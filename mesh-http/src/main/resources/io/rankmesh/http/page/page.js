@@ -71,7 +71,7 @@ async function visible() {
 async function refresh() {
   try {
     overview = await get('overview');
-    say('connection', overview.notes.join(' '));
+    say('connection', overview.notes.join('; '));
     element('access').hidden = true;
     scheduleRender();
   } catch (error) {
@@ -136,7 +136,7 @@ function recentFailures(finished, at) {
     .slice(0, MAX_RECENT);
 }
 
-/** Says what is wrong with some worlds, and counts the others. */
+/** Describes the problems of the named worlds, and counts the other worlds. */
 function headline(named, unnamed, healthy, at) {
   const lines = named.map((world) => {
     const {claim, cause} = verdict(world, at);

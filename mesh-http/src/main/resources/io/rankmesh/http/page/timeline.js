@@ -115,7 +115,7 @@ export function eventList(world, {entries, omitted} = {entries: []}, scope = '')
 }
 
 /**
- * Plots with one time axis, cursor and zoom, which outlast changes of the `content`. Each of its
+ * Plots with one time axis, cursor and zoom, which survive changes of the `content`. Each of its
  * figures has a `key`, a `name`, uPlot's `data` and `options`, a `structure` that changes when the
  * options do, and functions to `draw` on top and to return the `legend` for a time.
  */

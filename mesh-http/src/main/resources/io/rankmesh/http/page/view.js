@@ -1,4 +1,4 @@
-/** What the user has chosen, by the key of a world or list. It outlasts refreshes. */
+/** What the user has chosen, by the key of a world or list. It survives refreshes. */
 export const view = {
   expanded: new Map(),
   colouring: new Map(),
