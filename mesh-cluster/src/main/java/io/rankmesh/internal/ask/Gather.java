@@ -150,7 +150,7 @@ public final class Gather<R> implements Losses.Listener {
   void start(Request<R, ?> request, WorldWatch.Handle world) {
     try {
       if (world.termination().isDone()) {
-        enqueue(() -> state.onWorldTerminated(world.termination().join()));
+        enqueue(() -> state.failOutstanding(world.termination().join()));
       } else {
         send(request, world.losses());
       }
@@ -253,7 +253,8 @@ public final class Gather<R> implements Losses.Listener {
    */
   @Override
   public void onTerminated(TerminationCause cause) {
-    schedule(timing.lateReports(), () -> enqueue(() -> state.onWorldTerminated(cause)));
+    enqueue(() -> state.onWorldTerminated(cause));
+    schedule(timing.lateReports(), () -> enqueue(() -> state.failOutstanding(cause)));
   }
 
   /** The check uses the time at which it was enqueued, because later replies wait behind it. */

@@ -32,6 +32,7 @@ final class GatherState<R> {
   private final BitSet replied = new BitSet();
   private final SortedMap<Integer, Reply.Failure<R>> unexplained = new TreeMap<>();
   private final Map<Integer, Reply.Failure<R>> heldBack = new HashMap<>();
+  private Optional<TerminationCause> termination = Optional.empty();
   private int missing;
 
   GatherState(Gather.Request<R, ?> request, PayloadCodec codec) {
@@ -123,10 +124,17 @@ final class GatherState<R> {
     }
   }
 
+  /** Records the termination of the world, which is the cause that failed agents wait for. */
+  void onWorldTerminated(TerminationCause cause) {
+    termination = Optional.of(cause);
+    heldBack.keySet().stream().filter(this::isNew).forEach(i -> settle(i, failure(i, cause)));
+    heldBack.clear();
+  }
+
   /** Fails all outstanding recipients, because the world has terminated. */
-  void onWorldTerminated(TerminationCause loss) {
+  void failOutstanding(TerminationCause cause) {
     for (int i : outstanding().toArray()) {
-      settle(i, new Reply.Failure<>(FailureKind.WORLD_TERMINATED, loss.of(recipients.member(i))));
+      settle(i, failure(i, cause));
     }
   }
 
@@ -176,6 +184,7 @@ final class GatherState<R> {
       settle(position, failure);
     } else if (recipients.areAgents()) {
       heldBack.put(position, failure);
+      termination.ifPresent(this::onWorldTerminated);
     } else {
       unexplained.put(position, failure);
       settle(position, failure);
@@ -184,6 +193,10 @@ final class GatherState<R> {
 
   private Reply.Failure<R> failure(int position, FailureKind kind, String why) {
     return new Reply.Failure<>(kind, recipients.member(position) + ": " + why);
+  }
+
+  private Reply.Failure<R> failure(int position, TerminationCause cause) {
+    return new Reply.Failure<>(FailureKind.WORLD_TERMINATED, cause.of(recipients.member(position)));
   }
 
   private boolean isNew(int position) {

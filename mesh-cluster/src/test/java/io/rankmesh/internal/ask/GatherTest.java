@@ -52,6 +52,7 @@ class GatherTest {
   private final CompletableFuture<SortedMap<Integer, Reply.Failure<String>>> settled =
       new CompletableFuture<>();
   private final Set<Integer> replied = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> timestamped = ConcurrentHashMap.newKeySet();
   private final ReplySink<String, Gathered<String>> sink =
       new ReplySink<>() {
         private final ReplySink<String, Gathered<String>> answers = ReplySink.gather(2);
@@ -71,6 +72,7 @@ class GatherTest {
   private TestProbe<WorldWatch.Command> watch;
   private final Losses losses = new Losses();
   private final AtomicLong clock = new AtomicLong();
+  private Duration lateReports = Duration.ofSeconds(1);
 
   /** The reference that nodes reply to, which a request contains until a node copies it. */
   private ActorRef<Object> caller;
@@ -150,6 +152,19 @@ class GatherTest {
   }
 
   @Test
+  @DisplayName("AM-4, SA-16: terminated agents fail without a delay when their world was stopped")
+  void terminatedAgentsFailWithTheirWorld() {
+    lateReports = HOUR.multipliedBy(2);
+    gatherFromAgents();
+    end(0);
+    stopWorld();
+    end(1);
+
+    assertThat(failures())
+        .containsExactly("train[0]: the world was stopped", "train[1]: the world was stopped");
+  }
+
+  @Test
   @DisplayName("AM-4, SA-16: replies in transit still count when the world is stopped")
   void answersInTransitCountWhenTheWorldIsStopped() {
     gather();
@@ -205,7 +220,7 @@ class GatherTest {
         "the answer of rank 1",
         () -> {
           pass(Duration.ofMillis(50));
-          return replied.contains(1);
+          return timestamped.contains(1);
         });
 
     pass(HOUR.dividedBy(2));
@@ -324,11 +339,18 @@ class GatherTest {
             Optional.empty(),
             Optional.empty(),
             sink);
-    Gather.Timing timing = new Gather.Timing(clock::get, Duration.ofSeconds(1));
+    Gather.Timing timing = new Gather.Timing(this::now, lateReports);
     new Gather<>(KIT.system(), timing, request, settled)
         .start(
             request,
             new WorldWatch.Handle(watch.ref(), endOfWorld, new CompletableFuture<>(), losses));
+  }
+
+  /** The gather reads the clock after it has passed a reply to the sink. */
+  private long now() {
+    long now = clock.get();
+    timestamped.addAll(replied);
+    return now;
   }
 
   private void pass(Duration time) {
