@@ -262,6 +262,8 @@
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${mesh.test.forks}</forkCount>
+          <!-- Starts the tests of the API before the shorter ones in subpackages, so that the forks finish together. -->
+          <runOrder>alphabetical</runOrder>
           <argLine>${mesh.test.jvm}</argLine>
           <groups>${mesh.test.groups}</groups>
           <excludedGroups>${mesh.test.excludedGroups}</excludedGroups>

@@ -19,6 +19,8 @@
     <!-- The unpacked distribution, as `package` of mesh-cli leaves it. -->
     <mesh.dist>${project.basedir}/../mesh-cli/target/dist</mesh.dist>
     <mesh.timeouts>${project.build.testOutputDirectory}/timeouts.conf</mesh.timeouts>
+    <!-- Whether the JVMs that the tests start share a class data archive. -->
+    <mesh.test.archive>false</mesh.test.archive>
   </properties>
 
   <dependencies>
@@ -106,13 +108,14 @@
           <skipITs>${skipTests}</skipITs>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${mesh.test.forks}</forkCount>
-          <!-- CommandsIT, which needs no class data archive to start, then runs while DemoIT creates it. -->
+          <!-- Starts the longest test, CommandsIT, first. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${mesh.test.jvm}</argLine>
           <groups>${mesh.test.groups}</groups>
           <excludedGroups>${mesh.test.excludedGroups}</excludedGroups>
           <systemPropertyVariables>
             <mesh.test.patience>${mesh.test.patience}</mesh.test.patience>
+            <mesh.test.archive>${mesh.test.archive}</mesh.test.archive>
             <mesh.dist>${mesh.dist}</mesh.dist>
             <mesh.scratch>${project.build.directory}/programs</mesh.scratch>
             <mesh.testClasses>${project.build.testOutputDirectory}</mesh.testClasses>
@@ -146,6 +149,7 @@
       <!-- The compilers for LanguagesIT, which must stay off the class path of the other tests. -->
       <id>faults</id>
       <properties>
+        <mesh.test.archive>true</mesh.test.archive>
         <kotlin.version>2.2.21</kotlin.version>
         <!-- The version of the Scala library in mesh-bom. -->
         <scala.version>2.13.18</scala.version>
@@ -221,6 +225,7 @@
       <!-- A mesh under faults, instead of the other integration tests: docs/explanation/fault-tolerance.md. -->
       <id>chaos</id>
       <properties>
+        <mesh.test.archive>true</mesh.test.archive>
         <mesh.chaos.seed/>
         <mesh.chaos.duration>180</mesh.chaos.duration>
         <mesh.chaos.plant/>

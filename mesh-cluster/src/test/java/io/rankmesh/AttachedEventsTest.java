@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** World events received by an application outside the cluster. */
@@ -96,6 +97,7 @@ class AttachedEventsTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("AM-8: a subscription fails when the control plane no longer replies")
   void failsWhenTheMeshNoLongerAnswers() {
     LocalMesh shortLived = LocalMesh.start();

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class CodeOfWorldsTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("SA-19: a client can send code while the control plane moves")
   void theControlPlaneMovesWhileCodeIsSent() {
     ActorSystem<Void> second = nodes.control();

@@ -49,6 +49,7 @@ class ControlMessagesTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("SA-18: each subscriber receives all events of a burst that exceeds Artery's queue")
   void aBurstLosesNoEvent() {
     Mesh mesh = get(Mesh.attach(outside.client("remote"), List.of(local.mesh().address())));

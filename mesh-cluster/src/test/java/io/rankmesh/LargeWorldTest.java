@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Worlds with many LOCAL procs, on the control plane's own node or on two other hosts. */
+@Tag("faults")
 class LargeWorldTest {
   @Test
   @DisplayName("SA-7, SA-16: a world of 1,000 procs becomes LIVE and stops completely")
@@ -21,7 +22,6 @@ class LargeWorldTest {
   }
 
   @Test
-  @Tag("faults")
   @DisplayName("SA-7, SA-16: a world of 20,000 procs becomes LIVE and stops completely")
   void startsAndStopsTwentyThousandProcs() {
     comeAndGo(20_000);

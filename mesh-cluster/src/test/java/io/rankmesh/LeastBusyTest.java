@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeastBusyTest {
@@ -52,6 +53,7 @@ class LeastBusyTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("AM-12: an unused name is forgotten, unless it has a handler or is load-balanced")
   void forgetsUnusedNames() {
     World world = get(local.mesh().createWorld(WorldSpec.named("names").shape("slot=2")));

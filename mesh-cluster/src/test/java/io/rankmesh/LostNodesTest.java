@@ -15,9 +15,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Worlds whose nodes crash, leave and return. */
+@Tag("faults")
 class LostNodesTest {
   private static final String QUICK_EVICTION =
       """

@@ -20,12 +20,14 @@ import io.rankmesh.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The only control plane node is lost, and another one takes over that has not received its state.
  */
+@Tag("faults")
 class LostRecordsTest {
   private static final String NO_GOSSIP =
       Nodes.NO_DOWNING

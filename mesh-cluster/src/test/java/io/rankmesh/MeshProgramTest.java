@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MeshProgramTest {
@@ -56,6 +57,7 @@ class MeshProgramTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("SY-8: a node that is removed before it was up restarts")
   void startsAgainIfItIsRemovedBeforeItWasUp() {
     Cluster view = Cluster.get(cluster);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link Mesh#connect}, with actor types that are not registered. */
@@ -45,6 +46,7 @@ class ProgramMeshTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("RT-8: closing the mesh waits for a large cast before it stops the program's world")
   void closingWaitsForALargeCast() {
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();

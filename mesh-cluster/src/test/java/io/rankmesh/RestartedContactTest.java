@@ -9,9 +9,11 @@ import io.rankmesh.testing.ReservedPorts;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An attached application whose contact ends. */
+@Tag("faults")
 class RestartedContactTest {
   private static final String ADDRESS = "akka://mesh@127.0.0.1:";
 

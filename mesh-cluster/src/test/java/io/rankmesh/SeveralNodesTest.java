@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +93,7 @@ class SeveralNodesTest {
   }
 
   @ParameterizedTest(name = "[{index}] straight to {0} nodes")
+  @Tag("faults")
   @ValueSource(ints = {1, 16})
   @DisplayName("AM-3: 10,000 casts across nodes reach each member once and in order")
   void tenThousandCastsInOrder(int width) {

@@ -9,9 +9,11 @@ import io.rankmesh.testing.Waiting;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A host that keeps a JVM ready for its next proc. */
+@Tag("faults")
 class SpareProcsTest {
   private final List<ProcessHandle> earlier = ProcessHandle.current().children().toList();
 

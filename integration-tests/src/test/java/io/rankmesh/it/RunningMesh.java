@@ -32,8 +32,7 @@ public final class RunningMesh implements AutoCloseable {
 
   /** A mesh whose host has the examples on its class path. */
   public static RunningMesh withExamples() {
-    return new RunningMesh(
-        Installation.current()::startWithoutArchive, "--classpath=" + Distribution.examples());
+    return new RunningMesh(Installation.current()::start, "--classpath=" + Distribution.examples());
   }
 
   private RunningMesh(Function<String[], Program> nodes, String... hostOptions) {

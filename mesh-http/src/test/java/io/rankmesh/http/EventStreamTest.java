@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Server-Sent Events of a real mesh. */
@@ -187,6 +188,7 @@ class EventStreamTest extends HttpTest {
     }
 
     @Test
+    @Tag("faults")
     @DisplayName("HT-5: streams leave room for other requests, and closed ones for new streams")
     void streamsLeaveRoomForOtherRequests() throws IOException {
       for (int round = 0; round < 5; round++) {

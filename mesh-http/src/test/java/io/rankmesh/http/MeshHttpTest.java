@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The lifecycle of the dedicated server. */
@@ -35,6 +36,7 @@ class MeshHttpTest extends HttpTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HT-3: a request that the mesh does not reply to times out")
   void timesOut() {
     try (IsolatedNode node =

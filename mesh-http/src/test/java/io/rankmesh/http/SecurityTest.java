@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,6 +200,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HT-9: a client that does not read a streamed response is disconnected")
   void disconnectsClientsThatDoNotReadAStream() throws IOException {
     CompletableFuture<Void> cancelled = new CompletableFuture<>();
@@ -213,6 +215,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HT-9: a client that does not read a large response is disconnected")
   void disconnectsClientsThatDoNotRead() throws IOException {
     withoutReading(

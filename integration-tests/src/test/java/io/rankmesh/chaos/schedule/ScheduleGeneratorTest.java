@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("faults")
 class ScheduleGeneratorTest {
   private static final Duration LENGTH = Duration.ofSeconds(180);
   private static final int RANKS = 4;

@@ -347,6 +347,7 @@ class CommandsIT {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("HA-14: logs prints the output of all ranks until their world ends")
   void printsTheOutputOfAllRanks() {
     String script = "echo same; [ $RANK = 0 ] || echo own $RANK; exec sleep 600";

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The complete demo with real files and real processes. */
+@Tag("faults")
 class DemoIT {
   /** {@code rank proc pid files words}. */
   private static final Pattern ROW =
@@ -22,7 +23,6 @@ class DemoIT {
   @TempDir Path directory;
 
   @Test
-  @Tag("faults")
   void countsOddFilesOnFourProcessesAndLeavesNone() throws Exception {
     OddCorpus corpus = OddCorpus.in(directory);
     int ranks = 4;

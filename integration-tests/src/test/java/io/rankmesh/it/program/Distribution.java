@@ -56,23 +56,21 @@ public final class Distribution {
 
   /** Returns the command {@code mesh} without arguments. */
   static List<String> mesh() {
-    String archive = Archive.PATH.toString();
-    List<String> command = java(directory(), "-XX:SharedArchiveFile=" + archive);
-    command.add(command.size() - 3, "-Dmesh.host.jvm.shared-archive=" + archive);
-    return command;
+    return java(directory(), archiveOptions());
   }
 
   /** Returns the command {@code mesh} of the distribution in a directory. */
   static List<String> mesh(Path directory) {
-    if (directory.equals(directory())) {
-      return mesh();
-    }
-    return meshWithoutArchive(directory);
+    return directory.equals(directory()) ? mesh() : java(directory, List.of());
   }
 
-  /** Like {@link #mesh(Path)}. The JVM starts more slowly, but does not wait for the archive. */
-  static List<String> meshWithoutArchive(Path directory) {
-    return java(directory, "-Xshare:auto");
+  /** Creating the archive takes longer than it saves, unless the tests start many JVMs. */
+  private static List<String> archiveOptions() {
+    return Boolean.getBoolean("mesh.test.archive")
+        ? List.of(
+            "-XX:SharedArchiveFile=" + Archive.PATH,
+            "-Dmesh.host.jvm.shared-archive=" + Archive.PATH)
+        : List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
   }
 
   /** Returns the JVM options that give a program the timeouts of this JVM. */
@@ -111,7 +109,7 @@ public final class Distribution {
     if (Runtime.version().feature() >= UNSAFE_WARNS_SINCE) {
       command.add("--sun-misc-unsafe-memory-access=allow");
     }
-    command.add("-XX:SharedArchiveFile=" + Archive.PATH);
+    command.addAll(archiveOptions());
     command.addAll(List.of("-Xlog:cds*=off", "-Xshare:auto"));
     command.addAll(timeouts());
     command.addAll(options);
@@ -120,7 +118,7 @@ public final class Distribution {
     return command;
   }
 
-  private static List<String> java(Path directory, String option) {
+  private static List<String> java(Path directory, List<String> options) {
     Path jar = directory.resolve("mesh.jar");
     if (!Files.isReadable(jar)) {
       throw new AssertionError(jar + " is not there; run `mvn package` first");
@@ -132,7 +130,7 @@ public final class Distribution {
     if (Runtime.version().feature() >= UNSAFE_WARNS_SINCE) {
       command.add("--sun-misc-unsafe-memory-access=allow");
     }
-    command.add(option);
+    command.addAll(options);
     command.addAll(List.of("-cp", jar.toString(), "io.rankmesh.cli.Main"));
     return command;
   }
@@ -180,7 +178,7 @@ public final class Distribution {
     private static void make(Path archive, Path log) throws IOException {
       Path part = archive.resolveSibling("part.jsa");
       Files.deleteIfExists(part);
-      List<String> command = java(directory(), "-XX:ArchiveClassesAtExit=" + part);
+      List<String> command = java(directory(), List.of("-XX:ArchiveClassesAtExit=" + part));
       command.add("warm-up");
       Process process =
           new ProcessBuilder(command)

@@ -42,11 +42,6 @@ public record Installation(Path directory, List<String> options) {
     return start(Distribution.mesh(directory), arguments);
   }
 
-  /** Like {@link #start}, but does not wait until the class data archive has been created. */
-  public Program startWithoutArchive(String... arguments) {
-    return start(Distribution.meshWithoutArchive(directory), arguments);
-  }
-
   /** Like {@link #start}, with the actor types of the tests registered. */
   public Program startWithTestTypes(String... arguments) {
     return start(Distribution.meshWithTestClasses(directory), arguments);

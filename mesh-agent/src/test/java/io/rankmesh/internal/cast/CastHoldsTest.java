@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Casts to a member on this node, whose mailbox the test controls. */
@@ -76,6 +77,7 @@ class CastHoldsTest implements Locator {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("AM-52: held casts are returned when their ActorSystem terminates")
   void terminationReturnsHeldCasts() {
     start(1).refusal = Optional.of(new Restarting(MEMBER));
@@ -106,6 +108,7 @@ class CastHoldsTest implements Locator {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("AM-52: a held scatter keeps only the messages that are held")
   void freesDeliveredMessages() {
     start(1).refusal = Optional.of(new Restarting(MEMBER));

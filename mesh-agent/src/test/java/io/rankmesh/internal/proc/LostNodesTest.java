@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages by name when their node is lost or replaced. */
@@ -130,6 +131,7 @@ class LostNodesTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("RT-3: messages reach the node that has replaced an ended one")
   void messagesReachAReplacedNode() {
     connect(TestNode.LATE_QUARANTINE);
@@ -163,6 +165,7 @@ class LostNodesTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName(
       "RT-5: a link detects that its node was replaced, and the proc requests the new address")
   void aLinkDetectsAReplacedNode() {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -116,6 +117,7 @@ class DistributedWorldStoreTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("SA-19: simultaneous takeovers have different epochs")
   void simultaneousTakeOversDiffer() {
     InstantSource clock = InstantSource.fixed(Instant.parse("2026-02-03T05:00:00Z"));

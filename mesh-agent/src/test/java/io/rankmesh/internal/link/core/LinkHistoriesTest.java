@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -86,6 +87,7 @@ class LinkHistoriesTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("RT-5: while both nodes answer, each message with a receiver and room is delivered")
   void returnsNothingOnAHealthyLink() {
     Map<String, Long> counts = Ledger.newCounts();
@@ -97,6 +99,7 @@ class LinkHistoriesTest {
   }
 
   @Test
+  @Tag("faults")
   @DisplayName("RT-13: after a planned stop, each message has begun or is certainly undelivered")
   void leavesNoOutcomeUnknownAtAnExit() {
     Map<String, Long> counts = Ledger.newCounts();
