@@ -139,12 +139,7 @@ public record RankFailure(
                     .actor()
                     .map(
                         actor ->
-                            ofActor(
-                                actor,
-                                new StackTrace(named.errorText(), StackTrace.frame(report)),
-                                at,
-                                "",
-                                0)));
+                            ofActor(actor, StackTrace.of(named.errorText(), report), at, "", 0)));
   }
 
   /** Returns {@code 10.0.0.1:25521} for {@code akka://mesh@10.0.0.1:25521}. */

@@ -37,6 +37,8 @@ public record StackTrace(String error, Optional<String> frame) {
   /** PyTorch starts each line with the rank. */
   private static final Pattern RANK = Pattern.compile("^\\[rank\\d+]: ?");
 
+  private static final String CAUSED_BY = "Caused by: ";
+
   /** The repetition is bounded, because each one takes stack space. */
   private static final Pattern JAVA_ERROR =
       Pattern.compile("\\b((?:[a-z_][\\w$]*\\.){1,30}[A-Z][\\w$]*(?:: .*)?)$");
@@ -90,14 +92,32 @@ public record StackTrace(String error, Optional<String> frame) {
             .anyMatch(line -> JAVA_FRAME.matcher(line).find() || PYTHON_FRAME.matcher(line).find());
   }
 
+  /**
+   * Summarizes a Java exception. Its innermost cause is appended to the error, because the frame is
+   * that of the cause.
+   *
+   * @param error type and message of the exception
+   * @param trace the exception as {@link Throwable#printStackTrace} prints it
+   */
+  public static StackTrace of(String error, String trace) {
+    Optional<String> cause =
+        trace
+            .lines()
+            .filter(line -> line.startsWith(CAUSED_BY))
+            .reduce((outer, inner) -> inner)
+            .map(line -> line.substring(CAUSED_BY.length()))
+            .filter(innermost -> !error.contains(innermost));
+    return new StackTrace(error + cause.map(", caused by "::concat).orElse(""), frame(trace));
+  }
+
   /** Returns the innermost call in the user's code of a printed Java exception. */
-  public static Optional<String> frame(String trace) {
+  private static Optional<String> frame(String trace) {
     List<String> lines = trace.lines().toList();
     Optional<String> innermost = Optional.empty();
     boolean isFirst = true;
     for (String line : lines) {
       Matcher frame = JAVA_FRAME.matcher(line);
-      if (line.startsWith("Caused by: ")) {
+      if (line.startsWith(CAUSED_BY)) {
         isFirst = true;
       } else if (isFirst && frame.find() && isUserCode(frame.group(1))) {
         innermost = Optional.of(frame.group(1));
@@ -117,7 +137,7 @@ public record StackTrace(String error, Optional<String> frame) {
     }
     int first = header;
     while (first > 0
-        && (lines.get(first).startsWith("Caused by: ") || isInsideTrace(lines.get(first)))) {
+        && (lines.get(first).startsWith(CAUSED_BY) || isInsideTrace(lines.get(first)))) {
       first--;
     }
     Optional<String> frame = frame(String.join("\n", lines.subList(Math.max(0, first), last + 1)));

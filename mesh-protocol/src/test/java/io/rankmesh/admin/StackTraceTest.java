@@ -40,7 +40,31 @@ class StackTraceTest {
         \tat com.fasterxml.jackson.databind.ObjectMapper.readValue(ObjectMapper.java:1)
         \tat shop.Loader.size(Loader.java:88)""";
 
-    assertThat(StackTrace.frame(trace)).contains("shop.Loader.size(Loader.java:88)");
+    assertThat(summary(trace).frame()).contains("shop.Loader.size(Loader.java:88)");
+  }
+
+  @Test
+  @DisplayName("FA-4: a wrapped exception is summarized with its innermost cause, once")
+  void namesTheInnermostCause() {
+    String causes =
+        """
+
+        \tat shop.Main.run(Main.java:12)
+        Caused by: java.io.IOException: no batch
+        \t... 1 more
+        Caused by: java.io.EOFException: shard 3
+        \tat shop.Loader.read(Loader.java:88)""";
+
+    assertThat(summary("java.lang.Error: can't start" + causes))
+        .hasToString(
+            "java.lang.Error: can't start, caused by java.io.EOFException: shard 3"
+                + " at shop.Loader.read(Loader.java:88)");
+    assertThat(summary("java.lang.Error: java.io.EOFException: shard 3" + causes).error())
+        .isEqualTo("java.lang.Error: java.io.EOFException: shard 3");
+  }
+
+  private static StackTrace summary(String trace) {
+    return StackTrace.of(trace.lines().findFirst().orElseThrow(), trace);
   }
 
   @Test
@@ -100,9 +124,9 @@ class StackTraceTest {
     new IllegalStateException(new UnsupportedOperationException("no"))
         .printStackTrace(new PrintWriter(trace));
 
-    assertThat(StackTrace.frame(trace.toString()).orElse("only frames of the test runner"))
+    assertThat(summary(trace.toString()).frame().orElse("only frames of the test runner"))
         .doesNotStartWith("java.");
-    assertThat(StackTrace.frame("java.lang.Error\n\tat java.lang.Integer.parseInt(Integer.java:1)"))
+    assertThat(summary("java.lang.Error\n\tat java.lang.Integer.parseInt(Integer.java:1)").frame())
         .isEmpty();
   }
 
