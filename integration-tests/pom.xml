@@ -124,7 +124,8 @@
             <mesh.maven>${maven.home}</mesh.maven>
             <mesh.repository>${settings.localRepository}</mesh.repository>
             <config.file>${mesh.timeouts}</config.file>
-            <!-- Not in that file, because the commands have a default that overrides it. -->
+            <!-- Not in that file, because the commands have defaults that override it. -->
+            <mesh.client.inspect-timeout>1m</mesh.client.inspect-timeout>
             <mesh.client.advanced.subscription-renewal>10s</mesh.client.advanced.subscription-renewal>
           </systemPropertyVariables>
           <environmentVariables>

@@ -75,7 +75,10 @@ public final class Distribution {
 
   /** Returns the JVM options that give a program the timeouts of this JVM. */
   public static List<String> timeouts() {
-    return Stream.of("config.file", "mesh.client.advanced.subscription-renewal")
+    return Stream.of(
+            "config.file",
+            "mesh.client.inspect-timeout",
+            "mesh.client.advanced.subscription-renewal")
         .map(name -> "-D" + name + "=" + System.getProperty(name))
         .toList();
   }

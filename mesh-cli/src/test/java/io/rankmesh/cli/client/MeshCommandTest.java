@@ -26,6 +26,7 @@ class MeshCommandTest {
     assertThat(config.getString(HOSTNAME)).isEqualTo("127.0.0.1");
     assertThat(config.getString("akka.actor.provider")).isEqualTo("remote");
     assertThat(config.getDuration(RENEWAL)).hasSeconds(3);
+    assertThat(config.getDuration("mesh.client.inspect-timeout")).hasSeconds(5);
   }
 
   @Test
