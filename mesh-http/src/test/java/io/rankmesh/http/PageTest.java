@@ -253,6 +253,7 @@ class PageTest extends HttpTest {
     see("#world-train [aria-pressed=true]", "Memory");
     see("#world-train .states .outlier.shade-4", "MiB");
     see("#world-train .events", "started");
+    see("#world-train .restart-warning", "loses its state");
     assertIsAccessible();
 
     click("#world-train .outliers a");

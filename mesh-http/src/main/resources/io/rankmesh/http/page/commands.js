@@ -25,6 +25,12 @@ export function command(template, values = {}) {
   return el('button', {type: 'button', class: style, 'data-copy': text, title: 'Copy'}, text);
 }
 
+/** Returns the warning that accompanies a command to restart or move a running rank. */
+export function restartWarning() {
+  const text = 'A restarted or moved rank loses its state. A job without checkpoints then fails.';
+  return el('p', {class: 'restart-warning'}, el('small', {}, text));
+}
+
 export async function copy(button) {
   const text = button.dataset.copy;
   try {

@@ -1,4 +1,4 @@
-import {command} from './commands.js';
+import {command, restartWarning} from './commands.js';
 import {latest} from './documents.js';
 import {el, show} from './elements.js';
 import {evidence} from './findings.js';
@@ -68,6 +68,7 @@ function rankDetails(world, rank, proc) {
     isRunning && log,
     eventList(world, own.value, '-' + rank),
     command(world.commands.restart, {rank}),
+    isRunning && world.commands.restart && restartWarning(),
   ];
 }
 

@@ -1,4 +1,4 @@
-import {command} from './commands.js';
+import {command, restartWarning} from './commands.js';
 import {latest} from './documents.js';
 import {el} from './elements.js';
 import {evidence, findings, isFailing, suspects, verdict} from './findings.js';
@@ -120,5 +120,6 @@ function actions(world) {
       {class: 'actions'},
       rows.filter(([, button]) => button).map(([what, button]) => el('li', {}, what + ' ', button)),
     ),
+    restart && rank !== undefined && !isFailing(world) && restartWarning(),
   );
 }

@@ -117,7 +117,7 @@ final class Deviation {
     String time = Units.duration(to - from);
     return switch (rule) {
       case STRAGGLER ->
-          "held up the others in collectives for %s: they waited %s of the time, against %s"
+          "held up the others in collectives for %s: they waited %s of the time, while it waited %s"
               .formatted(time, Units.percent(others), Units.percent(own));
       case HIGH_GC ->
           "spent %s of the time in garbage collection for %s".formatted(Units.percent(own), time);

@@ -51,7 +51,7 @@ class OutliersTest {
     job.record(new WorldEvent.Completed(WORLD));
 
     String text =
-        "held up the others in collectives for 115 s: they waited 82 % of the time, against 3 %";
+        "held up the others in collectives for 115 s: they waited 82 % of the time, while it waited 3 %";
     RankSet slow = RankSet.range(2, 3);
     assertThat(job.outliers())
         .containsExactly(new UsageOutlier(slow, UsageOutlier.Kind.STRAGGLER, WAIT, text));
