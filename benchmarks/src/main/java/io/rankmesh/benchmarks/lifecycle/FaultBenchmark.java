@@ -51,7 +51,8 @@ public final class FaultBenchmark implements Callable<Integer> {
       Mesh mesh = jvms.mesh();
       mesh.events(SnapshotFilter.all(), events::record).join();
       WorldSpec spec = WorldSpec.named("train").shape("host=2,slot=2").jvm();
-      mesh.createWorld(spec.respawn(2 * runs, Duration.ofHours(1))).join();
+      int restarts = 4 * runs; // twice the planned ones, because a busy machine may cause more
+      mesh.createWorld(spec.respawn(restarts, Duration.ofHours(1))).join();
       System.out.println(Samples.HEADER);
       measureRecovery("proc killed", () -> world(mesh).procs().get(0).pid());
       measureRecovery("host killed", () -> hostPid(jvms));
