@@ -50,6 +50,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -62,6 +63,7 @@ class CastTreeTest {
 
   private static final AtomicInteger WORLDS = new AtomicInteger();
   private static final List<TestNode> STARTED = new ArrayList<>();
+  private static final List<Long> TEMPORARY = new ArrayList<>(); // UIDs of the nodes of one test
   private static TestNode here;
   private static List<TestNode> lasting;
 
@@ -78,8 +80,8 @@ class CastTreeTest {
 
   @BeforeAll
   static void startNodes() {
-    here = node();
-    lasting = Stream.generate(CastTreeTest::node).limit(NODES).toList();
+    here = start();
+    lasting = Stream.generate(CastTreeTest::start).limit(NODES).toList();
   }
 
   @AfterAll
@@ -93,7 +95,24 @@ class CastTreeTest {
     caster = Casts.get(here.kit.system()).caster(returned.getRef()::tell);
   }
 
+  /** Returns the messages in flight to crashed nodes, which the next test would wait for. */
+  @AfterEach
+  void removeTemporaryNodes() {
+    for (long uid : TEMPORARY) {
+      here.links.ended(uid);
+      lasting.forEach(node -> node.links.ended(uid));
+    }
+    TEMPORARY.clear();
+  }
+
+  /** Starts a node for the current test. */
   private static TestNode node(String... settings) {
+    TestNode node = start(settings);
+    TEMPORARY.add(node.uid());
+    return node;
+  }
+
+  private static TestNode start(String... settings) {
     TestNode node = new TestNode(settings);
     STARTED.add(node);
     return node;
