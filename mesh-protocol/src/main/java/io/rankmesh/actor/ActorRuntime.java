@@ -50,9 +50,9 @@ public interface ActorRuntime {
    * Publishes a committed checkpoint as a {@link io.rankmesh.admin.WorldEvent.Checkpointed}. If
    * several members have written it together, only one of them should call this.
    *
-   * <p>Events are limited to one per second. Of the calls within that second, only the last is
-   * reported, when the second is over or the actor terminates. Delivery is at most once, so any
-   * event can be missing, including the last.
+   * <p>Events are limited to one per second. Of the calls within that interval, only the last is
+   * reported, at the end of the interval or when the actor terminates. Delivery is at most once, so
+   * any event can be missing, including the last.
    *
    * @param checkpoint names the checkpoint, for example by its path; truncated to 1,000 characters
    */

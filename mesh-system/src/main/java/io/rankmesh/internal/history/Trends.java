@@ -68,7 +68,7 @@ final class Trends {
 
   /**
    * Returns the current samples and the last sizes of failed ranks, or each rank's last sample if
-   * the world is over.
+   * the world has finished.
    */
   List<Usage> usage(boolean isOver) {
     return trends(isOver, sampledAt).stream()
