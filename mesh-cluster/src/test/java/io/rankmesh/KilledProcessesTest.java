@@ -86,7 +86,7 @@ class KilledProcessesTest {
     mesh.onReplaced(replaced::add);
     Queue<Undeliverable> returned = new ConcurrentLinkedQueue<>();
     mesh.onReturned(returned::add);
-    mesh.cast(new Echo.Remember("1"));
+    get(mesh.deliver(new Echo.Remember("1"))); // a cast is in flight until its ack arrives
     assertThat(heard(mesh)).containsExactly(List.of("1"), List.of("1"));
     long pid = world.procs().get(1).pid();
     var open = mesh.at(1).ask(Heard.class, Echo.StaySilent::new).gather();
