@@ -233,10 +233,10 @@ class HangingRanksTest {
   @DisplayName("ST-2: a rank that never replies is named with the type of the request")
   void namesTheRankThatDoesNotAnswer() {
     Waiting.until(
-        "the answers of the others",
+        "the replies of the other ranks on both hosts",
         () ->
             stacks(spec(Way.ANSWER)).asks().stream()
-                .anyMatch(question -> question.missing().equals(CULPRIT_ONLY)));
+                .anyMatch(ask -> ask.asked() == 8 && ask.missing().equals(CULPRIT_ONLY)));
 
     RankActivity first = first(Way.ANSWER, actor -> actor.pendingAsk().isPresent());
     List<AskProgress> open =
@@ -244,7 +244,6 @@ class HangingRanksTest {
 
     assertThat(actor(first).pendingAsk()).contains("Step");
     assertThat(open).singleElement().extracting(AskProgress::missing).isEqualTo(CULPRIT_ONLY);
-    assertThat(open.get(0).asked()).isEqualTo(8);
   }
 
   @Test
