@@ -38,7 +38,10 @@ final class MeshJvms implements AutoCloseable {
 
   private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The stores of the control plane nodes, and the log of all nodes. */
+  /** The log of all nodes. It is kept until the next run, so that a failure can be examined. */
+  private static final Path LOG = Path.of("benchmarks", "target", "nodes.log");
+
+  /** The stores of the control plane nodes. */
   private final Path state = Files.createTempDirectory("mesh-benchmark");
 
   private final List<String> seeds = new ArrayList<>();
@@ -52,6 +55,7 @@ final class MeshJvms implements AutoCloseable {
 
   /** Starts the nodes, and waits until all are up. */
   MeshJvms(int systemCount, int hostCount) throws IOException {
+    Files.deleteIfExists(LOG);
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < systemCount; i++) {
       ports.add(freePort());
@@ -152,9 +156,7 @@ final class MeshJvms implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of("./mesh", name));
     command.addAll(List.of(arguments));
     seeds.forEach(seed -> command.addAll(List.of("--seed", seed)));
-    return new ProcessBuilder(command)
-        .redirectError(Redirect.appendTo(state.resolve("log").toFile()))
-        .start();
+    return new ProcessBuilder(command).redirectError(Redirect.appendTo(LOG.toFile())).start();
   }
 
   /** Waits until the program prints that it is up. */
@@ -165,7 +167,7 @@ final class MeshJvms implements AutoCloseable {
       line = lines.readLine();
     }
     if (line == null) {
-      throw new IOException("a node exited before it was up; see " + state.resolve("log"));
+      throw new IOException("a node exited before it was up; see " + LOG);
     }
   }
 
