@@ -60,8 +60,16 @@ public final class UserCode {
         && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return new Cause.Failed(
-        cut(cause + linkageCauses(cause), MAX_TEXT), cut(trace(cause), MAX_TRACE));
+    return new Cause.Failed(cut(cause + linkageCauses(cause), MAX_TEXT), abridge(trace(cause)));
+  }
+
+  /** Shortens a stack trace, but keeps the start of its innermost cause, which is printed last. */
+  private static String abridge(String trace) {
+    int innermost = trace.lastIndexOf("\nCaused by: ");
+    String outer = innermost < 0 ? trace : trace.substring(0, innermost);
+    String cause = trace.substring(outer.length());
+    int forOuter = Math.min(outer.length(), Math.max(MAX_TRACE / 2, MAX_TRACE - cause.length()));
+    return cut(outer, forOuter) + cut(cause, MAX_TRACE - forOuter);
   }
 
   /** Returns the causes of a LinkageError, whose own text does not contain the reason. */
