@@ -40,7 +40,7 @@ public final class OverviewReader {
             world -> mesh.admin().stacks(SliceName.all(world)), STACKS_TIMEOUT, System::nanoTime);
   }
 
-  /** Returns the overview for a live view. Its stacks, if any, are at most 45 s old. */
+  /** Returns the overview for a live view. Its stacks, if any, are at most 60 s old. */
   public CompletableFuture<OverviewReport> read() {
     return overview(stacks::read, usage.read(), finished.read());
   }

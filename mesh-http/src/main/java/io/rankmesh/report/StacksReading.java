@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The cached stacks of a world, and when to read them again. The next read is due after {@link
- * #INTERVAL}. It is due {@link #SOON}, but not twice in a row, after the first read and after one
- * that finds a newly unresponsive rank.
+ * #INTERVAL}. It is due {@link #SOON} after the first read, after one that replaces stale stacks
+ * and, but not twice in a row, after one that finds a newly unresponsive rank.
  *
  * @param starts the incarnation and address of each rank, to detect restarts
  * @param at the time of the reply, from {@link System#nanoTime}
@@ -28,7 +28,9 @@ record StacksReading(
     WorldStacks stacks, Map<Integer, Object> starts, long at, RankSet confirmed, Duration pause) {
   static final Duration INTERVAL = Duration.ofSeconds(30);
   static final Duration SOON = Duration.ofSeconds(5);
-  static final Duration MAX_AGE = Duration.ofSeconds(45);
+
+  /** Covers {@link #INTERVAL} and a read that waits for a silent host. */
+  static final Duration MAX_AGE = Duration.ofSeconds(60);
 
   /** Returns the first reading of a world, whose snapshot was taken before the stacks. */
   static StacksReading first(WorldSnapshot world, WorldStacks stacks, long now) {

@@ -106,10 +106,20 @@ class LatestStacksTest {
   }
 
   @Test
+  @DisplayName("ST-5: stacks stay visible while the next read waits 25 s for a silent host")
+  void keepsStacksDuringASlowRead() {
+    outliersAt(0, FINE);
+    outliersAt(5, FINE);
+    readAt(35);
+
+    assertThat(readAt(60)).isCompletedWithValue(Map.of(TRAIN, FINE));
+  }
+
+  @Test
   @DisplayName("ST-5: a client that polls rarely also sees an unresponsive rank")
   void confirmsSilenceAfterALongPause() {
     assertThat(outliersAt(0, SILENT)).isEmpty();
-    assertThat(outliersAt(60, SILENT)).hasSize(1);
+    assertThat(outliersAt(600, SILENT)).hasSize(1);
   }
 
   @Test
