@@ -14,6 +14,7 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,9 @@ import java.util.function.Function;
  */
 record JobWorlds(String id, Duration gracePeriod) {
   private static final String LABEL = "job";
+
+  /** The time after the grace period in which a world is killed and its exits are reported. */
+  private static final Duration KILL_TIME = Duration.ofSeconds(2);
 
   static JobWorlds withNewId(Duration gracePeriod) {
     return new JobWorlds(UUID.randomUUID().toString().substring(0, 8), gracePeriod);
@@ -59,8 +63,8 @@ record JobWorlds(String id, Duration gracePeriod) {
   }
 
   /**
-   * Marks the worlds that stopped with a failed driver as failed: those that finished within a
-   * grace period of the last one. They often stop before its exit code is known.
+   * Marks the worlds that stopped with a failed driver as failed: those that stopped together with
+   * the last one. They often stop before its exit code is known.
    */
   CompletableFuture<Void> markFailed(Mesh mesh, String cause) {
     return mesh.admin()
@@ -72,10 +76,14 @@ record JobWorlds(String id, Duration gracePeriod) {
                       .filter(one -> filter().matchesWorld(one.world(), one.last().labels()))
                       .toList();
               own.stream()
-                  .filter(
-                      one -> !one.finishedAt().plus(gracePeriod).isBefore(own.get(0).finishedAt()))
+                  .filter(one -> stoppedTogether(one.finishedAt(), own.get(0).finishedAt()))
                   .forEach(one -> mesh.admin().markFailed(one, cause));
             });
+  }
+
+  /** Returns whether one stop can account for two worlds that finished at these times. */
+  boolean stoppedTogether(Instant earlier, Instant later) {
+    return !earlier.plus(gracePeriod).plus(KILL_TIME).isBefore(later);
   }
 
   CompletableFuture<Done> signal(Mesh mesh, Signal signal) {
