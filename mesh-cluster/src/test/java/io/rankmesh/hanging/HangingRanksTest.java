@@ -31,6 +31,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -244,6 +245,24 @@ class HangingRanksTest {
 
     assertThat(actor(first).pendingAsk()).contains("Step");
     assertThat(open).singleElement().extracting(AskProgress::missing).isEqualTo(CULPRIT_ONLY);
+  }
+
+  @Test
+  @DisplayName("ST-2: the requests of the mesh to its agents do not displace recent asks")
+  void keepsAnAskAfterManyRequestsToAgents() {
+    WorldSpec spec = WorldSpec.named("recent").shape("slot=1");
+    World world = Waiting.get(local.mesh().createWorld(spec));
+    Params params = new Params(Way.NOT_AT_ALL, CULPRIT, "");
+    ActorMesh<Command> actors = Waiting.get(world.spawn("worker", Hanging.TYPE, params));
+    Waiting.get(actors.ask(Integer.class, Step::new).gather());
+
+    IntStream.range(0, 100)
+        .mapToObj(i -> world.spawn("other" + i, Hanging.TYPE, params))
+        .toList()
+        .forEach(Waiting::get);
+
+    assertThat(stacks(spec).asks()).extracting(AskProgress::message).containsExactly("Step");
+    Waiting.get(world.stop());
   }
 
   @Test

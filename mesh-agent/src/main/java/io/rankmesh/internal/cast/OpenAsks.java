@@ -11,6 +11,7 @@ import io.rankmesh.admin.AskProgress;
 import io.rankmesh.internal.cast.Transfers.Transfer;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Target;
+import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
@@ -168,8 +169,11 @@ final class OpenAsks {
     return collectors.isEmpty() && transfers.isEmpty();
   }
 
-  /** Keeps the reply times of an ask that has completed or was abandoned. */
+  /** Keeps the reply times of a user's ask that has completed or was abandoned. */
   void keep(ReplyTimes times) {
+    if (!isUsers(times)) {
+      return;
+    }
     synchronized (latest) {
       latest.addLast(times);
       if (latest.size() > TIMES_KEPT) {
@@ -178,7 +182,12 @@ final class OpenAsks {
     }
   }
 
-  /** Returns the open asks to a world on this node, and the most recent closed ones. */
+  /** Supervision asks the agents periodically, which would displace the asks of users. */
+  private static boolean isUsers(ReplyTimes times) {
+    return !times.actor().equals(ActorLedger.AGENT);
+  }
+
+  /** Returns the open asks of users to a world on this node, and the most recent closed ones. */
   List<AskProgress> progress(WorldId world) {
     List<ReplyTimes> closed;
     synchronized (latest) {
@@ -191,7 +200,7 @@ final class OpenAsks {
                 .map(times -> times.progress(false, now)),
             collectors.values().stream()
                 .flatMap(open -> open.progress().stream())
-                .filter(times -> times.world().equals(world))
+                .filter(times -> times.world().equals(world) && isUsers(times))
                 .map(times -> times.progress(true, now)))
         .toList();
   }

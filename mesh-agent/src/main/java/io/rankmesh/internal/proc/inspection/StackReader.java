@@ -11,7 +11,6 @@ import io.rankmesh.admin.AskProgress;
 import io.rankmesh.admin.RankActivity;
 import io.rankmesh.admin.WorldStacks;
 import io.rankmesh.internal.cast.Casts;
-import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.lifecycle.ActorCells;
 import io.rankmesh.internal.proc.lifecycle.ActorGuard;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
@@ -115,7 +114,6 @@ public final class StackReader {
     this.now = System.nanoTime();
     this.asks =
         Casts.get(system).asks(world).stream()
-            .filter(request -> !request.actor().equals(ActorLedger.AGENT))
             .filter(request -> !computeActors.contains(request.actor()))
             .filter(
                 request ->
