@@ -129,10 +129,13 @@ class ApiTest extends HttpTest {
     World world =
         mesh.world(WorldSpec.named("used").shape("slot=2").procsPerHost(2).program("sleep", "600"));
     Waiting.until(
-        "usage", () -> json(get(path(world, "/usage"))).at("/measures/memory/1").isNumber());
+        "usage", () -> json(get(path(world, "/usage"))).at("/measures/memory/0").isNumber());
 
-    JsonNode memory = json(get(path(world, "/usage?slice=1"))).at("/measures/memory");
-    assertThat(memory).extracting(JsonNode::isNumber).containsExactly(false, true);
+    Waiting.untilAsserted( // a round that the host has missed has no values
+        () ->
+            assertThat(json(get(path(world, "/usage?slice=1"))).at("/measures/memory"))
+                .extracting(JsonNode::isNumber)
+                .containsExactly(false, true));
     Waiting.until(
         "usage", () -> json(get(path(world, "/ranks/1"))).at("/usage/memory").asLong() > 0);
     assertThat(get(path(world, "/usage?slice=2")).statusCode()).isEqualTo(400);
@@ -145,7 +148,7 @@ class ApiTest extends HttpTest {
         () -> {
           JsonNode timeline = json(get(path(world, "/timeline")));
           assertThat(timeline.findValuesAsText("kind")).contains("WORLD", "START");
-          assertThat(timeline.at("/series/memory/total/0").asLong()).isPositive();
+          assertThat(timeline.at("/series/memory/total")).anyMatch(total -> total.asLong() > 0);
           assertThat(json(get(path(world, "/usage"))).at("/measures/memory")).hasSize(2);
         });
   }

@@ -81,9 +81,14 @@ class FinishedWorldsIT {
       RunningMesh.addressOf("host", second);
       assertThat(job.awaitExit()).isEqualTo(1);
     }
+    Waiting.until( // or the next test may place its world there
+        "the removal of the killed host",
+        () -> mesh.run("top", "--json").json().at("/hosts/count").asInt() == 1);
 
-    assertThat(text("world", "show", "hello"))
-        .startsWith("world hello has finished: FAILED")
-        .contains("CAUSE  its driver exited with code 1");
+    Waiting.untilAsserted(
+        () ->
+            assertThat(text("world", "show", "hello"))
+                .startsWith("world hello has finished: FAILED")
+                .contains("CAUSE  its driver exited with code 1"));
   }
 }
