@@ -52,7 +52,11 @@ public record StackTrace(String error, Optional<String> frame) {
       Pattern.compile("\"(.*/(site-packages|dist-packages|lib/python[\\d.]+)/.*|<frozen .*)\"");
 
   public StackTrace {
-    error = error.length() <= MAX_ERROR ? error : error.substring(0, MAX_ERROR) + " ...";
+    error = cut(error, MAX_ERROR);
+  }
+
+  private static String cut(String text, int length) {
+    return text.length() <= length ? text : text.substring(0, length) + " ...";
   }
 
   /** Returns whether a class belongs to the user, not to the JDK, Akka, Scala or the mesh. */
@@ -107,7 +111,9 @@ public record StackTrace(String error, Optional<String> frame) {
             .reduce((outer, inner) -> inner)
             .map(line -> line.substring(CAUSED_BY.length()))
             .filter(innermost -> !error.contains(innermost));
-    return new StackTrace(error + cause.map(", caused by "::concat).orElse(""), frame(trace));
+    return new StackTrace(
+        cause.map(inner -> cut(error, MAX_ERROR / 2) + ", caused by " + inner).orElse(error),
+        frame(trace));
   }
 
   /** Returns the innermost call in the user's code of a printed Java exception. */

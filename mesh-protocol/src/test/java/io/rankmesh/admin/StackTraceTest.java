@@ -61,6 +61,8 @@ class StackTraceTest {
                 + " at shop.Loader.read(Loader.java:88)");
     assertThat(summary("java.lang.Error: java.io.EOFException: shard 3" + causes).error())
         .isEqualTo("java.lang.Error: java.io.EOFException: shard 3");
+    assertThat(summary("java.lang.Error: " + "x".repeat(500) + causes).error())
+        .endsWith("x ..., caused by java.io.EOFException: shard 3");
   }
 
   private static StackTrace summary(String trace) {
