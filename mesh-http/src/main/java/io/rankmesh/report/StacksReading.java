@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 
 /**
  * The cached stacks of a world, and when to read them again. The next read is due after {@link
- * #INTERVAL}. It is due {@link #SOON} after the first read, after one that replaces stale stacks
- * and, but not twice in a row, after one that finds a newly unresponsive rank.
+ * #INTERVAL}. It is due {@link #SOON} after the first read and after one that replaces stale
+ * stacks. A read that finds a newly unresponsive rank is also repeated soon, unless it was itself a
+ * repeat.
  *
  * @param starts the incarnation and address of each rank, to detect restarts
  * @param at the time of the reply, from {@link System#nanoTime}

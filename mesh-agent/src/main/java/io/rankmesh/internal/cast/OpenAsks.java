@@ -169,9 +169,11 @@ final class OpenAsks {
     return collectors.isEmpty() && transfers.isEmpty();
   }
 
-  /** Keeps the reply times of a user's ask that has completed or was abandoned. */
+  /**
+   * Keeps the reply times of an ask that has completed or was abandoned, unless it is to agents.
+   */
   void keep(ReplyTimes times) {
-    if (!isUsers(times)) {
+    if (isToAgents(times)) {
       return;
     }
     synchronized (latest) {
@@ -183,11 +185,11 @@ final class OpenAsks {
   }
 
   /** Supervision asks the agents periodically, which would displace the asks of users. */
-  private static boolean isUsers(ReplyTimes times) {
-    return !times.actor().equals(ActorLedger.AGENT);
+  private static boolean isToAgents(ReplyTimes times) {
+    return times.actor().equals(ActorLedger.AGENT);
   }
 
-  /** Returns the open asks of users to a world on this node, and the most recent closed ones. */
+  /** Returns the open asks to a world's actors on this node, and the most recent closed ones. */
   List<AskProgress> progress(WorldId world) {
     List<ReplyTimes> closed;
     synchronized (latest) {
@@ -200,7 +202,7 @@ final class OpenAsks {
                 .map(times -> times.progress(false, now)),
             collectors.values().stream()
                 .flatMap(open -> open.progress().stream())
-                .filter(times -> times.world().equals(world) && isUsers(times))
+                .filter(times -> times.world().equals(world) && !isToAgents(times))
                 .map(times -> times.progress(true, now)))
         .toList();
   }

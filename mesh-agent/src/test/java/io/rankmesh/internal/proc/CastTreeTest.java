@@ -95,7 +95,7 @@ class CastTreeTest {
     caster = Casts.get(here.kit.system()).caster(returned.getRef()::tell);
   }
 
-  /** Returns the messages in flight to crashed nodes, which the next test would wait for. */
+  /** Closes the links to crashed nodes, so that their messages do not block the next test. */
   @AfterEach
   void removeTemporaryNodes() {
     for (long uid : TEMPORARY) {
