@@ -42,6 +42,7 @@ all_processes() {
   if [ -r /proc/self/stat ]; then
     set +f
     cd /proc && for pid in [0-9]*; do
+      set -f # any user can choose the name that look_up splits
       if look_up "$pid"; then echo "$parent:$pid:$began"; fi
     done
   else

@@ -10,6 +10,8 @@ import io.rankmesh.testing.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Children end with their host, however the host ends. */
 class ChildGuardTest {
@@ -203,6 +207,29 @@ class ChildGuardTest {
       Processes.awaitEnd(child);
     }
     Processes.awaitEnd(guard.toHandle());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theNameOfAnotherProcessIsNeverExecuted(@TempDir Path directory) throws Exception {
+    // As a pattern, the name would expand to these files, and supply all fields of a process.
+    for (int field = 0; field < 20; field++) {
+      Files.createFile(directory.resolve("zq" + field + "$(touch${IFS}$PROOF)"));
+    }
+    String rename = "printf ') */cwd/zq*\\n' >/proc/$$/comm; echo; read line";
+    Process hostile = new ProcessBuilder("sh", "-c", rename).directory(directory.toFile()).start();
+    sleepers.add(hostile.toHandle());
+    assertThat(hostile.getInputStream().read()).isEqualTo('\n');
+    Path proof = directory.resolve("proof");
+    ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", script(), "guard", "0");
+    builder.environment().put("PROOF", proof.toString());
+    Process guard = builder.start();
+    sleepers.add(guard.toHandle());
+
+    guard.getOutputStream().close();
+
+    Processes.awaitEnd(guard.toHandle());
+    assertThat(proof).doesNotExist();
   }
 
   private ChildGuard guard(Duration minLife) {
