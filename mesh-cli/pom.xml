@@ -110,6 +110,7 @@
                   <directory>${project.basedir}/..</directory>
                   <includes>
                     <include>LICENSE</include>
+                    <include>NOTICE</include>
                     <include>examples/README.md</include>
                     <include>examples/src/main/**</include>
                     <include>examples/torch/*.py</include>
