@@ -21,7 +21,8 @@ public final class Waiting {
       Duration.ofMillis(
           Math.round(120_000 * Double.parseDouble(System.getProperty("mesh.test.patience", "1"))));
 
-  private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long MIN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private Waiting() {}
 
@@ -80,7 +81,7 @@ public final class Waiting {
       if (System.nanoTime() - start > LIMIT.toNanos()) {
         throw expired(what, null);
       }
-      LockSupport.parkNanos(INTERVAL_NS);
+      backOff(start);
     }
   }
 
@@ -95,9 +96,15 @@ public final class Waiting {
         if (System.nanoTime() - start > LIMIT.toNanos()) {
           throw e;
         }
-        LockSupport.parkNanos(INTERVAL_NS);
+        backOff(start);
       }
     }
+  }
+
+  /** Pauses for a tenth of the wait so far, which leaves the CPU to what the test waits for. */
+  private static void backOff(long startNs) {
+    long tenth = (System.nanoTime() - startNs) / 10;
+    LockSupport.parkNanos(Math.max(MIN_INTERVAL_NS, Math.min(tenth, MAX_INTERVAL_NS)));
   }
 
   private static AssertionError expired(String what, Throwable cause) {
