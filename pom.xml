@@ -57,10 +57,9 @@
     <mesh.test.jvm>-Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:cds*=off
       -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</mesh.test.jvm>
     <mesh.test.groups/>
-    <mesh.test.excludedGroups>faults</mesh.test.excludedGroups>
+    <mesh.test.excludedGroups>faults,ecosystem</mesh.test.excludedGroups>
     <mesh.test.patience>1</mesh.test.patience>
-    <!-- The check takes half a minute. The profile `faults` does it. -->
-    <spotless.check.skip>true</spotless.check.skip>
+    <spotless.check.skip>${skipTests}</spotless.check.skip>
 
     <scala.binary.version>2.13</scala.binary.version>
     <logback.version>1.6.8</logback.version>
@@ -402,14 +401,22 @@
       </build>
     </profile>
     <profile>
-      <!-- Real kills, pauses, network faults, long waits, and the format: CONTRIBUTING.md. -->
+      <!-- Kills, pauses and partitions. These tests mostly wait, so several run at a time. -->
       <id>faults</id>
       <properties>
         <mesh.test.groups>faults</mesh.test.groups>
         <mesh.test.excludedGroups/>
-        <mesh.test.forks>1</mesh.test.forks>
+        <mesh.test.forks>3</mesh.test.forks>
         <mesh.test.patience>3</mesh.test.patience>
-        <spotless.check.skip>false</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The mesh with third-party programs and in a browser. -->
+      <id>ecosystem</id>
+      <properties>
+        <mesh.test.groups>ecosystem</mesh.test.groups>
+        <mesh.test.excludedGroups/>
+        <mesh.test.patience>3</mesh.test.patience>
       </properties>
     </profile>
     <profile>

@@ -147,8 +147,14 @@
 
   <profiles>
     <profile>
-      <!-- The compilers for LanguagesIT, which must stay off the class path of the other tests. -->
       <id>faults</id>
+      <properties>
+        <mesh.test.archive>true</mesh.test.archive>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The compilers for LanguagesIT, which must stay off the class path of the other tests. -->
+      <id>ecosystem</id>
       <properties>
         <mesh.test.archive>true</mesh.test.archive>
         <kotlin.version>2.2.21</kotlin.version>

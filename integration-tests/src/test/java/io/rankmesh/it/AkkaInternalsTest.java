@@ -15,7 +15,6 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
  * when you upgrade Akka, and also {@code TlsTermination}, which relies on the names of Artery's
  * actors.
  */
-@Tag("faults")
 class AkkaInternalsTest {
   private static final Set<String> ADAPTERS =
       Set.of(

@@ -60,7 +60,7 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   @DisplayName("HT-10: metrics are valid for Prometheus")
   void metricsAreValidForPrometheus() throws IOException {
     mesh.world("slot=2");
@@ -102,7 +102,7 @@ class MetricsTest extends HttpTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   @DisplayName("HT-13: each alert fires for its problem, once for all nodes")
   void alertsFire() throws IOException {
     promtool("", "check", "rules", MONITORING.resolve("alerts.yml").toString());

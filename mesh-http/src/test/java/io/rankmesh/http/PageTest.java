@@ -28,7 +28,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 
 /** The page of a real mesh in Chromium. */
-@Tag("faults")
+@Tag("ecosystem")
 class PageTest extends HttpTest {
   private static final WorldId TRAIN = new WorldId("train");
   private static final String WIDTH =

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The stacks of Python ranks, read by py-spy. */
-@Tag("faults")
+@Tag("ecosystem")
 class PythonStacksTest {
   /** Rank 2 does what the argument says. The others wait. */
   private static final String PROGRAM =

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The complete demo with real files and real processes. */
-@Tag("faults")
+@Tag("ecosystem")
 class DemoIT {
   /** {@code rank proc pid files words}. */
   private static final Pattern ROW =

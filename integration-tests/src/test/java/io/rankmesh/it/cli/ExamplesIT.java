@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of examples/README.md. Each rank is a process. */
-@Tag("faults")
+@Tag("ecosystem")
 class ExamplesIT {
   @TempDir private Path directory;
 

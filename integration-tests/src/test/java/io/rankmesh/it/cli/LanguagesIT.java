@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles Kotlin and Scala programs, which send their values to a JVM proc with shipped code. */
-@Tag("faults")
+@Tag("ecosystem")
 class LanguagesIT {
   private static final Path COMPILERS = Path.of("target/compilers").toAbsolutePath();
   private static final Path SOURCES = Path.of("src/test/resources/languages").toAbsolutePath();

@@ -95,7 +95,7 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   void reapsOrphansAndForwardsInputAndSignalsAsTheFirstProcessOfAContainer() throws Exception {
     Sandbox sandbox = Sandbox.distribution(directory);
     sandbox.archived();
@@ -138,7 +138,7 @@ class LauncherIT {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   void usesItsOwnDirectoryInACacheThatItCanNotWriteTo() throws Exception {
     Sandbox sandbox = Sandbox.distribution(directory);
     sandbox.archived();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a program receives from {@code mesh run}. */
-@Tag("faults")
+@Tag("ecosystem")
 class ProgramEnvironmentIT {
   /** The documented variables, and the one that a shell sets to the program that it starts. */
   private static final String ADDED =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mesh run} and {@code mesh new}. */
-@Tag("faults")
+@Tag("ecosystem")
 class RunIT {
   @TempDir Path directory;
 

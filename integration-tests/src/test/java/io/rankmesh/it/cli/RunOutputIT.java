@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of the output of {@code mesh run}, in pipes, files and a terminal. */
-@Tag("faults")
+@Tag("ecosystem")
 class RunOutputIT {
   private static final int RANKS = 3;
   private static final String OWN_MESH = "--port=0";

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The full-screen commands in a real terminal, with a real mesh whose world train has 2 ranks. */
-@Tag("faults")
+@Tag("ecosystem")
 class TopIT {
   @TempDir private Path directory;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** PyTorch's processes as ranks on two hosts: {@code examples/torch}. */
-@Tag("faults")
+@Tag("ecosystem")
 class TorchIT {
   private static final Path TRAINING = Path.of("../examples/torch/train.py").toAbsolutePath();
   private static final String RESUMED = "resuming after epoch 2";

@@ -22,7 +22,7 @@ class WrapperIT {
 
   /** The first commands of the README, in a copy of this checkout that was never built. */
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   void createsTestsAndRunsAProjectFromANewCheckout() throws Exception {
     String commands =
         """

@@ -100,7 +100,7 @@ class TlsIT {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   void refusesAnExpiredCertificateOfTheConfiguration(@TempDir Path directory) throws IOException {
     String create =
         "\"$0\"/bin/keytool -genkeypair -keyalg EC -dname CN=old -startdate -20d -validity 10"
@@ -143,7 +143,7 @@ class TlsIT {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   @DisplayName("SY-9: the selected keys reach nodes, procs and the program in any environment")
   void passesTheKeysToAllProcesses(@TempDir Path state) {
     Map<String, String> environment =

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mesh run --debug}, with a real debugger that pauses for longer than the timeouts. */
-@Tag("faults")
+@Tag("ecosystem")
 class DebugIT {
   private static final Duration PAUSE = Duration.ofSeconds(3);
 

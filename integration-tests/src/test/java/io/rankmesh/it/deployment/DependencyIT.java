@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Projects outside this build that depend on mesh-cluster, with and without other libraries. */
-@Tag("faults")
+@Tag("ecosystem")
 class DependencyIT {
   private static final String MESH = dependency("io.rankmesh", "mesh-cluster", "@VERSION@");
   private static final String TESTKIT =

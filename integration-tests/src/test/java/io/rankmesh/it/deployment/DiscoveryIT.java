@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes on several loopback addresses find each other through a real DNS server. */
-@Tag("faults")
+@Tag("ecosystem")
 class DiscoveryIT {
   private static final List<String> SYSTEMS = List.of("127.0.0.41", "127.0.0.42", "127.0.0.43");
   private static final List<String> HOSTS = List.of("127.0.0.44", "127.0.0.45");

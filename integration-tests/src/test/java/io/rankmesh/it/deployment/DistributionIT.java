@@ -89,7 +89,7 @@ class DistributionIT {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   void runsWithAnArchiveInTheCacheAndWithoutChangingItsFiles() throws IOException {
     List<Path> files = files(home);
     String mesh = home.resolve("bin/mesh").toString();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The instructions of docs/how-to/embed.md: a mesh joins the cluster of an application, {@code
  * shop}.
  */
-@Tag("faults")
+@Tag("ecosystem")
 class EmbeddingIT {
   private static final String PAGE = "docs/how-to/embed.md";
   private static final List<String> BLOCKS = Documentation.blocks(PAGE, "hocon");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes find each other in Kubernetes, whose API server and names are imitated. */
-@Tag("faults")
+@Tag("ecosystem")
 class KubernetesIT {
   private static final String NODE = "127.0.0.47";
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Marker;
 
 /** Runs a jar that has a logback.xml, and contains an old SLF4J. */
-@Tag("faults")
+@Tag("ecosystem")
 class LoggingIT {
   private static final String LOGBACK_XML =
       """

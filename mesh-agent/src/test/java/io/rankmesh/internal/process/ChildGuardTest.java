@@ -155,7 +155,7 @@ class ChildGuardTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   @DisplayName("HA-5: the guard uses ps if /proc does not exist")
   void usesPsWithoutProc() throws Exception {
     Prerequisites.program("ps", "procps");
@@ -190,7 +190,7 @@ class ChildGuardTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("ecosystem")
   @DisplayName("HA-16: the guard uses the wall clock if /proc does not exist")
   void expiresWithoutProc() throws Exception {
     Prerequisites.program("ps", "procps");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("faults")
+@Tag("ecosystem")
 class PythonSamplerTest {
   @Test
   @DisplayName("ST-10: a rank is classified even if a busy host has used up the timeout")
