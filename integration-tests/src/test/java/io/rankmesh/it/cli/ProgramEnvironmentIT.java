@@ -121,24 +121,4 @@ class ProgramEnvironmentIT {
       }
     }
   }
-
-  @Test
-  @DisplayName("HA-24: ranks that load MPI cause one warning, unless they run mpirun themselves")
-  void warnsAboutMpiOnce() {
-    String program = Python.with("mpi4py", "python3-mpi4py") + " -c 'from mpi4py import MPI'";
-
-    assertThat(warnings(program + "; true")).singleElement().asString().contains("MPI groups");
-    assertThat(warnings("mpirun --allow-run-as-root -n 1 " + program)).isEmpty();
-  }
-
-  /** Open MPI processes that start together can collide in their temporary directory. */
-  private List<String> warnings(String script) {
-    String isolated = "export TMPDIR=$(mktemp -d -p " + directory + "); " + script;
-    try (Program run = Program.mesh("run", "--port=0", "-n", "3", "--", "sh", "-c", isolated)) {
-      assertThat(run.awaitExit()).isZero();
-      return run.stderr().lines().stream()
-          .filter(line -> line.matches("mesh run: .*MPI.*"))
-          .toList();
-    }
-  }
 }

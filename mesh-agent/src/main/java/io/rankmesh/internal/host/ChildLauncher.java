@@ -75,9 +75,6 @@ final class ChildLauncher {
       new ProcExit(
           new Outcome.Abandoned(), List.of("one of its actors does not release its thread"));
 
-  /** The ranks on a host run the same program, so only this many are sampled for MPI. */
-  private static final int MPI_SAMPLES = 2;
-
   private final ActorContext<Command> context;
   private final HostSetup setup;
   private final ActorRef<SystemMessage> controlPlane;
@@ -87,7 +84,6 @@ final class ChildLauncher {
   private final LeasedProcs leased;
   private final OutputStore outputs;
   private final StartLimiter starts;
-  private final SpareProcs spares;
   private final Executor blocking;
 
   /**
@@ -114,11 +110,6 @@ final class ChildLauncher {
     this.programs = new ProgramLauncher(processes, address, blocking);
     this.starts = new StartLimiter(setup.settings().concurrentStarts());
     this.config = new ProcConfig(context.getSystem().settings().config());
-    this.spares =
-        new SpareProcs(
-            setup.settings().spareProcs(),
-            template -> CompletableFuture.supplyAsync(() -> launchSpare(template), blocking));
-    spares.replenish();
   }
 
   /**
@@ -206,32 +197,20 @@ final class ChildLauncher {
   ProcessChild startProcess(Launch launch, int localRank) {
     ProcessOutput output = outputs.begin(launch);
     ProcStart proc = launch.proc();
-    AtomicReference<ChildProcess> spare = new AtomicReference<>();
     CompletableFuture<List<Path>> code =
         authorize(launch)
             .thenCompose(authorized -> code(launch))
             .thenCompose(
-                jars -> {
-                  spare.set(takeSpare(launch, jars));
-                  CompletableFuture<Void> permit =
-                      spare.get() == null
-                          ? acquirePermit(launch)
-                          : CompletableFuture.completedFuture(null);
-                  return permit.thenCompose(now -> admission(launch)).thenApply(now -> jars);
-                });
+                jars -> acquirePermit(launch).thenCompose(now -> admission(launch)).thenApply(now -> jars));
     CompletableFuture<ChildProcess> launched =
         code.thenApplyAsync(
-            jars -> launchNow(launch, jars, spare.get(), localRank, output), blocking);
+            jars -> launchNow(launch, jars, localRank, output), blocking);
     launched.whenComplete(
         (process, failure) -> {
           if (failure != null) {
             output.close();
-            Optional.ofNullable(spare.get()).ifPresent(unused -> blocking.execute(unused::kill));
           }
         });
-    if (launch.isProgram() && launch.shape().size() > 1 && localRank < MPI_SAMPLES) {
-      launched.thenAccept(process -> warnAboutMpi(proc, process));
-    }
     CompletableFuture<ProcExit> exit = launched.thenCompose(process -> exitOf(proc, process));
     if (launch.environment() instanceof Exec program && !program.files().isEmpty()) {
       exit =
@@ -260,43 +239,6 @@ final class ChildLauncher {
 
   private void warn(ProcStart proc, String warning) {
     controlPlane.tell(new ProcWarning(proc.proc(), proc.start(), warning));
-  }
-
-  private void warnAboutMpi(ProcStart proc, ChildProcess process) {
-    programs.detectMpi(process, warning -> warn(proc, warning));
-  }
-
-  /** Returns a JVM that has already started; null if there is none for this proc. */
-  private ChildProcess takeSpare(Launch launch, List<Path> jars) {
-    return launch.environment() instanceof Environment.Jvm world && !launch.isDebugged()
-        ? spares.take(new SpareProcs.Template(world, jars)).orElse(null)
-        : null;
-  }
-
-  /** Starts a JVM that waits until it becomes a proc. */
-  private ChildProcess launchSpare(SpareProcs.Template template) {
-    try {
-      Map<String, String> variables = new HashMap<>();
-      List<String> command = jvm(template, variables);
-      command.add(JvmCommand.SPARE);
-      variables.putAll(ProcEnvironment.variables(host()));
-      ProcId nobody = WorldId.SYSTEM.proc(0);
-      return processes.launch(nobody, command, variables, Optional.empty(), outputs.beginSpare());
-    } catch (IOException e) {
-      throw new CompletionException(e);
-    }
-  }
-
-  /** Starts the next spare, now that the previous one is ready. */
-  void spareReady() {
-    spares.ready();
-    replenishSpares();
-  }
-
-  private void replenishSpares() {
-    if (starts.isIdle()) {
-      spares.replenish();
-    }
   }
 
   /**
@@ -330,7 +272,6 @@ final class ChildLauncher {
   /** Releases the start permit of a proc that has joined or exited. */
   void releasePermit(ProcStart proc) {
     starts.release(proc).ifPresent(this::reportWaiting);
-    replenishSpares();
   }
 
   /** Fails unless the host may run the proc. */
@@ -363,22 +304,14 @@ final class ChildLauncher {
   /**
    * Launches a process. Blocks while it reads and writes files.
    *
-   * @param spare a process to use instead, or null
    */
   private ChildProcess launchNow(
-      Launch launch, List<Path> jars, ChildProcess spare, int localRank, ProcessOutput output) {
+      Launch launch, List<Path> jars, int localRank, ProcessOutput output) {
     ProcId proc = launch.proc().proc();
     Optional<LeaseTerm> term = leased.term(launch.proc());
     Map<String, String> variables = new HashMap<>();
     List<String> command = new ArrayList<>();
     try {
-      if (spare != null) {
-        if (term.isPresent()) {
-          term.get().adopt(spare);
-        }
-        spare.assign(output, identity(launch, localRank));
-        return spare;
-      }
       if (launch.environment() instanceof Exec program) {
         Optional<String> directory =
             program.files().isEmpty()
@@ -392,7 +325,7 @@ final class ChildLauncher {
             proc, program, directory, group, identity(launch, localRank), output, term);
       }
       if (launch.environment() instanceof Environment.Jvm world) {
-        command = jvm(new SpareProcs.Template(world, jars), variables);
+        command = jvm(world, jars, variables);
       }
       if (launch.isDebugged()) {
         command.add(1, DebugTarget.JVM_OPTION);
@@ -405,13 +338,13 @@ final class ChildLauncher {
   }
 
   /** Returns the command line of a JVM, and adds the variables that it needs. */
-  private List<String> jvm(SpareProcs.Template template, Map<String, String> variables)
+  private List<String> jvm(Environment.Jvm world, List<Path> jars, Map<String, String> variables)
       throws IOException {
     JvmCommand jvm = setup.settings().jvmCommand(setup.procMain());
     variables.putAll(UserEnvironment.forJvms());
     variables.put(ProcConfig.FILE, config.file().toString());
     variables.putAll(Signals.FREE_USR2);
-    return new ArrayList<>(jvm.with(template.jars()).command(template.environment().options()));
+    return new ArrayList<>(jvm.with(jars).command(world.options()));
   }
 
   private ClusterNode host() {
@@ -447,7 +380,6 @@ final class ChildLauncher {
    * includes processes that are still being launched.
    */
   void close(Collection<RunningChild> running) {
-    spares.close();
     List<CompletableFuture<?>> launches = new ArrayList<>();
     for (RunningChild child : running) {
       if (child instanceof ProcessChild process) {

@@ -222,10 +222,6 @@ final class ChildSupervisor {
     }
   }
 
-  void onSpareReady() {
-    launcher.spareReady();
-  }
-
   ProcStopper stopper() {
     return stopper;
   }

@@ -326,8 +326,6 @@ public final class HostAgent {
       children.onReady(ready);
     } else if (message instanceof HostMessage.HandingOver handover) {
       children.stopper().onHandingOver(handover);
-    } else if (message instanceof HostMessage.SpareReady) {
-      children.onSpareReady();
     } else if (message instanceof HostMessage.Announce announce) {
       servedSystem = Optional.of(announce.executionId());
       announce.replyTo().tell(announcement());

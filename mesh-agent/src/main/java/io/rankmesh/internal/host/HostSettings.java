@@ -26,7 +26,6 @@ import java.util.Optional;
  * @param labels labels of every proc on the host
  * @param jvmOptions options of every JVM proc
  * @param concurrentStarts maximum number of JVM procs that start at the same time
- * @param spareProcs number of JVMs that are kept for the next procs
  * @param sharedArchive class data archive of JVM procs
  * @param ports the rendezvous ports of programs
  */
@@ -41,7 +40,6 @@ public record HostSettings(
     Labels labels,
     List<String> jvmOptions,
     int concurrentStarts,
-    int spareProcs,
     Optional<Path> sharedArchive,
     PortRange ports) {
   /**
@@ -63,7 +61,6 @@ public record HostSettings(
         new Labels(in.textsByName("labels")),
         in.texts("jvm.options"),
         concurrentStarts(in.integer("advanced.concurrent-jvm-starts", 0, 10_000)),
-        in.integer("spare-procs", 0, 1_000),
         Optional.of(in.text("jvm.shared-archive")).filter(file -> !file.isEmpty()).map(Path::of),
         PortRange.from(root).orElse(PortRange.DEFAULT));
   }

@@ -46,11 +46,6 @@ final class StartLimiter {
     return waiting.keySet().stream().findFirst();
   }
 
-  /** Returns whether no proc is starting or waiting. */
-  synchronized boolean isIdle() {
-    return starting.isEmpty() && waiting.isEmpty();
-  }
-
   private void grantPermits() {
     Iterator<Map.Entry<ProcStart, CompletableFuture<Void>>> next = waiting.entrySet().iterator();
     while (starting.size() < max && next.hasNext()) {

@@ -42,7 +42,6 @@ public final class ChildProcess {
   private final ProcessHandle handle;
   private final ProcessTree tree;
   private final Process process;
-  private final String mark;
   private final CompletionStage<ProcExit> exit;
   private final ProcessPipes pipes;
   private final Orphans orphans;
@@ -56,13 +55,11 @@ public final class ChildProcess {
   /**
    * Monitors a process.
    *
-   * @param mark the {@link OrphanReaper#MARK} of the process
    * @param oomKills the processes that were killed by the OOM killer
    */
   ChildProcess(
-      Process process, ProcessPipes pipes, Orphans orphans, String mark, OomKills oomKills) {
+      Process process, ProcessPipes pipes, Orphans orphans, OomKills oomKills) {
     this.process = process;
-    this.mark = mark;
     this.oomKills = oomKills;
     this.oomKillsBefore = oomKills.count();
     this.handle = process.toHandle();
@@ -106,14 +103,6 @@ public final class ChildProcess {
     return pipes.output();
   }
 
-  ProcessHandle handle() {
-    return handle;
-  }
-
-  String mark() {
-    return mark;
-  }
-
   /** Closes the standard input of the process. */
   public void closeInput() {
     closeInput(process);
@@ -145,29 +134,8 @@ public final class ChildProcess {
    * has room for thousands of requests.
    */
   public void requestHeartbeat() {
-    send(ByteBuffer.allocate(Integer.BYTES).putInt(0));
-  }
-
-  /**
-   * Turns a spare JVM into a proc. Its output belongs to that proc from now on.
-   *
-   * @param variables the variables of {@link ProcEnvironment}, which other procs have in their
-   *     environment
-   */
-  public void assign(ProcessOutput output, Map<String, String> variables) {
-    pipes.redirect(output);
-    byte[] text =
-        variables.entrySet().stream()
-            .map(variable -> variable.getKey() + "=" + variable.getValue())
-            .collect(Collectors.joining("\n"))
-            .getBytes(UTF_8);
-    send(ByteBuffer.allocate(Integer.BYTES + text.length).putInt(text.length).put(text));
-  }
-
-  /** Sends a message that {@link ParentWatch} receives. */
-  private void send(ByteBuffer message) {
     try {
-      process.getOutputStream().write(message.array());
+      process.getOutputStream().write(0);
       process.getOutputStream().flush();
     } catch (IOException e) {
       // The process has exited.

@@ -50,20 +50,6 @@ public final class LeaseTerm implements AutoCloseable {
     guard.renew();
   }
 
-  /**
-   * Adds a spare JVM to this term, before it becomes a proc.
-   *
-   * @throws IOException if the spare may not become a proc
-   */
-  public void adopt(ChildProcess spare) throws IOException {
-    try {
-      guard.watch(spare.mark(), spare.handle());
-    } finally {
-      spare.exit().thenRun(() -> guard.forget(spare.mark()));
-    }
-    require();
-  }
-
   /** Fails unless a process of this term may run now. */
   void require() throws IOException {
     if (hasExpired()) {

@@ -14,11 +14,6 @@ import java.util.stream.Collectors;
 public final class ParentWatch {
   private ParentWatch() {}
 
-  /** Reads the standard input until EOF. */
-  private interface Reader {
-    void readToEnd(InputStream stdin) throws IOException;
-  }
-
   /**
    * Runs {@code onParentGone} once, on a daemon thread, at the end of {@code stdin} or if {@code
    * stdin} cannot be read. Ignores all input.
@@ -26,60 +21,22 @@ public final class ParentWatch {
    * @param stdin the child's standard input; no other code may read it
    */
   public static void whenParentExits(InputStream stdin, Runnable onParentGone) {
-    start(stdin, input -> input.transferTo(OutputStream.nullOutputStream()), onParentGone);
+    listen(stdin, () -> {}, onParentGone);
   }
 
-  /** Receives what the host of a JVM proc sends to it. */
-  public interface Listener {
-    /** Called when the host has exited. */
-    void onHostExited();
-
-    /** Called when the host requests a heartbeat. */
-    void onHeartbeatRequest();
-
-    /**
-     * Called when this spare JVM becomes a proc with these variables of {@link ProcEnvironment}.
-     */
-    void onAssigned(Map<String, String> variables);
-  }
-
-  /**
-   * Listens to the host on a daemon thread. Each message begins with its length. An empty one
-   * requests a heartbeat.
-   */
-  public static void listen(InputStream stdin, Listener listener) {
-    start(
-        stdin,
-        input -> {
-          DataInputStream messages = new DataInputStream(input);
-          while (true) {
-            int length = messages.readInt(); // fails at the end of the input
-            if (length == 0) {
-              listener.onHeartbeatRequest();
-            } else {
-              listener.onAssigned(variables(new String(messages.readNBytes(length), UTF_8)));
-            }
-          }
-        },
-        listener::onHostExited);
-  }
-
-  private static Map<String, String> variables(String text) {
-    return text.lines()
-        .map(line -> line.split("=", 2))
-        .collect(Collectors.toMap(variable -> variable[0], variable -> variable[1]));
-  }
-
-  private static void start(InputStream stdin, Reader reader, Runnable onHostExited) {
+  /** Like {@link #whenParentExits}, but each byte of the input requests a heartbeat. */
+  public static void listen(InputStream stdin, Runnable onHeartbeatRequest, Runnable onParentGone) {
     Thread thread =
         new Thread(
             () -> {
               try {
-                reader.readToEnd(stdin);
+                while (stdin.read() >= 0) {
+onHeartbeatRequest.run();
+}
               } catch (IOException e) {
-                // EOF, or a read error, which is treated as EOF.
+                // A read error is treated as EOF.
               }
-              onHostExited.run();
+              onParentGone.run();
             },
             "parent-watch");
     thread.setDaemon(true);

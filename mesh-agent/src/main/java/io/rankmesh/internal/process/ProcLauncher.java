@@ -100,7 +100,7 @@ public final class ProcLauncher implements AutoCloseable {
     } else {
       register(guard, mark, process.toHandle(), proc);
     }
-    ChildProcess child = new ChildProcess(process, pipes, orphans, mark, oomKills);
+    ChildProcess child = new ChildProcess(process, pipes, orphans, oomKills);
     child.exit().thenRun(() -> guard.forget(mark));
     return child;
   }

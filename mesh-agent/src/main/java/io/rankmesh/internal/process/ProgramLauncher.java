@@ -82,15 +82,6 @@ public final class ProgramLauncher {
     return process;
   }
 
-  /** Passes a warning to the consumer if the program loads an MPI library. Does not block. */
-  public void detectMpi(ChildProcess process, Consumer<String> warning) {
-    String text =
-        "has loaded an MPI library (%s), but the mesh does not form MPI groups; if the program"
-            + " uses MPI, each rank runs alone, and you need mpirun instead";
-    new MpiDetector(process.handle(), blocking, library -> warning.accept(text.formatted(library)))
-        .start();
-  }
-
   /** Completes when a program is ready. */
   public CompletableFuture<Void> whenReady(ChildProcess process, Exec program) {
     if (program.ready() instanceof Ready.Printed) {

@@ -46,7 +46,6 @@ class HostSettingsTest {
                     "-XX:+UseCountedLoopSafepoints",
                     "-XX:LoopStripMiningIter=1000"),
                 Runtime.getRuntime().availableProcessors(),
-                0,
                 Optional.empty(),
                 PortRange.DEFAULT));
   }
@@ -55,7 +54,7 @@ class HostSettingsTest {
   void readsConfiguredValues() {
     Config set =
         with(
-            "advanced.exit-timeout = 4s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, output { directory = /spool, spool-size = 1MiB, retention = 1h, shutdown-timeout = 0s }, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, advanced.orphan-grace = 8s, spare-procs = 2, labels { zone = a, \"gpu.type\" = h100 },"
+            "advanced.exit-timeout = 4s, proc-start-timeout = 5s, advanced.stderr-tail-lines = 0, output { directory = /spool, spool-size = 1MiB, retention = 1h, shutdown-timeout = 0s }, advanced.max-exited-procs = 7, advanced.output-timeout = 6s, advanced.orphan-grace = 8s, labels { zone = a, \"gpu.type\" = h100 },"
                 + " jvm { options = [\"-Xmx1g\"], shared-archive = \"/tmp/mesh.jsa\" }, advanced.concurrent-jvm-starts = 3");
 
     assertThat(HostSettings.from(set))
@@ -71,7 +70,6 @@ class HostSettingsTest {
                 new Labels(Map.of("zone", "a", "gpu.type", "h100")),
                 List.of("-Xmx1g"),
                 3,
-                2,
                 Optional.of(Path.of("/tmp/mesh.jsa")),
                 PortRange.DEFAULT));
   }
@@ -112,7 +110,6 @@ class HostSettingsTest {
             Labels.none(),
             List.of("-Xmx1g"),
             1,
-            0,
             Optional.empty(),
             PortRange.DEFAULT);
 

@@ -196,7 +196,6 @@ class HostStopTest extends HostTest {
             HostMessage.FindPort.class,
             HostMessage.ProcReady.class,
             HostMessage.HandingOver.class,
-            HostMessage.SpareReady.class,
             HostMessage.ListLinks.class,
             HostMessage.StopProc.class,
             HostMessage.StopProcs.class,

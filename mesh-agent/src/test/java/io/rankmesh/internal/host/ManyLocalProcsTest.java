@@ -87,7 +87,6 @@ class ManyLocalProcsTest {
                 TestHost.LABELS,
                 List.of(),
                 1,
-                0,
                 Optional.empty(),
                 PortRange.DEFAULT),
             TestHost.DETECTION,

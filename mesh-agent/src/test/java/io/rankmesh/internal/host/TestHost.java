@@ -165,7 +165,6 @@ final class TestHost implements AutoCloseable {
                 LABELS,
                 List.of("-XX:TieredStopAtLevel=1"),
                 CONCURRENT_STARTS,
-                0,
                 Optional.empty(),
                 PortRange.DEFAULT),
             detection,

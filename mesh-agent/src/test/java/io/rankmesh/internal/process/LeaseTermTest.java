@@ -82,17 +82,6 @@ class LeaseTermTest {
   }
 
   @Test
-  @DisplayName("HA-16: a spare is leased once it becomes a leased proc")
-  void killsAnAdoptedSpare() throws IOException {
-    ChildProcess spare = children.sh(SLEEP);
-    term.adopt(spare);
-
-    renewForTheLastTime();
-
-    assertThat(Children.exitOf(spare).code()).isEqualTo(137);
-  }
-
-  @Test
   @DisplayName("HA-16: leased processes get no grace period after the exit of their host")
   void expiresWithTheHost() throws IOException {
     ChildProcess child = children.sh(term, SLEEP);

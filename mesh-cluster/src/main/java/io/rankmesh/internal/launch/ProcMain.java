@@ -58,30 +58,20 @@ public final class ProcMain {
 
   /**
    * Runs the proc without arguments; its settings are in the environment variables of {@link
-   * ProcEnvironment}. They are also system properties. With {@value JvmCommand#SPARE}, the settings
-   * arrive later.
+   * ProcEnvironment}. They are also system properties.
    */
   public static void main(String[] args) {
-    CompletableFuture<Map<String, String>> variables = new CompletableFuture<>();
     AtomicReference<Runnable> sendHeartbeat = new AtomicReference<>(() -> {});
     ParentWatch.listen(
-        new FileInputStream(FileDescriptor.in), new HostListener(variables, sendHeartbeat));
+        new FileInputStream(FileDescriptor.in), () -> sendHeartbeat.get().run(),
+() -> Runtime.getRuntime().halt(FAILED)); // silently, because only the host reads its output
     System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages
     Signals.handle("USR1", () -> {}); // until user code installs its own handlers
     Signals.handle("USR2", () -> {});
-    boolean isSpare = List.of(args).equals(List.of(JvmCommand.SPARE));
     try {
-      if (!isSpare) {
-        ProcEnvironment.from(System.getenv());
-        variables.complete(System.getenv());
-      }
-      ClusterNode host = ProcEnvironment.host(System.getenv());
-      ActorSystem<Void> system = start(host);
-      ActorRef<HostMessage> hostAgent = NodeActors.hostAgent(system, host.address());
-      if (isSpare) {
-        ProcNode.rehearse(system, host).thenRun(() -> hostAgent.tell(new HostMessage.SpareReady()));
-      }
-      ProcEnvironment environment = ProcEnvironment.from(variables.join());
+      ProcEnvironment environment = ProcEnvironment.from(System.getenv());
+      ActorSystem<Void> system = start(environment);
+      ActorRef<HostMessage> hostAgent = NodeActors.hostAgent(system, environment.host().address());
       sendHeartbeat.set(heartbeatSender(system, hostAgent, environment));
       run(system, environment);
     } catch (IllegalArgumentException e) {
@@ -90,41 +80,16 @@ public final class ProcMain {
     }
   }
 
-  /**
-   * Exits this JVM when its host exits, and receives the identity of a spare.
-   *
-   * @param sendHeartbeat sends a heartbeat to the host
-   */
-  private record HostListener(
-      CompletableFuture<Map<String, String>> variables, AtomicReference<Runnable> sendHeartbeat)
-      implements ParentWatch.Listener {
-    @Override
-    public void onHeartbeatRequest() {
-      sendHeartbeat.get().run();
-    }
-
-    @Override
-    public void onHostExited() {
-      Runtime.getRuntime().halt(FAILED); // silently, because only the host reads its output
-    }
-
-    @Override
-    public void onAssigned(Map<String, String> assigned) {
-      variables.complete(assigned);
-    }
-  }
-
-  private static ActorSystem<Void> start(ClusterNode host) {
+  private static ActorSystem<Void> start(ProcEnvironment environment) {
     try {
       return ProcNode.start(
-          host,
+environment.host(),
           NO_SHUTDOWN_HOOK
               .withFallback(ProcConfig.ofHost(System.getenv()))
               .withFallback(ConfigFactory.defaultApplication()));
     } catch (RuntimeException e) {
-      String proc = System.getenv().getOrDefault(ProcEnvironment.PROC_ID, "");
       System.err.println(
-          "proc " + proc + ": can't start: " + (e.getMessage() == null ? e : e.getMessage()));
+          "proc " + environment.proc() + ": can't start: " + (e.getMessage() == null ? e : e.getMessage()));
       System.exit(FAILED);
       throw e;
     }

@@ -40,9 +40,6 @@ final class ProcNode {
   private static final String CLUSTER_MEMBER = "mesh.proc.cluster-member";
   private static final String EXTENSIONS = "akka.extensions";
 
-  /** A proc of a reserved world, which may not join. */
-  private static final ProcId NOBODY = ProcId.parse("hostspare[0]");
-
   private ProcNode() {}
 
   /** Starts the node of a proc. Blocks until it is a member of the cluster, if it has to be. */
@@ -104,27 +101,6 @@ final class ProcNode {
   /** Starts the agent of the proc. {@code onTerminated} receives the exit code. */
   static ActorRef<ProcMessage> startAgent(
       ActorSystem<?> system, ProcEnvironment environment, IntConsumer onTerminated) {
-    return startAgent(
-        system, environment, ProcessHandle.current().pid(), ProcAddress.SOLE_AGENT, onTerminated);
-  }
-
-  /**
-   * Starts an agent that the control plane refuses because of its name, and completes when that has
-   * happened. All code that starts a proc has then run once, so that the next start is fast.
-   */
-  static CompletableFuture<Integer> rehearse(ActorSystem<?> system, ClusterNode host) {
-    ProcEnvironment nobody = new ProcEnvironment(NOBODY, 0, host, Shape.parse("slot=1"), 0);
-    CompletableFuture<Integer> refused = new CompletableFuture<>();
-    startAgent(system, nobody, 0, "mesh-rehearsal", refused::complete);
-    return refused;
-  }
-
-  private static ActorRef<ProcMessage> startAgent(
-      ActorSystem<?> system,
-      ProcEnvironment environment,
-      long pid,
-      String name,
-      IntConsumer onTerminated) {
     Config config = system.settings().config();
     ProcSettings settings = ProcSettings.from(config);
     String node = system.address().toString();
@@ -136,7 +112,7 @@ final class ProcNode {
             new Incarnation(environment.start(), uid),
             node,
             config.getBoolean(CLUSTER_MEMBER) ? new ClusterNode(node, uid) : environment.host(),
-            pid,
+ProcessHandle.current().pid(),
             HostSettings.from(config).labels(),
             MeshNode.actorTypes(system),
             environment.expected(),
@@ -146,6 +122,6 @@ final class ProcNode {
             WallClock::now,
             AwakeClock::instant,
             onTerminated);
-    return system.systemActorOf(ProcAgent.create(setup), name, ProcSettings.AGENT_DISPATCHER);
+    return system.systemActorOf(ProcAgent.create(setup), ProcAddress.SOLE_AGENT, ProcSettings.AGENT_DISPATCHER);
   }
 }

@@ -153,9 +153,6 @@ public sealed interface HostMessage extends MeshSerializable {
   record HandingOver(ProcStart proc, Set<String> actors, ActorRef<Ack> replyTo)
       implements HostMessage {}
 
-  /** Notifies the host that a spare JVM has started. Sent once by the JVM; there is no reply. */
-  record SpareReady() implements HostMessage {}
-
   /**
    * Requests the state of the links from this host's node to other nodes. Sent by clients; the
    * reply is {@link NodeLinks}.

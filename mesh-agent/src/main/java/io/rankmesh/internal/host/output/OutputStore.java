@@ -80,14 +80,6 @@ public final class OutputStore {
             new StoredOutput(launch.proc(), Optional.empty(), launch.outputReader())));
   }
 
-  /** Returns the output of a process that belongs to no proc yet. It is only echoed. */
-  public ProcessOutput beginSpare() {
-    Spool nothing = directory.newSpool(false);
-    nothing.close();
-    return new ProcessOutput(
-        WorldId.SYSTEM.proc(0), nothing, Optional.of(echo), Optional.empty(), Duration.ZERO);
-  }
-
   /** Called when the host has forgotten an exited proc. */
   public void forget(ProcStart proc) {
     server.tell(new OutputServer.Forgotten(proc));

@@ -33,9 +33,6 @@ public record JvmCommand(
   /** First Java version that prints a warning about Akka's memory access. */
   private static final int UNSAFE_WARNS_SINCE = 24;
 
-  /** Argument with which a proc's main class starts, and then waits until it becomes a proc. */
-  public static final String SPARE = "spare";
-
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC\\b");
   private static final Pattern OF_COLLECTOR = Pattern.compile(COLLECTOR + "|-XX:NewRatio=");
   private static final List<String> OF_ENVIRONMENT =

@@ -101,17 +101,7 @@ public record ProcEnvironment(
     return environment;
   }
 
-  /** Returns the variables from which a spare JVM learns its host. */
-  public static Map<String, String> variables(ClusterNode host) {
-    return Map.of(BOOTSTRAP_ADDR, host.address(), HOST_UID, Long.toString(host.uid()));
-  }
-
-  /**
-   * Reads the host from the variables of a proc or spare JVM.
-   *
-   * @throws IllegalArgumentException like {@link #from}
-   */
-  public static ClusterNode host(Map<String, String> variables) {
+  private static ClusterNode host(Map<String, String> variables) {
     String address =
         read(variables, BOOTSTRAP_ADDR, ADDRESS_EXAMPLE, text -> text, ProcEnvironment::isAddress);
     long uid = read(variables, HOST_UID, "an integer", Long::parseLong, number -> true);
@@ -145,7 +135,8 @@ public record ProcEnvironment(
     Map<String, String> variables = new LinkedHashMap<>();
     variables.put(WORLD_ID, proc.world().name());
     variables.put(PROC_ID, proc.toString());
-    variables.putAll(variables(host));
+    variables.put(BOOTSTRAP_ADDR, host.address());
+variables.put(HOST_UID, Long.toString(host.uid()));
     variables.put(WORLD_SIZE, Integer.toString(shape.size()));
     variables.put(WORLD_SHAPE, shape.toString());
     variables.put(RANK, proc.rank().toString());

@@ -19,29 +19,25 @@ final class OutputPump {
 
   private final CompletableFuture<InputStream> connected;
   private final Stream stream;
-  private final Supplier<ProcessOutput> output;
+  private final ProcessOutput output;
   private final byte[] buffer = new byte[Spool.MAX_CHUNK_BYTES];
   private final CompletableFuture<Void> copied = new CompletableFuture<>();
   private boolean isReading; // guarded by this
   private boolean isFinishing; // guarded by this
 
   private OutputPump(
-      CompletableFuture<InputStream> connected, Stream stream, Supplier<ProcessOutput> output) {
+      CompletableFuture<InputStream> connected, Stream stream, ProcessOutput output) {
     this.connected = connected;
     this.stream = stream;
     this.output = output;
   }
 
-  /**
-   * Starts the thread.
-   *
-   * @param output changes when a spare process becomes a proc
-   */
+  /** Starts the thread. */
   static OutputPump start(
       String threadName,
       CompletableFuture<InputStream> pipe,
       Stream stream,
-      Supplier<ProcessOutput> output) {
+      ProcessOutput output) {
     OutputPump pump = new OutputPump(pipe, stream, output);
     Thread thread = new Thread(null, pump::run, threadName, STACK_BYTES);
     thread.setDaemon(true);
@@ -120,13 +116,13 @@ final class OutputPump {
       isReading = false;
     }
     if (count > 0) {
-      output.get().accept(stream, Arrays.copyOf(buffer, count));
+      output.accept(stream, Arrays.copyOf(buffer, count));
     }
     return count;
   }
 
   private void complete() {
-    output.get().end(stream);
+    output.end(stream);
     copied.complete(null);
   }
 }

@@ -16,7 +16,7 @@ public final class ProcessPipes {
   private final OutputPump stdout;
   private final OutputPump stderr;
   private final CompletableFuture<Void> copied;
-  private volatile ProcessOutput output;
+  private final ProcessOutput output;
 
   /**
    * Starts the threads before the process, so that they are ready however soon it exits. The caller
@@ -28,8 +28,8 @@ public final class ProcessPipes {
     this.output = output;
     this.timeout = timeout;
     this.stderrTailLines = stderrTailLines;
-    this.stdout = OutputPump.start(name + " stdout", stdoutPipe, Stream.STDOUT, this::output);
-    this.stderr = OutputPump.start(name + " stderr", stderrPipe, Stream.STDERR, this::output);
+    this.stdout = OutputPump.start(name + " stdout", stdoutPipe, Stream.STDOUT, output);
+    this.stderr = OutputPump.start(name + " stderr", stderrPipe, Stream.STDERR, output);
     this.copied = CompletableFuture.allOf(stdout.whenCopied(), stderr.whenCopied());
   }
 
@@ -47,11 +47,6 @@ public final class ProcessPipes {
 
   public ProcessOutput output() {
     return output;
-  }
-
-  /** Sends further bytes to another output, because a spare process has become a proc. */
-  public void redirect(ProcessOutput other) {
-    output = other;
   }
 
   /** Returns the last lines of stderr, oldest first. */

@@ -35,7 +35,7 @@ class OutputPumpTest {
     PipedInputStream pipe = new PipedInputStream(daemon, BYTES);
     daemon.write(new byte[bytes]);
     return OutputPump.start(
-        "pump", CompletableFuture.completedFuture(pipe), Stream.STDOUT, () -> output);
+        "pump", CompletableFuture.completedFuture(pipe), Stream.STDOUT, output);
   }
 
   @Test

@@ -136,17 +136,17 @@ class ProgramWorldsTest {
   }
 
   @Test
-  @DisplayName("HA-24: a warning is published, unless it is about an earlier start")
+  @DisplayName("a warning is published, unless it is about an earlier start")
   void aWarningIsPublished() {
     create(new Recovery.Evict());
 
-    scene.worlds.procs().warning(LAST, scene.startOf(LAST), "has loaded MPI");
+    scene.worlds.procs().warning(LAST, scene.startOf(LAST), "left a process behind");
     scene.worlds.procs().warning(LAST, scene.startOf(LAST) - 1, "is stale");
     join(0);
 
     assertThat(scene.events())
         .filteredOn(WorldEvent.ProcWarning.class::isInstance)
-        .containsExactly(new WorldEvent.ProcWarning(LAST, "has loaded MPI"));
+        .containsExactly(new WorldEvent.ProcWarning(LAST, "left a process behind"));
   }
 
   @Test
