@@ -16,19 +16,16 @@ record Outlier(
     WorldId world, RankSet ranks, List<UsageOutlier> usage, List<StacksReport.Outlier> stacks) {
 
   /**
-   * Combines the findings about the same ranks. Stragglers, memory growth and garbage collection
-   * come first, because they persist; then stacks; then CPU usage, which is only a symptom.
+   * Combines the findings about the same ranks. Those from usage come first, because they persist.
    *
    * @param usage the most important first
    * @param stacks the most important first
    */
   static List<Outlier> merge(
       WorldId world, List<UsageOutlier> usage, List<StacksReport.Outlier> stacks) {
-    return Stream.of(
-            usage.stream().filter(one -> !isSymptom(one)).map(UsageOutlier::ranks),
-            stacks.stream().map(StacksReport.Outlier::ranks),
-            usage.stream().map(UsageOutlier::ranks))
-        .flatMap(ranks -> ranks)
+    return Stream.concat(
+            usage.stream().map(UsageOutlier::ranks),
+            stacks.stream().map(StacksReport.Outlier::ranks))
         .distinct()
         .map(ranks -> of(world, ranks, usage, stacks))
         .toList();
@@ -41,13 +38,6 @@ record Outlier(
         ranks,
         usage.stream().filter(one -> one.ranks().equals(ranks)).toList(),
         stacks.stream().filter(one -> one.ranks().equals(ranks)).toList());
-  }
-
-  private static boolean isSymptom(UsageOutlier outlier) {
-    return switch (outlier.kind()) {
-      case STRAGGLER, MEMORY_GROWTH, HIGH_GC -> false;
-      case HIGH_CPU, LOW_CPU -> true;
-    };
   }
 
   private String text() {

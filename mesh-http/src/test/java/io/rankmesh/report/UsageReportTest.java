@@ -110,8 +110,7 @@ class UsageReportTest {
     List<UsageOutlier> usage =
         List.of(
             outlier(2, Kind.STRAGGLER, WAIT, "held up the others"),
-            outlier(5, Kind.MEMORY_GROWTH, MEMORY, "grew by 1 GiB"),
-            outlier(7, Kind.HIGH_CPU, CPU, "used 1 core"));
+            outlier(5, Kind.MEMORY_GROWTH, MEMORY, "grew by 1 GiB"));
     List<StacksReport.Outlier> stacks =
         List.of(
             new StacksReport.Outlier(rank(0), false, "does not reply"),
@@ -122,8 +121,7 @@ class UsageReportTest {
         .containsExactly(
             "SLOW  train[2] held up the others; trainer: busy at load",
             "MEMORY  train[5] grew by 1 GiB",
-            "SLOW  train[0]: does not reply",
-            "SLOW  train[7] used 1 core");
+            "SLOW  train[0]: does not reply");
   }
 
   @Test

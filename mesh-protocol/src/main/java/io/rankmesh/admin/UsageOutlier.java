@@ -14,13 +14,7 @@ public record UsageOutlier(RankSet ranks, Kind kind, Measure measure, String tex
   public enum Kind {
     /** The other ranks wait for it in collectives. */
     STRAGGLER,
-    /** Its memory or heap grows steadily. */
-    MEMORY_GROWTH,
-    /** It spends much of its time in garbage collection. */
-    HIGH_GC,
-    /** It is busy while most ranks are not. */
-    HIGH_CPU,
-    /** It is idle while most ranks are busy. */
-    LOW_CPU
+    /** Its heap keeps growing, or its memory if it is a program. */
+    MEMORY_GROWTH
   }
 }

@@ -95,7 +95,8 @@ public sealed interface WorldEvent extends MeshSerializable {
   }
 
   /**
-   * The program of a rank may not work as its user expects, for example because it has left processes behind. Snapshots do not contain warnings, so only current subscribers see them.
+   * The program of a rank may not work as its user expects, for example because it has left
+   * processes behind. Snapshots do not contain warnings, so only current subscribers see them.
    *
    * @param warning completes a sentence that begins with the proc
    */

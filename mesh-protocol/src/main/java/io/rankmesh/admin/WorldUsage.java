@@ -11,8 +11,8 @@ import java.util.List;
  * @param ranks the samples, by lowest rank. A rank has each measure in at most one of them. A rank
  *     that has failed keeps its last memory and heap until it starts again; other ranks without a
  *     current sample are missing. Once the world has finished, each rank has its last sample.
- * @param outliers the most important first. A failed rank remains an outlier until it starts again.
- *     A finished world keeps its last outliers, and its longest straggler if that lasted at least a
+ * @param outliers the most important first. A failed rank keeps its leak until it starts again. A
+ *     finished world keeps its last outliers, and its longest straggler if that lasted at least a
  *     tenth of the run.
  */
 public record WorldUsage(

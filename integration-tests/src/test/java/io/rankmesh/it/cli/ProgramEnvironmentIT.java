@@ -7,7 +7,6 @@ import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.program.Distribution;
 import io.rankmesh.it.program.Installation;
 import io.rankmesh.it.program.Program;
-import io.rankmesh.it.program.Python;
 import io.rankmesh.testing.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -47,7 +47,6 @@ import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.ProcStart;
-import io.rankmesh.topology.WorldId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +60,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -201,10 +199,12 @@ final class ChildLauncher {
         authorize(launch)
             .thenCompose(authorized -> code(launch))
             .thenCompose(
-                jars -> acquirePermit(launch).thenCompose(now -> admission(launch)).thenApply(now -> jars));
+                jars ->
+                    acquirePermit(launch)
+                        .thenCompose(now -> admission(launch))
+                        .thenApply(now -> jars));
     CompletableFuture<ChildProcess> launched =
-        code.thenApplyAsync(
-            jars -> launchNow(launch, jars, localRank, output), blocking);
+        code.thenApplyAsync(jars -> launchNow(launch, jars, localRank, output), blocking);
     launched.whenComplete(
         (process, failure) -> {
           if (failure != null) {
@@ -301,10 +301,7 @@ final class ChildLauncher {
     return jars;
   }
 
-  /**
-   * Launches a process. Blocks while it reads and writes files.
-   *
-   */
+  /** Launches a process. Blocks while it reads and writes files. */
   private ChildProcess launchNow(
       Launch launch, List<Path> jars, int localRank, ProcessOutput output) {
     ProcId proc = launch.proc().proc();

@@ -1,26 +1,20 @@
 package io.rankmesh.internal.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.StackTrace;
 import io.rankmesh.internal.os.OomKills;
 import io.rankmesh.internal.os.Signals;
-import io.rankmesh.internal.process.environment.ProcEnvironment;
 import io.rankmesh.internal.process.output.ProcessOutput;
 import io.rankmesh.internal.process.output.ProcessPipes;
 import io.rankmesh.protocol.time.WallClock;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /**
  * A process that {@link ProcLauncher} started.
@@ -57,8 +51,7 @@ public final class ChildProcess {
    *
    * @param oomKills the processes that were killed by the OOM killer
    */
-  ChildProcess(
-      Process process, ProcessPipes pipes, Orphans orphans, OomKills oomKills) {
+  ChildProcess(Process process, ProcessPipes pipes, Orphans orphans, OomKills oomKills) {
     this.process = process;
     this.oomKills = oomKills;
     this.oomKillsBefore = oomKills.count();

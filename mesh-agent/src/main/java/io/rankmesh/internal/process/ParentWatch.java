@@ -1,14 +1,7 @@
 package io.rankmesh.internal.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.rankmesh.internal.process.environment.ProcEnvironment;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Runs in a child and detects the exit of the host that started it, whatever the cause. */
 public final class ParentWatch {
@@ -31,8 +24,8 @@ public final class ParentWatch {
             () -> {
               try {
                 while (stdin.read() >= 0) {
-onHeartbeatRequest.run();
-}
+                  onHeartbeatRequest.run();
+                }
               } catch (IOException e) {
                 // A read error is treated as EOF.
               }

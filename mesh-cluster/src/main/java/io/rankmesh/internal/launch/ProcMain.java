@@ -10,10 +10,8 @@ import io.rankmesh.internal.host.HostAgent;
 import io.rankmesh.internal.membership.NodeActors;
 import io.rankmesh.internal.os.Signals;
 import io.rankmesh.internal.process.ParentWatch;
-import io.rankmesh.internal.process.environment.JvmCommand;
 import io.rankmesh.internal.process.environment.ProcConfig;
 import io.rankmesh.internal.process.environment.ProcEnvironment;
-import io.rankmesh.protocol.host.ClusterNode;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
@@ -22,8 +20,6 @@ import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,8 +59,10 @@ public final class ProcMain {
   public static void main(String[] args) {
     AtomicReference<Runnable> sendHeartbeat = new AtomicReference<>(() -> {});
     ParentWatch.listen(
-        new FileInputStream(FileDescriptor.in), () -> sendHeartbeat.get().run(),
-() -> Runtime.getRuntime().halt(FAILED)); // silently, because only the host reads its output
+        new FileInputStream(FileDescriptor.in),
+        () -> sendHeartbeat.get().run(),
+        () ->
+            Runtime.getRuntime().halt(FAILED)); // silently, because only the host reads its output
     System.setIn(InputStream.nullInputStream()); // actors must not read the host's messages
     Signals.handle("USR1", () -> {}); // until user code installs its own handlers
     Signals.handle("USR2", () -> {});
@@ -83,13 +81,16 @@ public final class ProcMain {
   private static ActorSystem<Void> start(ProcEnvironment environment) {
     try {
       return ProcNode.start(
-environment.host(),
+          environment.host(),
           NO_SHUTDOWN_HOOK
               .withFallback(ProcConfig.ofHost(System.getenv()))
               .withFallback(ConfigFactory.defaultApplication()));
     } catch (RuntimeException e) {
       System.err.println(
-          "proc " + environment.proc() + ": can't start: " + (e.getMessage() == null ? e : e.getMessage()));
+          "proc "
+              + environment.proc()
+              + ": can't start: "
+              + (e.getMessage() == null ? e : e.getMessage()));
       System.exit(FAILED);
       throw e;
     }

@@ -28,8 +28,6 @@ import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
-import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Shape;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -112,7 +110,7 @@ final class ProcNode {
             new Incarnation(environment.start(), uid),
             node,
             config.getBoolean(CLUSTER_MEMBER) ? new ClusterNode(node, uid) : environment.host(),
-ProcessHandle.current().pid(),
+            ProcessHandle.current().pid(),
             HostSettings.from(config).labels(),
             MeshNode.actorTypes(system),
             environment.expected(),
@@ -122,6 +120,7 @@ ProcessHandle.current().pid(),
             WallClock::now,
             AwakeClock::instant,
             onTerminated);
-    return system.systemActorOf(ProcAgent.create(setup), ProcAddress.SOLE_AGENT, ProcSettings.AGENT_DISPATCHER);
+    return system.systemActorOf(
+        ProcAgent.create(setup), ProcAddress.SOLE_AGENT, ProcSettings.AGENT_DISPATCHER);
   }
 }

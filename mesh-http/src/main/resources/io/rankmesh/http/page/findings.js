@@ -6,9 +6,6 @@ import {ago, count, duration, numbers, place, ranksText, time} from './format.js
 const CLAIMS = {
   STRAGGLER: 'keeps the other ranks waiting',
   MEMORY_GROWTH: 'may be leaking memory',
-  HIGH_GC: 'spends a lot of time in garbage collection',
-  HIGH_CPU: 'may be holding up the other ranks: it is busy while they are not',
-  LOW_CPU: 'may be holding up the other ranks: it is idle while they are busy',
 };
 const OTHER_CLAIM = 'may be holding up the other ranks';
 const MAX_CLAIMS = 2;

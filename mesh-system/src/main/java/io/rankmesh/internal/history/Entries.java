@@ -48,7 +48,7 @@ final class Entries {
     }
 
     private void absorb(Entry next) {
-      // A period is added again with each sample while it lasts.
+      // A period is added again with each window while it lasts.
       events += kind == Kind.STRAGGLER && next.from < to ? 0 : next.events;
       ranks.or(next.ranks);
       to = Math.max(to, next.to);

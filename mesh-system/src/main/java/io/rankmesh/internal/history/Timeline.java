@@ -153,8 +153,8 @@ final class Timeline {
   }
 
   /** Records a period in which ranks held up the others, or extends it. */
-  void straggler(Outliers.Period period) {
-    RankSet ranks = period.outlier().ranks();
+  void straggler(StragglerDetector.Period period) {
+    RankSet ranks = period.ranks();
     String topic = "" + period.rank();
     entries.add(
         new Entry(

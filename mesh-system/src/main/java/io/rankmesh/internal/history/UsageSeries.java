@@ -100,7 +100,9 @@ final class UsageSeries {
     if (Double.isNaN(value) || Double.isNaN(next)) {
       return Double.isNaN(value) ? next : value;
     }
-    return Trend.SIZES.contains(measure) ? Math.max(value, next) : value + (next - value) * share;
+    return LatestUsage.SIZES.contains(measure)
+        ? Math.max(value, next)
+        : value + (next - value) * share;
   }
 
   private record Aggregate(

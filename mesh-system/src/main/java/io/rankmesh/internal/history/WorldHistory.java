@@ -32,8 +32,9 @@ public final class WorldHistory {
   private final WorldId world;
   private final Timeline timeline = new Timeline();
   private final UsageSeries series = new UsageSeries();
-  private final Trends trends = new Trends();
-  private Optional<Outliers.Period> longestStraggler = Optional.empty();
+  private final LatestUsage latest = new LatestUsage();
+  private final StragglerDetector stragglers = new StragglerDetector();
+  private Optional<StragglerDetector.Period> longestStraggler = Optional.empty();
   private Optional<WorldUsage> usage = Optional.empty();
   private boolean isKnown;
   private boolean isOver;
@@ -63,12 +64,12 @@ public final class WorldHistory {
     if (event instanceof WorldEvent.ProcJoined joined) {
       int rank = joined.proc().rank().value();
       if (timeline.joined(now, rank, joined.incarnation(), joined.host().orElse(joined.node()))) {
-        trends.reset(rank);
+        reset(rank);
       }
     } else if (event instanceof WorldEvent.ProcLost lost) {
       changed(lost.proc().rank().value(), lost.health());
     } else if (event instanceof WorldEvent.ProcCompleted completed) {
-      trends.completed(completed.proc().rank().value());
+      completed(completed.proc().rank().value());
     } else if (event instanceof WorldEvent.Live) {
       isOver = false; // its name may have been reused during a gap in the events
     }
@@ -96,7 +97,7 @@ public final class WorldHistory {
       if (!isKnown) {
         timeline.running(rank, proc.incarnation(), host);
       } else if (timeline.joined(now, rank, proc.incarnation(), host)) {
-        trends.reset(rank);
+        reset(rank);
       }
       changed(rank, proc.health());
     }
@@ -112,12 +113,22 @@ public final class WorldHistory {
 
   private void changed(int rank, ProcHealth health) {
     if (health.isStoppedOnRequest()) {
-      trends.reset(rank);
+      reset(rank);
     } else if (health instanceof ProcHealth.Completed) {
-      trends.completed(rank);
+      completed(rank);
     } else if (!(health instanceof ProcHealth.Alive)) {
-      trends.failed(rank);
+      latest.failed(rank);
     }
+  }
+
+  private void reset(int rank) {
+    latest.reset(rank);
+    stragglers.forget(rank);
+  }
+
+  private void completed(int rank) {
+    latest.completed(rank);
+    stragglers.forget(rank);
   }
 
   /** Records one round of samples from all hosts. Ignored once the world has finished. */
@@ -134,7 +145,8 @@ public final class WorldHistory {
         .filter(WorldHistory::isValid)
         .forEach(usage -> split(withoutZeroMemory(usage), samples));
     series.add(now, samples);
-    trends.add(now, samples).ifPresent(this::straggler);
+    latest.add(now, samples);
+    stragglers.add(now, samples).ifPresent(this::straggler);
   }
 
   private static boolean isValid(Usage usage) {
@@ -162,9 +174,9 @@ public final class WorldHistory {
     }
   }
 
-  private void straggler(Outliers.Period period) {
+  private void straggler(StragglerDetector.Period period) {
     timeline.straggler(period);
-    if (longestStraggler.filter(p -> p.to() - p.from() > period.to() - period.from()).isEmpty()) {
+    if (longestStraggler.filter(longest -> longest.millis() > period.millis()).isEmpty()) {
       longestStraggler = Optional.of(period);
     }
   }
@@ -174,19 +186,20 @@ public final class WorldHistory {
    */
   public WorldUsage usage() {
     if (usage.isEmpty()) {
-      List<UsageOutlier> outliers = new ArrayList<>(trends.outliers(isOver));
-      if (isOver && longestStraggler.filter(this::isSignificant).isPresent()) {
-        outliers.removeIf(outlier -> outlier.kind() == UsageOutlier.Kind.STRAGGLER);
-        outliers.add(0, longestStraggler.get().outlier());
-      }
+      List<UsageOutlier> outliers = new ArrayList<>();
+      longestStraggler
+          .filter(longest -> isOver && isSignificant(longest))
+          .or(stragglers::current)
+          .ifPresent(period -> outliers.add(period.outlier()));
+      latest.leak(isOver).ifPresent(outliers::add);
       Instant at = sampledAt == 0 ? Instant.EPOCH : instant(sampledAt);
-      usage = Optional.of(new WorldUsage(world, at, trends.usage(isOver), outliers));
+      usage = Optional.of(new WorldUsage(world, at, latest.usage(isOver), outliers));
     }
     return usage.get();
   }
 
-  private boolean isSignificant(Outliers.Period period) {
-    return period.to() - period.from() >= (sampledAt - firstSampledAt) / 10;
+  private boolean isSignificant(StragglerDetector.Period period) {
+    return period.millis() >= (sampledAt - firstSampledAt) / 10;
   }
 
   /**
@@ -205,7 +218,7 @@ public final class WorldHistory {
 
   /** Returns an estimate of the memory that this history retains. */
   public long bytes() {
-    return timeline.bytes() + series.bytes() + trends.bytes();
+    return timeline.bytes() + series.bytes() + latest.bytes();
   }
 
   private void advance(Instant at) {

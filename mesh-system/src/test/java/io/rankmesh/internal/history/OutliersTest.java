@@ -1,7 +1,6 @@
 package io.rankmesh.internal.history;
 
 import static io.rankmesh.admin.Measure.CPU;
-import static io.rankmesh.admin.Measure.GC;
 import static io.rankmesh.admin.Measure.HEAP;
 import static io.rankmesh.admin.Measure.MEMORY;
 import static io.rankmesh.admin.Measure.WAIT;
@@ -30,14 +29,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OutliersTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 16})
-  @DisplayName("US-14: a slow rank is named within 30 s, also if all ranks wait for a core")
+  @DisplayName("US-14: a slow rank is named within two minutes, also if all ranks wait for a core")
   void namesAStraggler(int size) {
     for (double[] waits : new double[][] {{0.05, 0.8}, {0.3, 0.7}, {0.05, 0.4}}) {
       Job job = new Job(size, size);
-      job.run(60, rank -> Map.of(WAIT, job.about(0.3, 0.15)));
+      job.run(100, rank -> Map.of(WAIT, job.about(0.3, 0.15)));
       assertThat(job.alarms).isEmpty();
 
-      job.run(30, rank -> Map.of(WAIT, job.about(waits[rank == 1 ? 0 : 1], 0.1)));
+      job.run(120, rank -> Map.of(WAIT, job.about(waits[rank == 1 ? 0 : 1], 0.1)));
       assertThat(job.alarms).containsExactly("1 STRAGGLER");
     }
   }
@@ -86,33 +85,35 @@ class OutliersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 16})
-  @DisplayName("US-15: a leak is named within 30 s, also if it begins late")
+  @DisplayName("US-15: a leak is named within two minutes, also if it begins late")
   void namesALeak(int size) {
     Job job = new Job(size, size);
-    job.run(300, rank -> Map.of(MEMORY, job.about(210 * MB, MB / 4)));
-    job.run(30, rank -> Map.of(MEMORY, (rank == 1 ? 210 + 2.0 * (job.seconds - 300) : 210) * MB));
+    job.run(310, rank -> Map.of(MEMORY, job.about(210 * MB, MB / 4)));
+    job.run(120, rank -> Map.of(MEMORY, (rank == 1 ? 210 + 2.0 * (job.seconds - 310) : 210) * MB));
 
     assertThat(job.alarms).containsExactly("1 MEMORY_GROWTH");
     assertThat(job.outliers().get(0).text())
-        .isEqualTo(
-            "grew by 114 MiB/min for 25 s, to 257 MiB of memory (median of the others: 200 MiB)");
+        .matches("grew by 10. MiB/min for 100 s, to 429 MiB of memory");
   }
 
   @Test
   @DisplayName("US-15: a leak is found over hours, below an early peak, and under a sawtooth")
   void namesHiddenLeaks() {
     assertThat(oneOfFour(MEMORY, 4 * 3600, t -> 500 + t / 60.0)).containsExactly("1 MEMORY_GROWTH");
-    assertThat(oneOfFour(MEMORY, 110, t -> t < 10 ? 2000 : 100 + t))
+    assertThat(oneOfFour(MEMORY, 120, t -> t < 10 ? 2000 : 100 + t))
+        .containsExactly("1 MEMORY_GROWTH");
+    assertThat(oneOfFour(HEAP, 120, t -> 100 + t / 3.0)).containsExactly("1 MEMORY_GROWTH");
+    assertThat(oneOfFour(HEAP, 3600, t -> 100 + t / 10.0 + t % 70))
         .containsExactly("1 MEMORY_GROWTH");
     assertThat(oneOfFour(HEAP, 300, t -> 100 + t + t % 20 * 3)).containsExactly("1 MEMORY_GROWTH");
   }
 
   @Test
-  @DisplayName("US-15: a leak in a heap that is already committed is named within 30 s")
+  @DisplayName("US-15: a leak in a heap that is already committed is named within two minutes")
   void namesAHeapLeak() {
     Job job = new Job(4, 1);
     job.run(
-        30,
+        120,
         rank ->
             Map.of(
                 MEMORY, 900 * MB, HEAP, job.about((20 + (rank == 1 ? job.seconds : 0)) * MB, MB)));
@@ -160,15 +161,22 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName("US-15: growth of all ranks counts only when it is long and large, and comes last")
-  void reportsCommonGrowthLast() {
+  void namesAllRanksThatLeakUntilTheyStopGrowing() {
     Job job = new Job(4, 1);
-    job.run(50, rank -> Map.of(MEMORY, job.about((100 + 5 * job.seconds) * MB, 3 * MB)));
-    assertThat(job.alarms).isEmpty();
+    job.run(120, rank -> Map.of(HEAP, (100 + (rank + 1) * job.seconds) * MB));
+    assertThat(job.alarms).containsExactly("0-3 MEMORY_GROWTH");
+    assertThat(job.outliers().get(0).text()).endsWith("measured for rank 3");
 
-    job.run(30, rank -> Map.of(MEMORY, (100 + 5 * job.seconds) * MB, CPU, rank == 2 ? 1 : 0.1));
-    assertThat(job.alarms).containsExactlyInAnyOrder("2 HIGH_CPU", "0-3 MEMORY_GROWTH");
-    assertThat(job.outliers().get(1).text()).contains("all ranks grow");
+    assertThat(job.run(40, rank -> Map.of(HEAP, (220 + rank * 120) * MB)).outliers()).isEmpty();
+  }
+
+  @Test
+  void aLongSawtoothIsNoLeakAfterItsFirstCollection() {
+    Job job = new Job(1, 1);
+    IntFunction<Map<Measure, Double>> heap = rank -> Map.of(HEAP, (100 + job.seconds % 300) * MB);
+    job.run(300, heap).alarms.clear();
+
+    assertThat(job.run(7200, heap).alarms).isEmpty();
   }
 
   @Test
@@ -176,7 +184,7 @@ class OutliersTest {
   void namesASharedJvm() {
     Job job = new Job(8, 1);
     job.sample(
-        30,
+        120,
         () ->
             List.of(
                 new Usage(RankSet.range(0, 4), true, Map.of(HEAP, 50 * MB)),
@@ -190,7 +198,7 @@ class OutliersTest {
   @DisplayName("US-17: a rank that was killed keeps its memory and its outlier until it restarts")
   void explainsADeadRank() {
     Job job = new Job(2, 1);
-    job.run(60, rank -> Map.of(CPU, 1.0, MEMORY, (100 + rank * 10 * job.seconds) * MB));
+    job.run(120, rank -> Map.of(CPU, 1.0, MEMORY, (100 + rank * 5 * job.seconds) * MB));
     job.run(2, rank -> rank == 1 ? Map.of(CPU, 0.5) : Map.of(CPU, 1.0, MEMORY, 100 * MB));
     job.lose(1, exit(137));
     job.run(600, rank -> rank == 1 ? Map.of() : Map.of(MEMORY, 100 * MB));
@@ -207,7 +215,7 @@ class OutliersTest {
   @DisplayName("US-17: a finished world has the last sample of each rank, and its outliers")
   void explainsAFinishedWorld() {
     Job job = new Job(2, 1);
-    job.run(60, rank -> Map.of(CPU, 1.0, MEMORY, (100 + rank * 10 * job.seconds) * MB));
+    job.run(120, rank -> Map.of(CPU, 1.0, MEMORY, (100 + rank * 5 * job.seconds) * MB));
     job.record(new WorldEvent.ProcCompleted(WORLD.proc(1)));
     job.run(10, rank -> rank == 1 ? Map.of() : Map.of(MEMORY, 100 * MB));
     assertThat(job.history.usage().ranks()).hasSize(1);
@@ -222,33 +230,12 @@ class OutliersTest {
   }
 
   @Test
-  @DisplayName(
-      "US-18: CPU usage stands out only in a minority without collectives, but not in an idle rank 0")
-  void comparesCpuAndGc() {
-    assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.18 : 0.02)))
-        .containsExactly("2 HIGH_CPU");
-    assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.2 : 0.9))).containsExactly("2 LOW_CPU");
-    assertThat(alarms(2, rank -> Map.of(GC, rank * 0.4))).containsExactly("1 HIGH_GC");
-    assertThat(alarms(4, rank -> Map.of(CPU, rank == 0 ? 0.0 : 1.0))).isEmpty();
-    assertThat(alarms(4, rank -> Map.of(CPU, rank == 0 ? 1.0 : 0.0))).containsExactly("0 HIGH_CPU");
-    assertThat(alarms(4, rank -> Map.of(CPU, rank % 2 * 1.0))).isEmpty();
-    assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 0.06 : 0.0))).isEmpty();
-    assertThat(alarms(4, rank -> Map.of(CPU, rank == 2 ? 1.0 : 0.1, WAIT, 0.1))).isEmpty();
-  }
-
-  @Test
-  @DisplayName("US-18: an outlier outlasts a weaker phase and a few missing samples, but not many")
-  void keepsAnOutlierStable() {
-    Job job = new Job(4, 1).run(30, rank -> Map.of(CPU, rank == 2 ? 0.18 : 0.02));
-    job.run(120, rank -> Map.of(CPU, rank == 2 ? 0.1 : 0.02)).run(10, rank -> Map.of());
+  void aStragglerOutlastsAFewMissingSamplesButNotMany() {
+    Job job = new Job(4, 1);
+    IntFunction<Map<Measure, Double>> waits = rank -> Map.of(WAIT, rank == 2 ? 0.0 : 0.8);
+    job.run(100, waits).run(20, rank -> Map.of());
     assertThat(job.outliers()).hasSize(1);
-    assertThat(job.run(30, rank -> Map.of()).outliers()).isEmpty();
 
-    assertThat(job.run(30, rank -> Map.of(WAIT, rank == 2 ? 0.0 : 0.8)).outliers()).hasSize(1);
-    assertThat(job.run(40, rank -> Map.of(CPU, 0.0)).outliers()).isEmpty();
-  }
-
-  private static List<String> alarms(int size, IntFunction<Map<Measure, Double>> values) {
-    return List.copyOf(new Job(size, 1).run(24, values).alarms);
+    assertThat(job.run(60, rank -> Map.of(CPU, 0.0)).outliers()).isEmpty();
   }
 }

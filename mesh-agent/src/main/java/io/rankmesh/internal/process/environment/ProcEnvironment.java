@@ -136,7 +136,7 @@ public record ProcEnvironment(
     variables.put(WORLD_ID, proc.world().name());
     variables.put(PROC_ID, proc.toString());
     variables.put(BOOTSTRAP_ADDR, host.address());
-variables.put(HOST_UID, Long.toString(host.uid()));
+    variables.put(HOST_UID, Long.toString(host.uid()));
     variables.put(WORLD_SIZE, Integer.toString(shape.size()));
     variables.put(WORLD_SHAPE, shape.toString());
     variables.put(RANK, proc.rank().toString());

@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * A thread that copies one pipe of a process to its {@link ProcessOutput}. While that blocks, the
@@ -34,10 +33,7 @@ final class OutputPump {
 
   /** Starts the thread. */
   static OutputPump start(
-      String threadName,
-      CompletableFuture<InputStream> pipe,
-      Stream stream,
-      ProcessOutput output) {
+      String threadName, CompletableFuture<InputStream> pipe, Stream stream, ProcessOutput output) {
     OutputPump pump = new OutputPump(pipe, stream, output);
     Thread thread = new Thread(null, pump::run, threadName, STACK_BYTES);
     thread.setDaemon(true);

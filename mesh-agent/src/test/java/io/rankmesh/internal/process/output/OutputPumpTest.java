@@ -34,8 +34,7 @@ class OutputPumpTest {
   private OutputPump start(int bytes) throws IOException {
     PipedInputStream pipe = new PipedInputStream(daemon, BYTES);
     daemon.write(new byte[bytes]);
-    return OutputPump.start(
-        "pump", CompletableFuture.completedFuture(pipe), Stream.STDOUT, output);
+    return OutputPump.start("pump", CompletableFuture.completedFuture(pipe), Stream.STDOUT, output);
   }
 
   @Test
