@@ -78,7 +78,7 @@ public final class ActorMesh<M> {
   record Shared(String name, Slice whole, Sender sender, Optional<Owned> owned) {}
 
   /** State that exists only on the node that owns the actor mesh. */
-  record Owned(MemberSpawner spawner, SupervisorHandle supervisor, boolean isAdopted) {}
+  record Owned(MemberSpawner spawner, SupervisorHandle supervisor) {}
 
   /** Sends messages to all actors that have the same name. */
   static final class Sender {
@@ -134,14 +134,6 @@ public final class ActorMesh<M> {
   /** Returns the name of the actor on each rank. */
   public String name() {
     return shared.name();
-  }
-
-  /**
-   * Returns true if {@link WorldSlice#adoptOrSpawn} has taken over existing members. Members that
-   * it had to restart are reported to {@link #onReplaced}.
-   */
-  public boolean isAdopted() {
-    return shared.owned().filter(Owned::isAdopted).isPresent();
   }
 
   public Shape shape() {
@@ -416,12 +408,11 @@ public final class ActorMesh<M> {
    * stop within {@code mesh.client.stop-timeout} are interrupted. A member that ignores the
    * interrupt keeps running and is reported as such.
    *
-   * @return the outcome for each member; fails with {@link MeshFailure} if another application has
-   *     adopted the mesh from this owner
+   * @return the outcome for each member
    */
   public CompletableFuture<StopReport> stop() {
     CompletableFuture<StopReport> stopped =
-        new ActorCalls(world, name(), shared.owned().flatMap(owned -> owned.spawner().owner()))
+        new ActorCalls(world, name(), shared.owned().flatMap(owned -> owned.spawner().spawnId()))
             .stopReport(slice.baseRanks(), world.settings().stopTimeout())
             .whenComplete((report, failure) -> shared.sender().balancer.exclude(slice.baseRanks()));
     return shared.owned().isPresent() && slice.equals(shared.whole())
@@ -461,14 +452,13 @@ public final class ActorMesh<M> {
     return owned
         .spawner()
         .resize(resized.client(), owned.supervisor())
-        .thenApply(spawner -> new Owned(spawner, owned.supervisor(), owned.isAdopted()))
+        .thenApply(spawner -> new Owned(spawner, owned.supervisor()))
         .thenApply(all -> resized.mesh(name(), Optional.of(all)));
   }
 
   /**
    * Completes when the actor mesh has failed according to its {@link FailurePolicy} and all members
-   * have been stopped, or when another application has adopted it ({@link
-   * MeshFailure#isSuperseded}). Never completes if it stops normally.
+   * have been stopped. Never completes if it stops normally.
    *
    * @return fails with {@link MeshException} if the ActorSystem terminates first
    * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
@@ -509,9 +499,7 @@ public final class ActorMesh<M> {
    * workers.onReplaced(replaced -> workers.at(replaced.rank()).cast(new Init(state)));
    * }</pre>
    *
-   * <p>Add the listener right after the spawn, because earlier replacements are not reported. For a
-   * member that an adoption has found down, a late listener is still called, but no longer comes
-   * first.
+   * <p>Add the listener right after the spawn, because earlier replacements are not reported.
    *
    * @param listener called on an actor's thread; must not block. An exception is only logged.
    * @throws IllegalStateException if this handle is from {@link WorldSlice#actors}
@@ -568,7 +556,7 @@ public final class ActorMesh<M> {
             () ->
                 new IllegalStateException(
                     this
-                        + ": only the node that spawned an actor mesh is notified of its failures; take it over with adoptOrSpawn"));
+                        + ": only the node that spawned an actor mesh is notified of its failures"));
   }
 
   @Override

@@ -194,8 +194,7 @@ public final class Mesh implements Extension, AutoCloseable {
 
   /**
    * Returns the world of this name, or creates it as {@link #createWorld} does. For a program that
-   * continues with the same world when it is started again; see {@link WorldSlice#adoptOrSpawn}.
-   * Concurrent callers get the same world.
+   * continues with the same world when it is started again. Concurrent callers get the same world.
    *
    * <p>Waits while the existing world is starting or recovering, with the timeouts of a creation. A
    * world that is being stopped is created again afterwards. A world that was created from this

@@ -3,8 +3,6 @@ package io.rankmesh;
 import io.rankmesh.admin.FailureGroup;
 import io.rankmesh.admin.Problem;
 import io.rankmesh.rootcause.RootCauses;
-import io.rankmesh.topology.ActorId;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,9 +14,6 @@ import java.util.stream.Collectors;
 /**
  * The failure of an actor mesh according to its {@link FailurePolicy}, after all members have been
  * stopped. The message starts with the member failure that probably caused the others.
- *
- * <p>An owner also gets one when another application has adopted its mesh; see {@link
- * #isSuperseded}.
  */
 public final class MeshFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -28,7 +23,6 @@ public final class MeshFailure extends RuntimeException {
 
   private final String mesh;
   private final transient List<MemberFailure> failures;
-  private final boolean isSuperseded;
 
   /** Creates the failure of an actor mesh, such as {@code train.trainer}. */
   public MeshFailure(String mesh, List<MemberFailure> failures) {
@@ -49,34 +43,6 @@ public final class MeshFailure extends RuntimeException {
     super(message(mesh, why, failures), null, false, false); // a stack trace would not help
     this.mesh = mesh;
     this.failures = failures.values().stream().flatMap(List::stream).toList();
-    this.isSuperseded = false;
-  }
-
-  /**
-   * Creates the failure for an owner whose actor mesh has been adopted.
-   *
-   * @param member the member whose proc has said so
-   * @param successor names the new owner
-   */
-  public MeshFailure(ActorId member, String successor) {
-    super(
-        "mesh %s.%s was adopted by %s; this application no longer owns it, and should exit without stopping the world"
-            .formatted(member.world(), member.name(), successor),
-        null,
-        false,
-        false);
-    this.mesh = member.world() + "." + member.name();
-    String cause = "was adopted by " + successor;
-    this.failures = List.of(new MemberFailure(member, cause, Optional.empty(), Instant.EPOCH));
-    this.isSuperseded = true;
-  }
-
-  /**
-   * Returns true if another application has taken over the mesh with {@link
-   * WorldSlice#adoptOrSpawn}. The members keep running then.
-   */
-  public boolean isSuperseded() {
-    return isSuperseded;
   }
 
   /** Returns the names of the world and the actor mesh, such as {@code train.trainer}. */

@@ -12,7 +12,6 @@ import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.protocol.proc.GspawnResult;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Slice;
@@ -59,7 +58,7 @@ public final class NamedActor {
     return runningProcs()
         .thenCompose(
             procs ->
-                new ActorCalls(world, name, Optional.of(Owner.first(UUID.randomUUID().toString())))
+                new ActorCalls(world, name, Optional.of(UUID.randomUUID().toString()))
                     .spawn(
                         ActorCalls.agents(world, ranksOf(procs)),
                         Slice.all(world.shape()),

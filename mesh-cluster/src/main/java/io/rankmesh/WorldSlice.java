@@ -10,8 +10,6 @@ import io.rankmesh.internal.client.Rollout;
 import io.rankmesh.internal.client.RunningRanks;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.supervision.MemberSpawner;
-import io.rankmesh.internal.supervision.MeshAdoption;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.Change;
 import io.rankmesh.topology.RankSet;
@@ -143,61 +141,18 @@ public sealed class WorldSlice permits World {
   /** Spawns an actor on every rank, with the given failure policy, lease and owner. */
   public <M, P> CompletableFuture<ActorMesh<M>> spawn(
       String name, ActorType<M, P> type, P params, Ownership ownership) {
-    return own(
-        name,
-        type,
-        params,
-        ownership,
-        spawner -> spawner.spawn().thenApply(supervisor -> new Owned(spawner, supervisor, false)));
-  }
-
-  /**
-   * Takes over the actor mesh of this name with the state of its members, or spawns it if there is
-   * none. For a program that continues where a killed run has left off; see {@link
-   * Mesh#getOrCreateWorld}. {@link ActorMesh#isAdopted} tells which has happened.
-   *
-   * <p>This node then owns the mesh as after {@link #spawn}. Members that have failed or lost their
-   * procs in the meantime are reported or restarted, as the ownership says. If a mesh on all ranks
-   * has not followed the growth of its world, it is extended.
-   *
-   * <p>The previous owner can no longer renew, stop, resize or restart the members, and its {@link
-   * ActorMesh#whenFailed} says so. Its casts and asks still arrive, like those of any sender.
-   *
-   * @param params for the members that this node starts; not compared with those of the others
-   * @param ownership replaces the previous one. The next run must begin within its lease.
-   * @return fails like {@link #spawn}, and with {@link MeshException} if the actors run with
-   *     another type or on other ranks, which changes nothing; if a concurrent call has won; or if
-   *     the lease has expired. After that error, the next call spawns the mesh.
-   */
-  public <M, P> CompletableFuture<ActorMesh<M>> adoptOrSpawn(
-      String name, ActorType<M, P> type, P params, Ownership ownership) {
-    return own(
-        name,
-        type,
-        params,
-        ownership,
-        wanted ->
-            MeshAdoption.start(wanted)
-                .thenApply(got -> new Owned(got.spawner(), got.supervisor(), got.isAdopted())));
-  }
-
-  private <M, P> CompletableFuture<ActorMesh<M>> own(
-      String name,
-      ActorType<M, P> type,
-      P params,
-      Ownership ownership,
-      Function<MemberSpawner, CompletableFuture<Owned>> acquire) {
     Payload payload;
     try {
       payload = client.controlPlaneClient().codec().encode(params);
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);
     }
-    Optional<Owner> owner = Optional.of(Owner.first(UUID.randomUUID().toString()));
-    return acquire
-        .apply(
-            new MemberSpawner(client, slice, name, type.qualifiedName(), payload, ownership, owner))
-        .thenApply(owned -> mesh(name, Optional.of(owned)));
+    Optional<String> spawnId = Optional.of(UUID.randomUUID().toString());
+    MemberSpawner spawner =
+        new MemberSpawner(client, slice, name, type.qualifiedName(), payload, ownership, spawnId);
+    return spawner
+        .spawn()
+        .thenApply(supervisor -> mesh(name, Optional.of(new Owned(spawner, supervisor))));
   }
 
   /**

@@ -283,18 +283,6 @@ class HeldMessagesTest {
         () -> assertThat(diary(3)).containsExactlyInAnyOrder(START, "cast", "scatter"));
   }
 
-  @Test
-  @DisplayName("AM-52: an adopter that restarts no members ends the holds for a closed successor")
-  void anAdoptionReturnsHeldMessages() {
-    spawnWithInitializer();
-    restart(3);
-    var held = hold(3);
-
-    get(world.adoptOrSpawn("diary", Diary.TYPE, new Diary.Params(), Ownership.continueOnFailure()));
-
-    assertThatThrownBy(() -> get(held)).hasMessageContaining("does not exist");
-  }
-
   /** Runs operations while the owner and a host of the world cast. */
   private void assertNothingIsLost(Runnable operations) {
     AtomicBoolean isOver = new AtomicBoolean();

@@ -49,7 +49,7 @@ public sealed interface UndeliverableReason {
 
     @Override
     public String toString() {
-      return actor + " " + cause() + "; to keep it running, take it over with adoptOrSpawn";
+      return actor + " " + cause() + "; spawn it again";
     }
   }
 

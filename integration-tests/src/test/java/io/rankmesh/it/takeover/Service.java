@@ -4,8 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
+import io.rankmesh.Gathered;
 import io.rankmesh.Mesh;
-import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -13,7 +13,7 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import java.time.Duration;
 
-/** Counts its runs in two actors, which start at 100. */
+/** Replaces the two actors of its previous run, which count the requests that they get. */
 public final class Service {
   static final ActorType<Message, Params> TYPE =
       ActorType.of("tally", Message.class, Params.class, (where, params) -> tally(0));
@@ -21,8 +21,6 @@ public final class Service {
   record Params() implements MeshSerializable {}
 
   sealed interface Message extends MeshSerializable {}
-
-  record Restore(int total) implements Message {}
 
   record Count(ActorRef<Integer> replyTo) implements Message {}
 
@@ -32,50 +30,36 @@ public final class Service {
     try (Mesh mesh = Mesh.connect()) {
       WorldSpec spec = WorldSpec.named("service").shape("slot=2").jvm().respawn();
       World world = mesh.getOrCreateWorld(spec).join();
+
+      ActorMesh<Message> previous = world.actors("tally", Message.class);
+      report(previous);
+      previous.stop().join();
+
       Ownership ownership = Ownership.restartOnFailure().withLease(Duration.ofMinutes(10));
-      ActorMesh<Message> tallies =
-          world.adoptOrSpawn("tally", TYPE, new Params(), ownership).join();
-
-      tallies.onReplaced(replacement -> tallies.at(replacement.rank()).cast(new Restore(100)));
-      if (!tallies.isAdopted()) {
-        tallies.cast(new Restore(100));
-      }
+      ActorMesh<Message> tallies = world.spawn("tally", TYPE, new Params(), ownership).join();
       serve(tallies);
-
-      MeshFailure failure = tallies.whenFailed().join();
-      if (!failure.isSuperseded()) {
-        world.stop().join();
-      }
-      System.out.println(failure.getMessage());
     }
   }
 
-  private static void serve(ActorMesh<Message> tallies) {
-    tallies.onReplaced(replacement -> count(tallies));
-    count(tallies);
+  private static void report(ActorMesh<Message> previous) {
+    System.out.println("previous: " + count(previous));
   }
 
-  private static void count(ActorMesh<Message> tallies) {
-    tallies
-        .ask(Integer.class, Count::new)
-        .gather()
-        .thenAccept(
-            totals ->
-                System.out.println(
-                    "totals: "
-                        + (totals.failures().isEmpty()
-                            ? totals.valuesOrThrow().values()
-                            : totals.failures())));
+  private static void serve(ActorMesh<Message> tallies) {
+    System.out.println("totals: " + count(tallies));
+    tallies.whenFailed().join();
+  }
+
+  private static Object count(ActorMesh<Message> tallies) {
+    Gathered<Integer> totals = tallies.ask(Integer.class, Count::new).gather().join();
+    return totals.failures().isEmpty() ? totals.valuesOrThrow().values() : "none";
   }
 
   private static Behavior<Message> tally(int total) {
     return Behaviors.receiveMessage(
         message -> {
-          if (message instanceof Count count) {
-            count.replyTo().tell(total + 1);
-            return tally(total + 1);
-          }
-          return tally(((Restore) message).total());
+          ((Count) message).replyTo().tell(total + 1);
+          return tally(total + 1);
         });
   }
 }

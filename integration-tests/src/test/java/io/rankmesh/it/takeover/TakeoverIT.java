@@ -19,19 +19,18 @@ class TakeoverIT {
   @TempDir Path classes;
 
   @Test
-  @DisplayName("AM-40, AM-41, AM-42: drivers take over from a killed and from a paused one")
+  @DisplayName("AM-40: a driver continues with the world of a killed one, unless its code differs")
   void driversTakeOver() throws IOException {
     ConsumerProject.copyPackage(Service.class, classes);
     try (RunningMesh mesh = new RunningMesh();
         Program first = run(mesh)) {
-      assertTotals(first, "[101, 101]");
-      signalDriver(first, Signal.KILL);
+      assertTotals(first, "none");
+      killDriver(first);
       first.awaitExit();
 
       try (Program second = run(mesh)) {
-        assertTotals(second, "[102, 102]");
-        signalDriver(second, Signal.STOP);
-        takeOverFromPaused(mesh, second);
+        assertTotals(second, "[2, 2]");
+        killDriver(second);
       }
 
       Files.writeString(classes.resolve("changed.txt"), "another version");
@@ -42,35 +41,17 @@ class TakeoverIT {
     }
   }
 
-  /** The old driver resumes first, when a new proc has heard of neither of them. */
-  private void takeOverFromPaused(RunningMesh mesh, Program old) {
-    try (Program next = run(mesh)) {
-      assertTotals(next, "[103, 103]");
-      signalDriver(next, Signal.STOP);
-      assertThat(mesh.run("rank", "restart", "service[1]").exitCode()).isZero();
-
-      signalDriver(old, Signal.CONT);
-      old.stdout().awaitLine("mesh service.tally was adopted by");
-      assertThat(old.awaitExit()).isZero();
-      var members = mesh.run("actor", "status", "service", "tally", "--json").json();
-      assertThat(members.at("/ranks/0/status").asText()).isEqualTo("RUNNING");
-      assertThat(members.at("/ranks/1/status").asText()).isNotEqualTo("RUNNING");
-
-      signalDriver(next, Signal.CONT);
-      next.stdout().awaitLine("totals: [104, 101]");
-    }
-  }
-
   private Program run(RunningMesh mesh) {
     String main = "--main=" + Service.class.getName();
     return Program.mesh("run", "--seed=" + mesh.seed(), main, classes.toString());
   }
 
-  private static void assertTotals(Program program, String totals) {
-    assertThat(program.stdout().awaitLine("totals")).isEqualTo("totals: " + totals);
+  private static void assertTotals(Program program, String previous) {
+    assertThat(program.stdout().awaitLine("previous")).isEqualTo("previous: " + previous);
+    assertThat(program.stdout().awaitLine("totals")).isEqualTo("totals: [1, 1]");
   }
 
-  private static void signalDriver(Program program, Signal signal) {
-    signal.sendTo(program.awaitChild(".args " + Service.class.getName()).pid());
+  private static void killDriver(Program program) {
+    Signal.KILL.sendTo(program.awaitChild(".args " + Service.class.getName()).pid());
   }
 }

@@ -424,7 +424,6 @@ public final class CastHolds {
               Optional.empty(),
               /* awaited= */ true,
               Purpose.PROBE,
-              Optional.empty(),
               Optional.empty());
       casts.sent.put(id, this);
       casts.send(to.node(), envelope, List.of(new Ack()), this);

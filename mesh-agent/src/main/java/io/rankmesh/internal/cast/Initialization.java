@@ -4,7 +4,6 @@ import akka.Done;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.link.core.Holds.Running;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
@@ -20,7 +19,6 @@ public final class Initialization {
   private static final ThreadLocal<Initialization> CURRENT = new ThreadLocal<>();
 
   final Running proc;
-  final Optional<Owner> owner;
   private final ActorId successor;
   private final Shape world;
   private final AtomicInteger open = new AtomicInteger(1); // and one until it ends
@@ -29,8 +27,7 @@ public final class Initialization {
   private boolean hasEnded; // guarded by this
 
   /** Begins the initialization of a successor, in a world that has this shape now. */
-  public Initialization(ActorId successor, Running proc, Shape world, Optional<Owner> owner) {
-    this.owner = owner;
+  public Initialization(ActorId successor, Running proc, Shape world) {
     this.world = world;
     this.successor = successor;
     this.proc = proc;

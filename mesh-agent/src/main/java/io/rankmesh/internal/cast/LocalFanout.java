@@ -3,7 +3,6 @@ package io.rankmesh.internal.cast;
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.actor.UndeliverableReason.Restarting;
@@ -134,10 +133,6 @@ final class LocalFanout implements CastHop.Source {
     Optional<UndeliverableReason> refusal = receiver.whyClosed();
     if (refusal.isPresent()) { // an earlier copy may still begin; otherwise the sweep reports it
       return routes.size() > 1 ? Optional.empty() : refusal;
-    }
-    if (envelope.initializer().isPresent()
-        && members.isSuperseded(index, envelope.initializer().get())) {
-      return Optional.of(new NoSuchName(members.id(index))); // its successor has been replaced
     }
     if (envelope.purpose() == Purpose.PROBE) {
       casts.links.rejected().remove(sender(index));

@@ -11,7 +11,6 @@ import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.cast.CastReply.Failure;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;
@@ -97,12 +96,6 @@ record Members(
     PortId port = proc.actor(actor, 0).inbox();
     Optional<InboundPort> inbox = includesClosed ? here.findEvenIfClosed(port) : here.find(port);
     return inbox.orElse(null) instanceof LocalReceiver receiver ? receiver : null;
-  }
-
-  /** Returns whether a newer owner than this one has claimed a member. */
-  boolean isSuperseded(int index, Owner owner) {
-    LinkedProc here = links.local(world.proc(ranks[index]));
-    return here != null && here.isSuperseded(id(index), owner);
   }
 
   ActorId id(int index) {

@@ -202,7 +202,6 @@ public final class SentCast implements Held {
             Optional.empty(),
             outcome.isPresent() || flight.initialization.isPresent(),
             flight.initialization.isPresent() ? Purpose.INITIALIZE : Purpose.DELIVER,
-            flight.initialization.flatMap(its -> its.owner),
             asked.map(Asked::ask));
     casts.send(part.to().node(), envelope, part.messages(), flight);
   }

@@ -3,7 +3,6 @@ package io.rankmesh.internal.link;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.ChannelId;
 import io.rankmesh.internal.link.core.InboundPort;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
@@ -28,11 +27,6 @@ public interface LinkedProc {
   /** Returns the port at which an actor receives the messages of a channel. */
   default InboundPort channel(ActorId actor, ChannelId sender) {
     return InboundPort.missing(missing(actor.inbox()));
-  }
-
-  /** Returns whether a newer owner has claimed the actor. */
-  default boolean isSuperseded(ActorId actor, Owner owner) {
-    return false;
   }
 
   /** Returns why the port does not exist: the shortest part of its name that is missing. */

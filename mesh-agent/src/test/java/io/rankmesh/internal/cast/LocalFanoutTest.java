@@ -393,7 +393,6 @@ class LocalFanoutTest {
             Optional.empty(),
             false,
             CastEnvelope.Purpose.DELIVER,
-            Optional.empty(),
             Optional.empty()));
   }
 

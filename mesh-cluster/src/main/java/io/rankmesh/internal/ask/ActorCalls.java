@@ -1,9 +1,7 @@
 package io.rankmesh.internal.ask;
 
-import akka.actor.typed.ActorRef;
 import io.rankmesh.Gathered;
 import io.rankmesh.MeshException;
-import io.rankmesh.MeshFailure;
 import io.rankmesh.Reply;
 import io.rankmesh.StopReport;
 import io.rankmesh.actor.FailureKind;
@@ -22,9 +20,7 @@ import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
-import io.rankmesh.protocol.proc.MemberState;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.StopActorResult;
 import io.rankmesh.protocol.routing.CurrentHeaders;
@@ -40,16 +36,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
  * Spawns, stops and inspects all actors that have the same name, through the agents of a world.
  *
- * @param owner the owner whose actors are addressed; empty to address those of any owner
+ * @param spawnId the spawn whose actors are addressed; empty to address those of any spawn
  */
-public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) {
-  /** Addresses the actors of any owner. */
+public record ActorCalls(WorldClient world, String name, Optional<String> spawnId) {
+  /** Addresses the actors of any spawn. */
   public ActorCalls(WorldClient world, String name) {
     this(world, name, Optional.empty());
   }
@@ -94,7 +89,7 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
                     Optional.of(members).filter(slice -> !slice.isAll()),
                     expiresAfter,
                     CurrentHeaders.get(),
-                    owner,
+                    spawnId,
                     isRestartable,
                     isSuccessor,
                     replyTo));
@@ -107,7 +102,7 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
     ActorId actor = world.id().proc(rank).actor(name, 0);
     AskMessages<ProcMessage, Ack> open =
         new AskMessages.OfAll<>(
-            Ack.class, replyTo -> new MeshAgentMessage.OpenActor(actor, owner, replyTo));
+            Ack.class, replyTo -> new MeshAgentMessage.OpenActor(actor, spawnId, replyTo));
     return ask(
             agents(world, IntStream.of(rank)).inLaneOf(name), open, world.settings().spawnTimeout())
         .thenApply(Gathered::valuesOrThrow);
@@ -115,7 +110,7 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
 
   /**
    * Stops the actor on these ranks, and returns the messages that this node holds for it. Returns
-   * one outcome per rank, in rank order. Fails with {@link MeshFailure} if the owner is superseded.
+   * one outcome per rank, in rank order.
    *
    * <p>The request follows the messages that were sent to the actor before. An actor that hangs can
    * hold those up, so a rank that does not reply in time gets a second request, which overtakes
@@ -179,7 +174,7 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
             (i, replyTo) ->
                 new MeshAgentMessage.StopActor(
                     agents.proc(i).actor(name, 0),
-                    owner,
+                    spawnId,
                     timeout,
                     "requested by a client",
                     isReplaced,
@@ -193,9 +188,6 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
       return new Reply.Failure<>(failure.kind(), failure.cause());
     }
     StopActorResult result = ((Reply.Value<StopActorResult>) reply).value();
-    if (result instanceof StopActorResult.Superseded superseded) {
-      throw new MeshFailure(superseded.actor(), superseded.by().claimant());
-    }
     if (result instanceof StopActorResult.Timeout) {
       return new Reply.Value<>(StopReport.Outcome.STILL_RUNNING);
     }
@@ -216,17 +208,6 @@ public record ActorCalls(WorldClient world, String name, Optional<Owner> owner) 
             stopped ->
                 StopReport.of(
                     stopped.replies(), i -> world.id().proc(chosen[i]).actor(name, 0), timeout));
-  }
-
-  /** Returns what these agents know about the member and its owner. */
-  public CompletableFuture<Gathered<MemberState>> members(Recipients agents, Duration timeout) {
-    return members(agents, replyTo -> new MeshAgentMessage.GetMember(name, replyTo), timeout);
-  }
-
-  /** Sends these agents a request to which they reply with the state of the member. */
-  public CompletableFuture<Gathered<MemberState>> members(
-      Recipients agents, Function<ActorRef<MemberState>, ProcMessage> request, Duration timeout) {
-    return ask(agents, new AskMessages.OfAll<>(MemberState.class, request), timeout);
   }
 
   /** Returns the status of the actor according to the agents of these ranks, in rank order. */

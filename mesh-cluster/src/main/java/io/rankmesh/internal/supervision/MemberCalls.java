@@ -1,6 +1,5 @@
 package io.rankmesh.internal.supervision;
 
-import io.rankmesh.MeshFailure;
 import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
@@ -8,16 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/**
- * The requests of a supervisor to the procs of its mesh. No method blocks or throws. A result fails
- * with {@link MeshFailure} if a proc knows a newer owner.
- */
+/** The requests of a supervisor to the procs of its mesh. No method blocks or throws. */
 interface MemberCalls {
   /** Returns a function that renews the leases of all members for the given time. */
   Consumer<Duration> renewal();
-
-  /** Asks the procs of these members for a newer owner. Returns false if none has replied. */
-  CompletableFuture<Boolean> confirm(List<MeshMember> witnesses);
 
   /** Starts members on all of these procs or on none. */
   CompletableFuture<List<MeshMember>> start(List<ProcId> procs);

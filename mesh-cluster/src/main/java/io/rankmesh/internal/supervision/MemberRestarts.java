@@ -4,14 +4,12 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshException;
-import io.rankmesh.MeshFailure;
 import io.rankmesh.internal.ask.ProcStoppingException;
 import io.rankmesh.internal.supervision.MeshSupervisor.Command;
 import io.rankmesh.internal.supervision.MeshSupervisor.Settings;
 import io.rankmesh.internal.supervision.MeshSupervisor.Step;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The part of a {@link MeshSupervisor} that replaces members: it confirms the ownership, spawns a
- * successor, has it initialized and opens it. Used by the supervisor's thread only.
+ * The part of a {@link MeshSupervisor} that replaces members: it spawns a successor, has it
+ * initialized and opens it. Used by the supervisor's thread only.
  */
 final class MemberRestarts {
   private final ActorContext<Command> context;
@@ -36,7 +34,6 @@ final class MemberRestarts {
   private final Map<ProcId, CompletableFuture<MeshMember>> starts = new HashMap<>();
   private MemberCalls calls;
   private boolean mayRestart; // once the owner has had time to add its initializer
-  private boolean isConfirming;
 
   MemberRestarts(
       ActorContext<Command> context,
@@ -48,12 +45,8 @@ final class MemberRestarts {
     this.mesh = mesh;
     this.settings = settings;
     this.calls = settings.calls();
-    this.successors =
-        new Successors(
-            settings.initialization(), settings.down().stream().map(MemberFailure::actor).toList());
-    Duration wait = settings.retry().dividedBy(settings.down().isEmpty() ? 4 : 1);
-    timers.startSingleTimer(Step.of(() -> mayRestart = true), wait);
-    timers.startTimerWithFixedDelay(Step.of(this::confirm), settings.retry());
+    this.successors = new Successors(settings.initialization());
+    timers.startSingleTimer(Step.of(() -> mayRestart = true), settings.retry().dividedBy(4));
   }
 
   /** Uses the calls of a resized mesh from now on. */
@@ -76,47 +69,10 @@ final class MemberRestarts {
     return List.copyOf(starts.values());
   }
 
-  /** Restarts the members that are due, or first confirms the ownership. */
+  /** Restarts the members that are due. */
   void advance() {
     if (mayRestart) {
       mesh.takeDue().forEach(this::restart);
-      if (!mesh.due().isEmpty()) {
-        confirm();
-      }
-    }
-  }
-
-  /** Asks procs whether another application has adopted the mesh. */
-  private void confirm() {
-    if (!isConfirming && mesh.isKeptAlive()) {
-      isConfirming = true;
-      Map<ProcId, Long> due = mesh.due();
-      then(
-          calls.confirm(mesh.witnesses()),
-          hasReply -> onConfirmed(due, hasReply),
-          failure -> onConfirmed(due, false));
-    }
-  }
-
-  /** Without a reply, the next attempt waits for the retry interval. */
-  private List<MemberFailure> onConfirmed(Map<ProcId, Long> due, boolean hasReply) {
-    if (hasReply || due.isEmpty()) {
-      mesh.confirmed(due);
-      isConfirming = false;
-    } else {
-      timers.startSingleTimer(Step.of(this::confirmAgain), settings.retry());
-    }
-    return List.of();
-  }
-
-  private void confirmAgain() {
-    isConfirming = false;
-    if (!mesh.due().isEmpty()) {
-      context
-          .getLog()
-          .warn(
-              "{}: restarts wait until the other procs of the mesh reply or are lost",
-              settings.mesh());
     }
   }
 
@@ -167,7 +123,7 @@ final class MemberRestarts {
     return mesh.update(proc, rank -> rank.restartFailed(error));
   }
 
-  /** Continues on the supervisor's thread. Any request may reveal a newer owner. */
+  /** Continues on the supervisor's thread. */
   <T> void then(
       CompletableFuture<T> result,
       Function<T, List<MemberFailure>> onSuccess,
@@ -176,16 +132,10 @@ final class MemberRestarts {
         result,
         (value, failure) ->
             new Step(
-                () -> failure == null ? onSuccess.apply(value) : onFailure.apply(noted(failure))));
+                () -> failure == null ? onSuccess.apply(value) : onFailure.apply(cause(failure))));
   }
 
-  private Throwable noted(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof MeshFailure ended
-        && ended.isSuperseded()
-        && ended.mesh().equals(settings.mesh())) {
-      mesh.superseded(ended);
-    }
-    return cause;
+  private static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 }

@@ -4,10 +4,7 @@ import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.FailurePolicy;
-import io.rankmesh.Gathered;
-import io.rankmesh.MemberFailure;
 import io.rankmesh.MeshException;
-import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.Recipients;
@@ -22,12 +19,9 @@ import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.proc.GspawnResult;
-import io.rankmesh.protocol.proc.MemberState;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +37,7 @@ import java.util.stream.IntStream;
  * @param slice the ranks of the actor mesh
  * @param name name of the actor on each rank
  * @param ownership the failure policy, the lease and the owner of the actor mesh
- * @param owner fencing token, which also distinguishes these actors from later ones of the name
+ * @param spawnId distinguishes these actors from those of the same name from other spawns
  */
 public record MemberSpawner(
     WorldClient world,
@@ -52,31 +46,25 @@ public record MemberSpawner(
     String type,
     Payload params,
     Ownership ownership,
-    Optional<Owner> owner)
+    Optional<String> spawnId)
     implements MemberCalls {
-
-  MemberSpawner as(Owner other) {
-    return new MemberSpawner(world, slice, name, type, params, ownership, Optional.of(other));
-  }
 
   /** Spawns the actor on all ranks or on none, then its supervisor. */
   public CompletableFuture<SupervisorHandle> spawn() {
     return world
         .currentPlacement()
         .thenCompose(known -> start(world.placement(), slice.baseRanks(), false))
-        .thenApply(members -> supervise(members, List.of()))
+        .thenApply(this::supervise)
         .toCompletableFuture();
   }
 
-  /** Starts the supervisor of these members, some of which an adoption may have found down. */
-  SupervisorHandle supervise(List<MeshMember> members, List<MemberFailure> down) {
+  private SupervisorHandle supervise(List<MeshMember> members) {
     ClientSettings settings = world.settings();
     return MeshSupervisor.start(
         world.controlPlaneClient(),
         new MeshSupervisor.Settings(
             world.id() + "." + name,
             members,
-            down,
             ownership,
             ownership.restarts().orElse(settings.restarts()),
             lease(),
@@ -88,7 +76,7 @@ public record MemberSpawner(
 
   /**
    * Extends an actor mesh to all ranks of another view of its world. Spawns the actor on all new
-   * ranks or on none. The procs then learn the new ranks, for a later adoption.
+   * ranks or on none.
    *
    * @return the spawner of the resized mesh. It keeps the watch that the supervisor listens to, so
    *     that a restart finds the proc that has caused it.
@@ -99,7 +87,7 @@ public record MemberSpawner(
         .thenApply(
             same ->
                 new MemberSpawner(
-                    same, Slice.all(same.shape()), name, type, params, ownership, owner))
+                    same, Slice.all(same.shape()), name, type, params, ownership, spawnId))
         .thenCompose(resized -> resized.extend(supervisor));
   }
 
@@ -113,58 +101,7 @@ public record MemberSpawner(
                 resized.completeExceptionally(
                     MeshSupervisor.hasTerminated(world.id() + "." + name)));
     supervisor.ref().tell(new MeshSupervisor.Resize(this, procs, resized));
-    return resized
-        .thenApply(done -> ActorCalls.agents(world, slice.baseRanks()))
-        .thenCompose(all -> claim(all, RankSet.none(), world.settings().inspectTimeout()))
-        .thenApply(claimed -> this);
-  }
-
-  /** Claims the name on these procs for the owner. */
-  CompletableFuture<Gathered<MemberState>> claim(
-      Recipients agents, RankSet newRanks, Duration timeout) {
-    return calls()
-        .members(
-            agents,
-            replyTo ->
-                new MeshAgentMessage.Claim(
-                    name,
-                    owner.orElseThrow(),
-                    slice,
-                    newRanks,
-                    isRestartable(),
-                    firstLease(),
-                    replyTo),
-            timeout);
-  }
-
-  /** The first reply decides, so that a proc that hangs or is stopping delays no restart. */
-  @Override
-  public CompletableFuture<Boolean> confirm(List<MeshMember> witnesses) {
-    Placement placement = world.placement();
-    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-    CompletableFuture<?>[] asks =
-        witnesses.stream()
-            .filter(its -> its.incarnation() == incarnation(placement, its.rank()))
-            .map(its -> ask(placement, its, confirmed))
-            .toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(asks).whenComplete((all, failure) -> confirmed.complete(false));
-    return confirmed;
-  }
-
-  private CompletableFuture<?> ask(
-      Placement placement, MeshMember witness, CompletableFuture<Boolean> confirmed) {
-    return calls()
-        .members(
-            ActorCalls.agents(placement, IntStream.of(witness.rank())),
-            world.settings().inspectTimeout())
-        .thenApply(Gathered::valuesOrThrow)
-        .thenApply(states -> owner.flatMap(states.get(0)::successorOf))
-        .thenApply(
-            successor ->
-                successor.isEmpty()
-                    ? confirmed.complete(true)
-                    : confirmed.completeExceptionally(
-                        new MeshFailure(witness.actor(), successor.get().claimant())));
+    return resized.thenApply(done -> this);
   }
 
   @Override
@@ -172,7 +109,7 @@ public record MemberSpawner(
     return start(world.placement(), procs.stream().mapToInt(proc -> proc.rank().value()), false);
   }
 
-  CompletableFuture<List<MeshMember>> start(
+  private CompletableFuture<List<MeshMember>> start(
       Placement placement, IntStream ranks, boolean areSuccessors) {
     int[] chosen = ranks.toArray();
     Recipients agents = ActorCalls.agents(placement, IntStream.of(chosen));
@@ -224,7 +161,8 @@ public record MemberSpawner(
         world.group(placement -> placement.group(ActorLedger.AGENT, IntStream.of(ranks)));
     // Undelivered renewals need no handling, because the world watch reports lost procs.
     Caster caster = Casts.get(world.controlPlaneClient().system()).caster();
-    return length -> caster.cast(agents.get(), new MeshAgentMessage.KeepAlive(name, owner, length));
+    return length ->
+        caster.cast(agents.get(), new MeshAgentMessage.KeepAlive(name, spawnId, length));
   }
 
   /** First stops whatever is left of the predecessor. */
@@ -245,7 +183,7 @@ public record MemberSpawner(
   public Initialization initialization(MeshMember successor) {
     String node = world.placement().proc(successor.rank()).orElseThrow().node();
     return new Initialization(
-        successor.actor(), new Running(node, successor.incarnation()), world.shape(), owner);
+        successor.actor(), new Running(node, successor.incarnation()), world.shape());
   }
 
   @Override
@@ -258,11 +196,11 @@ public record MemberSpawner(
     return calls().stop(slice.baseRanks(), world.settings().stopTimeout());
   }
 
-  ActorCalls calls() {
-    return new ActorCalls(world, name, owner);
+  private ActorCalls calls() {
+    return new ActorCalls(world, name, spawnId);
   }
 
-  static long incarnation(Placement placement, int rank) {
+  private static long incarnation(Placement placement, int rank) {
     return placement.proc(rank).map(proc -> proc.incarnation().start()).orElseThrow();
   }
 

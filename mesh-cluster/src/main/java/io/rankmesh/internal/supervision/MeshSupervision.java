@@ -36,15 +36,14 @@ final class MeshSupervision {
   private final List<MemberFailure> failures = new ArrayList<>();
   private Optional<ProcId> givenUp = Optional.empty();
   private Optional<TerminationCause> unreported = Optional.empty(); // as no member was running
-  private Optional<MeshFailure> superseded = Optional.empty();
   private Stage stage = Stage.RUNNING;
 
   /** The next step of the supervisor. */
   enum Next {
     CONTINUE,
-    /** Stop the members, then call {@link #afterStop}. The procs then forget their failures. */
+    /** Stop the members, then call {@link #afterStop}. */
     STOP_REST,
-    /** All members have terminated and the mesh has failed, or it has another owner. */
+    /** All members have terminated and the mesh has failed. */
     FAIL,
     /** All members have stopped gracefully. */
     STOPPED
@@ -142,52 +141,16 @@ final class MeshSupervision {
     return recent.size();
   }
 
-  /** Returns the incarnation of each proc whose member is due for a restart. */
-  Map<ProcId, Long> due() {
+  /** Begins the restarts that are due, and returns the incarnation of each of their procs. */
+  Map<ProcId, Long> takeDue() {
     Map<ProcId, Long> due = new TreeMap<>();
     if (isKeptAlive() && restarts() && givenUp.isEmpty()) {
       down.values().stream()
           .filter(rank -> rank.stage() == SupervisedRank.Stage.DUE)
           .forEach(rank -> due.put(rank.latest().proc(), rank.incarnation()));
     }
+    due.keySet().forEach(proc -> ranks.get(proc).beginStart());
     return due;
-  }
-
-  /**
-   * Returns those that are {@link #due} and may start now, each once. A new proc would obey a
-   * superseded owner, so a start there waits until the ownership has been {@link #confirmed}.
-   */
-  Map<ProcId, Long> takeDue() {
-    Map<ProcId, Long> due = due();
-    if (!due.isEmpty() && ranks.values().stream().noneMatch(SupervisedRank::isWitness)) {
-      confirmed(due);
-    }
-    due.keySet().removeIf(proc -> !ranks.get(proc).beginStart());
-    return due;
-  }
-
-  /** Returns up to three members, far apart, whose procs would know of a newer owner. */
-  List<MeshMember> witnesses() {
-    List<MeshMember> all =
-        ranks.values().stream()
-            .filter(SupervisedRank::isWitness)
-            .map(SupervisedRank::latest)
-            .toList();
-    return all.size() <= 3
-        ? all
-        : List.of(all.get(0), all.get(all.size() / 2), all.get(all.size() - 1));
-  }
-
-  /** Records that a witness knew no newer owner after these incarnations had joined. */
-  void confirmed(Map<ProcId, Long> incarnations) {
-    incarnations.keySet().stream()
-        .filter(this::hasMember)
-        .forEach(proc -> ranks.get(proc).confirm(incarnations.get(proc)));
-  }
-
-  /** Records that another application has adopted the mesh. */
-  void superseded(MeshFailure how) {
-    superseded = Optional.of(how);
   }
 
   /** Returns the notification for the member of a proc, before it is {@link #restarted}. */
@@ -224,9 +187,6 @@ final class MeshSupervision {
 
   /** Returns the next step after any input. */
   Next afterFailures() {
-    if (superseded.isPresent()) {
-      return Next.FAIL;
-    }
     if (ranks.isEmpty() && stage == Stage.RUNNING) {
       return Next.STOPPED; // all its ranks were removed
     }
@@ -255,12 +215,12 @@ final class MeshSupervision {
   /** Returns the next step after the members have been stopped or their world has terminated. */
   Next afterStop() {
     boolean isGraceful = stage == Stage.STOPPING_GRACEFULLY || failures.isEmpty();
-    return isGraceful && superseded.isEmpty() ? Next.STOPPED : Next.FAIL;
+    return isGraceful ? Next.STOPPED : Next.FAIL;
   }
 
   /** Returns whether the leases of the members must be renewed. */
   boolean isKeptAlive() {
-    return stage == Stage.RUNNING && superseded.isEmpty();
+    return stage == Stage.RUNNING;
   }
 
   /** Returns all failures so far in order of arrival, except those of members replaced since. */
@@ -270,9 +230,6 @@ final class MeshSupervision {
 
   /** Returns the failure of the mesh. */
   MeshFailure failure() {
-    if (superseded.isPresent()) {
-      return superseded.get();
-    }
     if (unreported.isPresent()) {
       String why = ": the world " + unreported.get().how();
       return new MeshFailure(mesh, why, failures.get(0).rank(), failures);

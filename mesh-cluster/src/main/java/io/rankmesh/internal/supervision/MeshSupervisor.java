@@ -35,9 +35,9 @@ import org.slf4j.Logger;
  * failures and applies the owner's {@link FailurePolicy}. {@link MeshSupervision} decides, and
  * {@link MemberRestarts} replaces members.
  *
- * <p>Stops when the actor mesh terminates or is adopted. If the mesh has failed, the actor first
- * logs the {@link MeshFailure} and passes it to the owner. An actor that watches it and does not
- * handle {@code Terminated} then fails with a {@code DeathPactException}, which escalates it.
+ * <p>Stops when the actor mesh terminates. If the mesh has failed, the actor first logs the {@link
+ * MeshFailure} and passes it to the owner. An actor that watches it and does not handle {@code
+ * Terminated} then fails with a {@code DeathPactException}, which escalates it.
  */
 public final class MeshSupervisor {
   private final ActorContext<Command> context;
@@ -106,17 +106,14 @@ public final class MeshSupervisor {
    * The mesh that a supervisor supervises, and the settings for it.
    *
    * @param mesh world and name of the mesh, {@code train.trainer}, for log and error messages
-   * @param down the members that an adoption has found down
    * @param restarts how often a member is replaced, if the policy replaces members
    * @param lease how long members keep running after each renewal
-   * @param retry delay before another attempt to replace a member, and before a slow stop is
-   *     logged; also the interval at which the ownership is confirmed
+   * @param retry delay before another attempt to replace a member, and before a slow stop is logged
    * @param initialization how long the initialization of a successor may take
    */
   record Settings(
       String mesh,
       Collection<MeshMember> members,
-      List<MemberFailure> down,
       Ownership ownership,
       Restarts restarts,
       Duration lease,
@@ -185,12 +182,6 @@ public final class MeshSupervisor {
         .owner()
         .ifPresent(owner -> context.watchWith(owner, new Stops(this::stopWithOwner)));
     timers.startTimerWithFixedDelay(Renew.class, new Renew(), Duration.ZERO, settings.renewal());
-    List<MemberFailure> found = new ArrayList<>();
-    settings
-        .down()
-        .forEach(
-            down -> found.addAll(mesh.update(down.actor().owner(), rank -> rank.foundDown(down))));
-    advance(found); // which can't end a mesh at once
     return Behaviors.receive(Command.class)
         .onMessage(Renew.class, renew -> onRenew())
         .onMessage(Changed.class, changed -> advance(mesh.changed(changed.news().changes())))
@@ -296,7 +287,7 @@ public final class MeshSupervisor {
     if (mesh.isKeptAlive()) {
       List<ProcId> missing = resize.procs().stream().filter(proc -> !mesh.hasMember(proc)).toList();
       restarts.then(
-          calls.confirm(mesh.witnesses()).thenCompose(any -> resize.calls().start(missing)),
+          resize.calls().start(missing),
           members -> onExtended(resize, members),
           failure -> refuse(resize, failure));
     } else {

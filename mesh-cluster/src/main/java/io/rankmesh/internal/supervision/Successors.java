@@ -8,30 +8,19 @@ import io.rankmesh.actor.UndeliverableReason.Restarting;
 import io.rankmesh.internal.ask.ProcStoppingException;
 import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.protocol.time.AwakeClock;
-import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the owner's initializers for each successor. Used by the supervisor's thread only. */
 public final class Successors {
-  private static final Logger LOG = LoggerFactory.getLogger(MeshSupervisor.class);
 
   private final List<Initializer> initializers = new ArrayList<>();
   private final Duration timeout;
-
-  /** The latest successor of each member that an adoption has found down, once it has one. */
-  private final Map<ActorId, Optional<Successor>> foundDown = new TreeMap<>();
-
-  private record Successor(MemberReplacement replacement, Initialization initialization) {}
 
   /** Sends a successor the state that it needs before any other message. Must not block. */
   public interface Initializer {
@@ -40,33 +29,12 @@ public final class Successors {
   }
 
   /** Creates the successors of a mesh; {@code timeout} limits each initialization. */
-  Successors(Duration timeout, List<ActorId> down) {
+  Successors(Duration timeout) {
     this.timeout = timeout;
-    down.forEach(actor -> foundDown.put(actor, Optional.empty()));
   }
 
-  /** An owner can't add an initializer before its adoption, so a late one still runs for those. */
   void add(Initializer initializer) {
     initializers.add(initializer);
-    foundDown.values().stream()
-        .flatMap(Optional::stream)
-        .forEach(past -> runLate(initializer, past));
-  }
-
-  private static void runLate(Initializer initializer, Successor past) {
-    past.initialization()
-        .run(
-            () ->
-                start(initializer, past.replacement(), past.initialization())
-                    .whenComplete(
-                        (done, failure) -> {
-                          if (failure != null) {
-                            LOG.error(
-                                "{}: its initialization has failed: {}",
-                                past.replacement().actor(),
-                                text(failure));
-                          }
-                        }));
   }
 
   /**
@@ -74,7 +42,6 @@ public final class Successors {
    * messages. Fails with the reason otherwise.
    */
   CompletableFuture<Done> initialize(MemberReplacement replacement, Initialization initialization) {
-    foundDown.replace(replacement.actor(), Optional.of(new Successor(replacement, initialization)));
     CompletableFuture<Optional<String>> error = new CompletableFuture<>();
     List<CompletableFuture<?>> stages = new ArrayList<>();
     initialization.run(

@@ -28,7 +28,6 @@ final class SupervisedRank {
   private MeshMember latest;
   private Stage stage = Stage.RUNNING;
   private long incarnation; // newest known incarnation of the proc
-  private long confirmed; // newest incarnation on which this owner may start a member
   private Optional<MemberFailure> failure = Optional.empty(); // since the latest start
   private Optional<String> startError = Optional.empty(); // while it is backing off
 
@@ -52,7 +51,6 @@ final class SupervisedRank {
   SupervisedRank(MeshMember first, boolean restarts, Supplier<Instant> lastFailureAt) {
     this.latest = first;
     this.incarnation = first.incarnation();
-    this.confirmed = first.incarnation();
     this.restarts = restarts;
     this.lastFailureAt = lastFailureAt;
   }
@@ -72,11 +70,6 @@ final class SupervisedRank {
   /** Returns why the member is down; empty if it runs or was stopped on request. */
   Optional<MemberFailure> failure() {
     return failure;
-  }
-
-  /** Returns whether the proc is still the one on which this owner has spawned or claimed. */
-  boolean isWitness() {
-    return stage != Stage.WAITING && incarnation == latest.incarnation();
   }
 
   /** Records a change of the proc, or the failure of any of its actors. */
@@ -126,13 +119,6 @@ final class SupervisedRank {
     return news;
   }
 
-  /** Records that an adoption has found the member down. */
-  List<MemberFailure> foundDown(MemberFailure found) {
-    stage = Stage.DUE;
-    boolean isPlanned = found.proc().filter(this::isPlanned).isPresent();
-    return isPlanned ? List.of() : fail(found.cause(), found.proc(), found.at());
-  }
-
   /** Records the termination of the world. */
   List<MemberFailure> worldTerminated(String how) {
     return failure.isPresent()
@@ -140,17 +126,9 @@ final class SupervisedRank {
         : fail("the world " + how, Optional.empty(), lastFailureAt.get());
   }
 
-  /** Allows starts on this incarnation. */
-  void confirm(long known) {
-    confirmed = Math.max(confirmed, known);
-  }
-
-  /** Begins the start of a member that is due. Returns false if its proc is not confirmed. */
-  boolean beginStart() {
-    if (confirmed >= incarnation) {
-      stage = Stage.STARTING;
-    }
-    return stage == Stage.STARTING;
+  /** Begins the start of a member that is due. */
+  void beginStart() {
+    stage = Stage.STARTING;
   }
 
   /** Records a successor, and what has happened during its start. */

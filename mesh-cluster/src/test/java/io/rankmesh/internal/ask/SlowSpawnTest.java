@@ -19,7 +19,6 @@ import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.testing.Waiting;
@@ -38,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** A spawn on two ranks, one of which takes long to receive its parameters. */
 class SlowSpawnTest {
-  private static final Optional<Owner> OWNER = Optional.of(Owner.first("owner"));
+  private static final Optional<String> SPAWN = Optional.of("spawn");
 
   @AutoClose("shutdownTestKit")
   private final ActorTestKit kit =
@@ -55,7 +54,7 @@ class SlowSpawnTest {
     Gspawn first = fast.probe.expectMessageClass(Gspawn.class);
     Gspawn last = slow.probe.expectMessageClass(Gspawn.class);
     Duration lease = first.expiresAfter().orElseThrow();
-    KeepAlive renewal = new KeepAlive("a", OWNER, lease);
+    KeepAlive renewal = new KeepAlive("a", SPAWN, lease);
     confirm(first, 0);
 
     for (int i = 0; i < 4; i++) {
@@ -95,7 +94,7 @@ class SlowSpawnTest {
         "type",
         client.codec().encode("weights"),
         Ownership.stopAllOnFailure(),
-        OWNER);
+        SPAWN);
   }
 
   private ProbeProc<ProcMessage> agent(int rank) {

@@ -84,7 +84,7 @@ class MeshSupervisorTest {
     assertThat(mesh.failure).isNotDone();
 
     mesh.fail(2);
-    mesh.stops.expectMessage("stop"); // acknowledges the failures, so that no adopter finds them
+    mesh.stops.expectMessage("stop");
     mesh.stopped.complete(Done.getInstance());
 
     mesh.watch.expectTerminated(supervisor);

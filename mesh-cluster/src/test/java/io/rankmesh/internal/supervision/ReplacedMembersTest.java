@@ -11,7 +11,6 @@ import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshException;
-import io.rankmesh.MeshFailure;
 import io.rankmesh.Ownership;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.internal.SynchronousKits;
@@ -212,24 +211,6 @@ class ReplacedMembersTest {
     mesh.replace(Ownership.continueOnFailure());
     move(2);
     assertThat(mesh.reported.receiveMessage().cause()).contains("was stopped on request");
-  }
-
-  @Test
-  @DisplayName("AM-42: a start on a new proc waits until an old proc knows of no newer owner")
-  void aStartOnANewProcIsConfirmedFirst() {
-    var supervisor = mesh.replace(Ownership.restartOnFailure());
-    mesh.confirmation = new CompletableFuture<>();
-    move(2);
-    mesh.fail(1);
-    mesh.expectStart(1); // its proc fences by itself
-    MeshFailure superseded = new MeshFailure(member(2, 1).actor(), "another");
-
-    mesh.confirmation.completeExceptionally(superseded);
-
-    mesh.watch.expectTerminated(supervisor);
-    assertThat(mesh.failure.join()).isSameAs(superseded);
-    mesh.starts.expectNoMessage(Duration.ZERO);
-    mesh.stops.expectNoMessage(Duration.ZERO);
   }
 
   private void move(long life) {

@@ -11,7 +11,6 @@ import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Shape;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
@@ -41,10 +40,10 @@ class SuccessorsTest {
 
   private static CompletableFuture<?> initialize(Initializer initializer, Duration timeout) {
     ActorId actor = ActorId.parse("train[0].a[0]");
-    Successors successors = new Successors(timeout, List.of());
+    Successors successors = new Successors(timeout);
     successors.add(initializer);
     return successors.initialize(
         new MemberReplacement(actor, Optional.empty(), 0),
-        new Initialization(actor, new Running("n", 2), Shape.of(1), Optional.empty()));
+        new Initialization(actor, new Running("n", 2), Shape.of(1)));
   }
 }

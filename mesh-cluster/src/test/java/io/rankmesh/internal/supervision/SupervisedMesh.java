@@ -26,7 +26,6 @@ import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -50,7 +49,6 @@ public final class SupervisedMesh {
   public final TestProbe<MemberFailure> reported;
   public final TestProbe<MemberReplacement> replaced;
   public final TestProbe<Start> starts;
-  public volatile CompletableFuture<Boolean> confirmation = CompletableFuture.completedFuture(true);
   private ActorRef<WorldWatch.News> news;
 
   /** A request to restart a member. */
@@ -60,11 +58,6 @@ public final class SupervisedMesh {
     @Override
     public Consumer<Duration> renewal() {
       return renewals.ref()::tell;
-    }
-
-    @Override
-    public CompletableFuture<Boolean> confirm(List<MeshMember> witnesses) {
-      return confirmation;
     }
 
     @Override
@@ -82,7 +75,7 @@ public final class SupervisedMesh {
     @Override
     public Initialization initialization(MeshMember member) {
       return new Initialization(
-          member.actor(), new Running("n", member.incarnation()), Shape.of(3), Optional.empty());
+          member.actor(), new Running("n", member.incarnation()), Shape.of(3));
     }
 
     @Override
@@ -119,7 +112,6 @@ public final class SupervisedMesh {
         new MeshSupervisor.Settings(
             "train.a",
             members,
-            List.of(),
             ownership,
             ownership.restarts().orElse(new Restarts(3, Duration.ofMinutes(5))),
             LEASE,

@@ -1,7 +1,6 @@
 package io.rankmesh.protocol.cast;
 
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueOverlay;
@@ -26,7 +25,6 @@ import java.util.stream.IntStream;
  * @param relay address of the node that has forwarded or rerouted the cast; empty if the cast
  *     cannot have arrived by another route
  * @param awaited whether the sender waits for the outcome
- * @param initializer the owner that sends an initialization, which a newer owner fences
  * @param ask present when the sender expects replies
  */
 public record CastEnvelope(
@@ -41,7 +39,6 @@ public record CastEnvelope(
     Optional<String> relay,
     boolean awaited,
     Purpose purpose,
-    Optional<Owner> initializer,
     Optional<CastAsk> ask)
     implements MeshSerializable {
   /** What a cast is for. Casts of different purposes do not wait for each other. */
@@ -78,7 +75,6 @@ public record CastEnvelope(
         Optional.of(thisNode),
         awaited,
         purpose,
-        initializer,
         forwarded);
   }
 

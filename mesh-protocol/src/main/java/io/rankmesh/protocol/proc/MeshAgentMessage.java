@@ -10,7 +10,6 @@ import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
@@ -20,9 +19,9 @@ import java.util.Optional;
 /**
  * Messages that configure a proc's agent, and start and stop actors by type name.
  *
- * <p>An actor can have an {@link Owner}. A request with an owner does not affect an actor of
- * another mesh, and has no effect once a newer owner has claimed the name. A request without an
- * owner, such as that of a tool, applies to any actor of the name.
+ * <p>Each spawn of an actor mesh has a unique id. A request with a spawn id does not affect an
+ * actor of the same name from another spawn. A request without one applies to any actor of the
+ * name.
  */
 public sealed interface MeshAgentMessage extends ProcMessage {
   /**
@@ -63,7 +62,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    *     receiver's clock from the start of the actor. Empty when the actor runs until it is
    *     stopped.
    * @param headers headers that the actor starts with
-   * @param owner empty if the actor has no owner
+   * @param spawnId the same for all members of an actor mesh, and for their successors
    * @param isRestartable whether the owner restarts the actor after a planned stop of its proc
    * @param isSuccessor whether the actor receives only the initialization until {@link OpenActor}
    */
@@ -75,7 +74,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       Optional<Slice> members,
       Optional<Duration> expiresAfter,
       Labels headers,
-      Optional<Owner> owner,
+      Optional<String> spawnId,
       boolean isRestartable,
       boolean isSuccessor,
       ActorRef<GspawnResult> replyTo)
@@ -91,7 +90,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
         Payload params,
         Shape shape,
         Optional<Duration> expiresAfter,
-        Optional<Owner> owner,
+        Optional<String> spawnId,
         ActorRef<GspawnResult> replyTo) {
       this(
           actorType,
@@ -101,7 +100,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
           Optional.empty(),
           expiresAfter,
           CurrentHeaders.get(),
-          owner,
+          spawnId,
           false,
           false,
           replyTo);
@@ -114,9 +113,9 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    *
    * <p>The owner of an actor mesh sends this message periodically to all members. There is no
    * reply. The next message makes up for a lost one, and a repetition is harmless. The message has
-   * no effect if the actor does not exist, belongs to another owner or has no limited lifetime.
+   * no effect if the actor does not exist, belongs to another spawn or has no limited lifetime.
    */
-  record KeepAlive(String actorName, Optional<Owner> owner, Duration expiresAfter)
+  record KeepAlive(String actorName, Optional<String> spawnId, Duration expiresAfter)
       implements MeshAgentMessage {
     public KeepAlive {
       requireNotNegative(expiresAfter);
@@ -128,49 +127,22 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * {@link Ack}. Has no effect unless the actor runs and belongs to this owner. If the request is
    * lost, the owner replaces the successor.
    */
-  record OpenActor(ActorId actor, Optional<Owner> owner, ActorRef<Ack> replyTo)
+  record OpenActor(ActorId actor, Optional<String> spawnId, ActorRef<Ack> replyTo)
       implements MeshAgentMessage {}
-
-  /** Requests the {@link MemberState} of a name. Sent by owners; changes nothing. */
-  record GetMember(String actorName, ActorRef<MemberState> replyTo) implements MeshAgentMessage {}
-
-  /**
-   * Takes over a name, whether or not its actor runs. Sent by an application that adopts an actor
-   * mesh, and by an owner that has resized its mesh. From its arrival, earlier owners are fenced.
-   * The reply is the {@link MemberState} afterwards, once an actor that is starting has begun. A
-   * repetition is harmless.
-   *
-   * @param members ranks of the actor mesh
-   * @param newRanks those on which the mesh was never spawned, so that the sender will
-   * @param expiresAfter new lease of the member
-   */
-  record Claim(
-      String actorName,
-      Owner owner,
-      Slice members,
-      RankSet newRanks,
-      boolean isRestartable,
-      Duration expiresAfter,
-      ActorRef<MemberState> replyTo)
-      implements MeshAgentMessage {
-    public Claim {
-      requireNotNegative(expiresAfter);
-    }
-  }
 
   /**
    * Stops one actor. Sent by clients; the reply is {@link StopActorResult}.
    *
    * <p>The agent interrupts the actor when {@code timeout} has expired, and replies when the actor
    * has stopped. If the actor does not stop even then, the agent replies a while later. If the
-   * actor does not exist or belongs to another owner, the agent replies NotFound immediately. The
+   * actor does not exist or belongs to another spawn, the agent replies NotFound immediately. The
    * agent handles other messages in the meantime.
    *
    * @param isReplaced whether a successor follows, so that senders keep what they hold for it
    */
   record StopActor(
       ActorId actor,
-      Optional<Owner> owner,
+      Optional<String> spawnId,
       Duration timeout,
       String reason,
       boolean isReplaced,
@@ -183,11 +155,11 @@ public sealed interface MeshAgentMessage extends ProcMessage {
     /** Creates a request to stop an actor for good. */
     public StopActor(
         ActorId actor,
-        Optional<Owner> owner,
+        Optional<String> spawnId,
         Duration timeout,
         String reason,
         ActorRef<StopActorResult> replyTo) {
-      this(actor, owner, timeout, reason, false, replyTo);
+      this(actor, spawnId, timeout, reason, false, replyTo);
     }
   }
 

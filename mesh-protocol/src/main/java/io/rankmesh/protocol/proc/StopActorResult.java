@@ -19,7 +19,4 @@ public sealed interface StopActorResult extends MeshSerializable {
 
   /** No such actor is running on this proc. */
   record NotFound(ActorId actor) implements StopActorResult {}
-
-  /** Nothing was stopped, because this newer owner has claimed the name. */
-  record Superseded(ActorId actor, Owner by) implements StopActorResult {}
 }

@@ -102,6 +102,20 @@ class LeaseExpiryTest {
   }
 
   @Test
+  @DisplayName("AM-6: a keepalive renews only the actors of its own spawn")
+  void aKeepaliveOfAnotherSpawnHasNoEffect() {
+    leasedWorker("mine", SECOND, Optional.of("my spawn"));
+    leasedWorker("yours", SECOND, Optional.of("your spawn"));
+    for (String name : new String[] {"mine", "yours"}) {
+      proc.agent.tell(new KeepAlive(name, Optional.of("my spawn"), Duration.ofHours(1)));
+    }
+
+    proc.timePasses(HALF);
+
+    proc.awaitActors("mine");
+  }
+
+  @Test
   @DisplayName("PA-11: a keepalive has no effect on actors without a lease")
   void aKeepaliveHasNoEffectWithoutALease() {
     proc.worker("logger");
@@ -167,6 +181,11 @@ class LeaseExpiryTest {
   }
 
   private ActorRef<Worker.Order> leasedWorker(String name, Duration expiresAfter) {
+    return leasedWorker(name, expiresAfter, Optional.empty());
+  }
+
+  private ActorRef<Worker.Order> leasedWorker(
+      String name, Duration expiresAfter, Optional<String> spawnId) {
     TestProbe<GspawnResult> caller = proc.probe(GspawnResult.class);
     proc.agent.tell(
         new Gspawn(
@@ -175,7 +194,7 @@ class LeaseExpiryTest {
             proc.codec.encode(new Worker.Params("hello")),
             TestProc.SHAPE,
             Optional.of(expiresAfter),
-            Optional.empty(),
+            spawnId,
             caller.getRef()));
     return TestProc.running(caller);
   }

@@ -12,7 +12,6 @@ import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceName;
@@ -22,8 +21,6 @@ import io.rankmesh.testing.TestKits;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
-import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -80,29 +77,15 @@ class ProcMessagesTest {
             empty,
             TestProc.SHAPE,
             Optional.empty(),
-            Optional.of(Owner.first("owner")),
+            Optional.of("owner"),
             anyone()),
-        new MeshAgentMessage.KeepAlive(
-            "trainer", Optional.of(Owner.first("owner")), Duration.ofMinutes(1)),
+        new MeshAgentMessage.KeepAlive("trainer", Optional.of("owner"), Duration.ofMinutes(1)),
         new MeshAgentMessage.StopActor(
-            TestProc.actor("trainer"),
-            Optional.of(Owner.first("owner")),
-            Duration.ZERO,
-            "a test",
-            anyone()),
+            TestProc.actor("trainer"), Optional.of("owner"), Duration.ZERO, "a test", anyone()),
         new MeshAgentMessage.Configure(
             new Rank(3), address, Optional.empty(), Map.of(), true, anyone()),
         new MeshAgentMessage.Status(anyone()),
         new MeshAgentMessage.OpenActor(TestProc.ID.actor("trainer", 0), Optional.empty(), anyone()),
-        new MeshAgentMessage.GetMember("trainer", anyone()),
-        new MeshAgentMessage.Claim(
-            "trainer",
-            Owner.first("a test"),
-            Slice.all(TestProc.SHAPE),
-            RankSet.none(),
-            true,
-            Duration.ofMinutes(1),
-            anyone()),
         new ResourceMessage.CreateOrUpdate(name, Optional.of(new Rank(0)), spec, anyone()),
         new ResourceMessage.Stop(name, "a test"),
         new ResourceMessage.GetRankStatus(name, anyone()),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.StopActorResult;
 import io.rankmesh.protocol.proc.StopActorResult.Aborted;
 import io.rankmesh.protocol.proc.StopActorResult.NotFound;
@@ -96,8 +95,7 @@ class StopActorTest {
     TestProbe<StopActorResult> caller = proc.probe(StopActorResult.class);
     for (String owner : List.of("mine", "yours")) {
       proc.agent.tell(
-          new StopActor(
-              TRAINER, Optional.of(Owner.first(owner)), SECOND, "a test", caller.getRef()));
+          new StopActor(TRAINER, Optional.of(owner), SECOND, "a test", caller.getRef()));
     }
 
     caller.expectMessage(new NotFound(TRAINER));

@@ -19,7 +19,6 @@ import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.proc.GspawnResult;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.ProcStopResult;
 import io.rankmesh.protocol.proc.StopActorResult;
@@ -115,13 +114,7 @@ final class TestProc implements AutoCloseable {
     Payload params = codec.encode(new Worker.Params("hello"));
     agent.tell(
         new Gspawn(
-            "worker",
-            name,
-            params,
-            SHAPE,
-            Optional.empty(),
-            Optional.of(Owner.first(owner)),
-            caller.getRef()));
+            "worker", name, params, SHAPE, Optional.empty(), Optional.of(owner), caller.getRef()));
     return running(caller);
   }
 

@@ -7,19 +7,15 @@ import io.rankmesh.actor.Status;
 import io.rankmesh.internal.proc.ActorTypes;
 import io.rankmesh.internal.proc.Command.SpawnLocally;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
-import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.StartRefusedException;
 import io.rankmesh.protocol.proc.GspawnResult;
-import io.rankmesh.protocol.proc.MemberState;
-import io.rankmesh.protocol.proc.MeshAgentMessage.Claim;
-import io.rankmesh.protocol.proc.MeshAgentMessage.GetMember;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.proc.MeshAgentMessage.KeepAlive;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
 import io.rankmesh.protocol.proc.ResourceName;
@@ -36,15 +32,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Handles the requests to start, keep alive, claim and describe actors. The requests name an actor
- * by its ID or as a resource. Both have the same effect, except that the name of a resource is
- * never reused.
+ * Handles the requests to start, keep alive and describe actors. The requests name an actor by its
+ * ID or as a resource. Both have the same effect, except that the name of a resource is never
+ * reused.
  */
 record ActorRequests(
     ProcSetup setup,
     Configuration configuration,
     ActorLedger ledger,
-    ActorOwners owners,
+    ActorLeases leases,
     SupervisionEvents events,
     ActorLifecycle actors,
     ResourceWatchers watchers,
@@ -67,29 +63,22 @@ record ActorRequests(
   }
 
   private CompletableFuture<ActorRef<Object>> start(Gspawn spawn) {
-    String name = spawn.actorName();
-    Optional<ActorId> actor = named(name);
-    Optional<Owner> successor = actor.flatMap(id -> owners.successorOf(id, spawn.owner()));
-    if (successor.isPresent()) {
-      return actors.refused(name, "it was adopted by " + successor.get().claimant());
-    }
     String type = ActorTypes.simpleName(spawn.actorType());
-    Optional<String> mesh = spawn.owner().map(Owner::mesh);
     Origin origin =
         new Origin(
-            type, mesh, configuration.rank(), false, spawn.isRestartable(), spawn.isSuccessor());
+            type,
+            spawn.spawnId(),
+            configuration.rank(),
+            false,
+            spawn.isRestartable(),
+            spawn.isSuccessor());
     Slice members = spawn.members().orElseGet(() -> Slice.all(spawn.shape()));
-    CompletableFuture<ActorRef<Object>> begun =
-        start(name, origin, spawn.actorType(), spawn.params(), members);
-    if (!begun.isCompletedExceptionally()) {
-      spawn.owner().ifPresent(owner -> owners.enroll(actor.orElseThrow(), owner, type, members));
-    }
-    return begun;
+    return start(spawn.actorName(), origin, spawn.actorType(), spawn.params(), members);
   }
 
   private GspawnResult began(Gspawn spawn, ActorRef<?> reference, Instant startedAt) {
     ActorId actor = setup.proc().actor(spawn.actorName(), 0);
-    spawn.expiresAfter().ifPresent(lease -> owners.lease(actor, lease, setup.awakeTime()));
+    spawn.expiresAfter().ifPresent(lease -> leases.lease(actor, lease, setup.awakeTime()));
     return new GspawnResult.Success(configuration.rank(), actor, reference, startedAt);
   }
 
@@ -113,42 +102,11 @@ record ActorRequests(
   }
 
   void onKeepAlive(KeepAlive keep) {
-    named(keep.actorName())
-        .ifPresent(
-            actor -> owners.renew(actor, keep.owner(), keep.expiresAfter(), setup.awakeTime()));
-  }
-
-  void onGetMember(GetMember get) {
-    named(get.actorName()).ifPresent(actor -> get.replyTo().tell(owners.state(actor)));
-  }
-
-  void onClaim(Claim claim) {
-    named(claim.actorName())
-        .ifPresent(
-            actor -> {
-              owners.fence(actor, claim.owner());
-              actors.afterStart(actor, () -> grant(claim, actor));
-            });
-  }
-
-  private void grant(Claim claim, ActorId actor) {
-    boolean isNew = claim.newRanks().contains(actor.owner().rank().value());
-    boolean isGranted =
-        owners.claim(
-            actor, claim.owner(), claim.members(), isNew, claim.expiresAfter(), setup.awakeTime());
-    MemberState state = owners.state(actor);
-    if (isGranted) {
-      ledger.adopted(actor, claim.isRestartable());
-      if (state.stage() == MemberState.Stage.RESTARTING && !claim.isRestartable()) {
-        stop(actor, "it was not initialized, and its new owner restarts no members");
-      }
-    }
-    claim.replyTo().tell(state);
-  }
-
-  /** Returns the actor of a name from a request; empty if the name is invalid. */
-  private Optional<ActorId> named(String name) {
-    return Optional.of(name).filter(ActorId::isActorName).map(any -> setup.proc().actor(name, 0));
+    Optional.of(keep.actorName())
+        .filter(ActorId::isActorName)
+        .map(name -> setup.proc().actor(name, 0))
+        .filter(actor -> ledger.isRunning(actor, keep.spawnId()))
+        .ifPresent(actor -> leases.renew(actor, keep.expiresAfter(), setup.awakeTime()));
   }
 
   /** Handles all resource messages except StopAll, which concerns the whole proc. */
@@ -164,7 +122,7 @@ record ActorRequests(
     } else if (message instanceof ResourceMessage.GetState get) {
       get.replyTo().tell(ledger.state(get.name(), setup.now()));
     } else if (message instanceof ResourceMessage.KeepaliveGetState keep) {
-      owners.lease(actor(keep.name()), keep.expiresAfter(), setup.awakeTime());
+      leases.lease(actor(keep.name()), keep.expiresAfter(), setup.awakeTime());
       keep.replyTo().tell(ledger.state(keep.name(), setup.now()));
     } else if (message instanceof ResourceMessage.StreamState stream) {
       watchers.subscribe(stream, ledger.state(stream.name(), setup.now()));

@@ -20,8 +20,8 @@ import io.rankmesh.internal.proc.EpochGuard;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSettings;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.internal.proc.core.Introspection;
 import io.rankmesh.internal.proc.core.SupervisionEvents;
 import io.rankmesh.internal.proc.inspection.ProcMeter;
@@ -100,18 +100,17 @@ public final class ProcAgent {
     startedAt = setup.awakeTime();
     configuration = new Configuration(setup.proc(), setup.mode());
     int retention = setup.settings().terminatedRetention();
-    ActorOwners owners = new ActorOwners(retention);
-    setup.expected().forEach(name -> owners.expect(setup.proc().actor(name, 0)));
-    messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf(), owners);
+    ActorLeases leases = new ActorLeases(retention);
+    messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf(), leases);
     ledger = new ActorLedger(setup.proc(), retention, events);
-    actors = new ActorLifecycle(context, timers, setup, ledger, owners, messaging, mayRun);
+    actors = new ActorLifecycle(context, timers, setup, ledger, leases, messaging, mayRun);
     watchers = new ResourceWatchers(context, ledger);
     requests =
         new ActorRequests(
             setup,
             configuration,
             ledger,
-            owners,
+            leases,
             events,
             actors,
             watchers,
@@ -210,10 +209,6 @@ public final class ProcAgent {
       actors.stop(request);
     } else if (message instanceof MeshAgentMessage.OpenActor request) {
       actors.open(request);
-    } else if (message instanceof MeshAgentMessage.GetMember request) {
-      requests.onGetMember(request);
-    } else if (message instanceof MeshAgentMessage.Claim request) {
-      requests.onClaim(request);
     } else if (message instanceof MeshAgentMessage.KeepAlive request) {
       requests.onKeepAlive(request);
     } else if (message instanceof Configure request) {

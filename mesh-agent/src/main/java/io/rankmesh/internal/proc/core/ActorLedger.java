@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 
 /**
  * The actors of one proc: the state of each running actor, and the last state of each terminated
- * actor. {@link ActorOwners} has their owners and leases.
+ * actor. {@link ActorLeases} has their leases.
  *
  * <p>A name is in use until its actor has terminated. The name of a resource remains in use
  * afterwards, because a resource is created only once and its state remains available. Of the other
@@ -55,7 +55,7 @@ public final class ActorLedger {
   /**
    * The request that has started an actor.
    *
-   * @param owner token of the actor's mesh; empty if the actor has no owner
+   * @param spawnId distinguishes the actor from those of the same name from other spawns
    * @param rank rank that the creator assigned to the proc
    * @param isResource whether the name remains in use after the actor has terminated
    * @param isRestartable whether the owner restarts the actor after a planned stop of the proc
@@ -63,14 +63,14 @@ public final class ActorLedger {
    */
   public record Origin(
       String actorType,
-      Optional<String> owner,
+      Optional<String> spawnId,
       Rank rank,
       boolean isResource,
       boolean isRestartable,
       boolean isSuccessor) {
     /** Creates the origin of an actor that nobody restarts. */
-    public Origin(String actorType, Optional<String> owner, Rank rank, boolean isResource) {
-      this(actorType, owner, rank, isResource, false, false);
+    public Origin(String actorType, Optional<String> spawnId, Rank rank, boolean isResource) {
+      this(actorType, spawnId, rank, isResource, false, false);
     }
   }
 
@@ -82,14 +82,12 @@ public final class ActorLedger {
     boolean hasBegun;
     Optional<String> failure = Optional.empty();
     String stopReason = "stopped by itself";
-    boolean isRestartable;
     long generation;
     Instant changedAt;
 
     Entry(ActorId actor, Origin origin, Instant now) {
       this.actor = actor;
       this.origin = origin;
-      this.isRestartable = origin.isRestartable();
       this.startedAt = now;
       this.changedAt = now;
     }
@@ -184,11 +182,6 @@ public final class ActorLedger {
     }
   }
 
-  /** Records whether the new owner of a running actor restarts it after a planned stop. */
-  public void adopted(ActorId actor, boolean isRestartable) {
-    Optional.ofNullable(running.get(actor)).ifPresent(entry -> entry.isRestartable = isRestartable);
-  }
-
   /** Marks a running actor as stopping, and one that has failed as stopped. */
   public void stop(ActorId actor, String reason, Instant now) {
     Entry entry = find(actor.name());
@@ -246,10 +239,10 @@ public final class ActorLedger {
     }
   }
 
-  /** Returns true if the actor is running and, if an owner is given, belongs to that owner. */
-  public boolean isRunning(ActorId actor, Optional<String> owner) {
+  /** Returns true if the actor is running and, if a spawn is given, belongs to that spawn. */
+  public boolean isRunning(ActorId actor, Optional<String> spawnId) {
     Entry entry = running.get(actor);
-    return entry != null && (owner.isEmpty() || owner.equals(entry.origin.owner()));
+    return entry != null && (spawnId.isEmpty() || spawnId.equals(entry.origin.spawnId()));
   }
 
   /** Returns the running actors, ordered by name. */
@@ -260,7 +253,7 @@ public final class ActorLedger {
   /** Returns the running actors that their owners restart after a planned stop, ordered by name. */
   public List<ActorId> restartable() {
     return running.values().stream()
-        .filter(entry -> entry.isRestartable && !entry.isStopping())
+        .filter(entry -> entry.origin.isRestartable() && !entry.isStopping())
         .map(entry -> entry.actor)
         .toList();
   }

@@ -15,9 +15,9 @@ import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.Command.Resume;
 import io.rankmesh.internal.proc.ProcMode;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
 import io.rankmesh.internal.proc.core.ActorLedger.Origin;
-import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.internal.proc.messaging.ActorPorts;
 import io.rankmesh.internal.proc.messaging.MemberChannels;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
@@ -26,7 +26,6 @@ import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.MeshAgentMessage.OpenActor;
 import io.rankmesh.protocol.proc.MeshAgentMessage.StopActor;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.StopActorResult;
 import io.rankmesh.protocol.system.SystemMessage.ReportCheckpoint;
 import io.rankmesh.protocol.time.Timers;
@@ -61,7 +60,7 @@ public final class ActorLifecycle {
   private final Timers<Command> timers;
   private final ProcSetup setup;
   private final ActorLedger ledger;
-  private final ActorOwners owners;
+  private final ActorLeases leases;
   private final ProcMessaging messaging;
   private final BooleanSupplier mayRun;
   private final Map<ActorId, Child> children = new ConcurrentHashMap<>(); // read by other threads
@@ -122,14 +121,14 @@ public final class ActorLifecycle {
       Timers<Command> timers,
       ProcSetup setup,
       ActorLedger ledger,
-      ActorOwners owners,
+      ActorLeases leases,
       ProcMessaging messaging,
       BooleanSupplier mayRun) {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
     this.ledger = ledger;
-    this.owners = owners;
+    this.leases = leases;
     this.messaging = messaging;
     this.mayRun = mayRun;
     if (LoggerFactory.getILoggerFactory().getClass().getName().equals(LOGBACK)) {
@@ -160,7 +159,7 @@ public final class ActorLifecycle {
     }
     ActorErrors.refillReserve();
     ActorId actor = setup.proc().actor(name, 0);
-    owners.started(actor, origin.isSuccessor(), setup.now());
+    leases.started(actor);
     if (origin.isSuccessor()) {
       messaging.expect(actor);
     }
@@ -170,7 +169,7 @@ public final class ActorLifecycle {
     CompletableFuture<ActorRef<Object>> begun = new CompletableFuture<>();
     Runnable whenBegun = () -> onBegan(actor, begun);
     AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
-    MemberChannels channels = messaging.channels().onSpawned(actor, origin.owner());
+    MemberChannels channels = messaging.channels().onSpawned(actor, origin.spawnId());
     Ports ports = new ActorPorts(actor, messaging, guard::cast, Optional.of(channels));
     Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
@@ -191,16 +190,6 @@ public final class ActorLifecycle {
   private void sendCheckpoint(String checkpoint) {
     if (setup.mode() == ProcMode.JOINING) {
       setup.controlPlane().tell(new ReportCheckpoint(setup.proc(), checkpoint));
-    }
-  }
-
-  /** Runs a task in the agent as soon as the actor is not starting. */
-  public void afterStart(ActorId actor, Runnable task) {
-    Child child = children.get(actor);
-    if (child == null || child.begun().isDone()) {
-      task.run();
-    } else {
-      child.begun().whenComplete((ref, failure) -> context.getSelf().tell(new Resume(task)));
     }
   }
 
@@ -267,13 +256,7 @@ public final class ActorLifecycle {
    */
   public void stop(StopActor stop) {
     ActorId actor = stop.actor();
-    Optional<Owner> successor = owners.successorOf(actor, stop.owner());
-    if (successor.isPresent()) {
-      stop.replyTo().tell(new StopActorResult.Superseded(actor, successor.get()));
-      return;
-    }
-    owners.stopRequested(actor, stop.owner(), stop.isReplaced());
-    if (ledger.isRunning(actor, stop.owner().map(Owner::mesh))) {
+    if (ledger.isRunning(actor, stop.spawnId())) {
       beginStop(stop);
     } else {
       if (!stop.isReplaced() && !ledger.isRunning(actor, Optional.empty())) {
@@ -283,11 +266,9 @@ public final class ActorLifecycle {
     }
   }
 
-  /** Opens a successor to all senders, unless it has terminated or has a newer owner. */
+  /** Opens a successor to all senders, unless it has terminated . */
   public void open(OpenActor open) {
-    if (owners.successorOf(open.actor(), open.owner()).isEmpty()
-        && ledger.isRunning(open.actor(), open.owner().map(Owner::mesh))) {
-      owners.opened(open.actor());
+    if (ledger.isRunning(open.actor(), open.spawnId())) {
       messaging.forget(open.actor());
     }
     open.replyTo().tell(new Ack());
@@ -302,6 +283,7 @@ public final class ActorLifecycle {
     Resume onTimeout = new Resume(() -> onStopTimeout(child, request));
     timers.startSingleTimer(request, onTimeout, stop.timeout());
     ledger.stop(actor, stop.reason(), setup.now());
+    leases.release(actor);
     context.stop(child.ref());
     if (!stop.isReplaced()) {
       messaging.forget(actor);
@@ -344,7 +326,7 @@ public final class ActorLifecycle {
     if (ledger.isStopping()) {
       return;
     }
-    for (LeaseExpired expired : owners.expire(setup.awakeTime())) {
+    for (LeaseExpired expired : leases.expire(setup.awakeTime())) {
       ActorId orphan = expired.actor();
       context.getLog().info("{}: stopping, because its owner has not renewed its lease", orphan);
       beginStop(ownRequest(orphan, ORPHANED));
@@ -409,10 +391,7 @@ public final class ActorLifecycle {
     boolean continues =
         !hasBegun || supervise.test(new ActorSupervisionEvent(actor, cause, setup.now()));
     ledger.terminated(actor, cause instanceof Cause.Failed, why, setup.now());
-    Optional<String> error = Optional.of(why).filter(any -> cause instanceof Cause.Failed);
-    if (!ledger.isStopping()) { // otherwise an adopter treats it as lost with its proc
-      owners.terminated(actor, hasBegun, error, setup.now());
-    }
+    leases.release(actor);
     child.begun().completeExceptionally(new IllegalStateException(why)); // unless it had started
     for (StopRequest request : child.stops()) {
       timers.cancel(request);

@@ -55,8 +55,8 @@ public final class Channels {
   }
 
   /** Returns the channels of an actor that is being spawned. */
-  public synchronized MemberChannels onSpawned(ActorId actor, Optional<String> owner) {
-    Member member = new Member(actor, owner.orElse(""));
+  public synchronized MemberChannels onSpawned(ActorId actor, Optional<String> spawnId) {
+    Member member = new Member(actor, spawnId.orElse(""));
     MemberChannels predecessor = terminated.remove(member);
     MemberChannels channels =
         predecessor == null ? expected.remove(member) : predecessor.successor();

@@ -15,15 +15,14 @@ import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.proc.Command;
 import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.ProcSetup;
+import io.rankmesh.internal.proc.core.ActorLeases;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.internal.proc.core.ActorOwners;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.UpdateAddress;
-import io.rankmesh.protocol.proc.Owner;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.wire.PayloadCodec;
@@ -52,7 +51,7 @@ public final class ProcMessaging implements LinkedProc {
   private final ProcSetup setup;
   private final PayloadCodec codec;
   private final Links links;
-  private final ActorOwners leases;
+  private final ActorLeases leases;
   private final ActorRef<Command> commands;
   private final Map<PortId, LocalPort<?>> ports = new ConcurrentHashMap<>();
   private final Map<ActorId, ActorRef<Undeliverable>> listeners = new ConcurrentHashMap<>();
@@ -69,7 +68,7 @@ public final class ProcMessaging implements LinkedProc {
       ProcSetup setup,
       ActorRef<ProcMessage> agent,
       ActorRef<Command> commands,
-      ActorOwners leases) {
+      ActorLeases leases) {
     this.leases = leases;
     this.setup = setup;
     this.codec = new PayloadCodec(system);
@@ -226,11 +225,6 @@ public final class ProcMessaging implements LinkedProc {
   @Override
   public Optional<InboundPort> findEvenIfClosed(PortId port) {
     return Optional.ofNullable(ports.get(port));
-  }
-
-  @Override
-  public boolean isSuperseded(ActorId actor, Owner owner) {
-    return leases.successorOf(actor, Optional.of(owner)).isPresent();
   }
 
   @Override

@@ -1,0 +1,115 @@
+package io.rankmesh;
+
+import static io.rankmesh.Ownership.restartOnFailure;
+import static io.rankmesh.testing.Waiting.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.rankmesh.Echo.Command;
+import io.rankmesh.Echo.Heard;
+import io.rankmesh.actor.Status;
+import io.rankmesh.actor.Undeliverable;
+import io.rankmesh.actor.UndeliverableReason.LeaseExpired;
+import io.rankmesh.internal.ask.ActorCalls;
+import io.rankmesh.internal.supervision.MemberSpawner;
+import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.testing.Waiting;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+/** Applications that use the name "echo" in the same world, one after another. */
+class SuccessiveOwnersTest {
+  private static final WorldSpec SPEC = WorldSpec.named("kept").shape("slot=2").procsPerHost(2);
+  private static final Echo.Params PARAMS = new Echo.Params(-1);
+
+  @AutoClose private static LocalMesh local;
+
+  private World world;
+
+  @BeforeAll
+  static void start() {
+    String settings = Nodes.QUICK_RETRY + "\nmesh.proc.advanced.orphan-timeout = 100ms";
+    local =
+        LocalMesh.start(
+            1,
+            ConfigFactory.parseString(settings).withFallback(ConfigFactory.defaultApplication()));
+  }
+
+  @BeforeEach
+  void createWorld() {
+    world = get(local.mesh().getOrCreateWorld(SPEC));
+  }
+
+  @AfterEach
+  void stopWorld() {
+    get(world.stop());
+  }
+
+  @Test
+  @DisplayName("AM-6: an owner neither restarts nor stops the actors of another spawn")
+  void anotherSpawnIsLeftAlone() {
+    ActorMesh<Command> current = get(world.spawn("echo", Echo.TYPE, PARAMS));
+    get(current.deliver(new Echo.Remember("before")));
+    MemberSpawner earlier =
+        new MemberSpawner(
+            world.client(),
+            world.slice(),
+            "echo",
+            Echo.TYPE.name(),
+            encodedParams(),
+            restartOnFailure(),
+            Optional.of("an earlier spawn"));
+    long start = world.client().placement().proc(0).orElseThrow().incarnation().start();
+
+    CompletableFuture<?> restart = earlier.restart(world.id().proc(0), start);
+    assertThatThrownBy(() -> get(restart)).hasMessageContaining("the name is in use");
+    get(earlier.stop());
+
+    assertThat(get(current.ask(Heard.class, Echo.Recall::new).gather()).valuesOrThrow().values())
+        .extracting(Heard::texts)
+        .containsExactly(List.of("before"), List.of("before"));
+  }
+
+  @Test
+  @DisplayName("PA-12: messages to an orphan name its lease, and its name can be used again")
+  void anExpiredLeaseIsNamed() {
+    get(
+        new ActorCalls(world.client(), "echo", Optional.of("a killed owner"))
+            .spawn(
+                ActorCalls.agents(world.client(), world.slice().baseRanks()),
+                world.slice(),
+                Echo.TYPE.name(),
+                encodedParams(),
+                Optional.of(Duration.ofMillis(50)),
+                false,
+                false));
+    ActorMesh<Command> orphans = world.actors("echo", Command.class);
+    Waiting.untilAsserted(
+        () ->
+            assertThat(get(orphans.status()).statuses().values())
+                .allMatch(Status.Stopped.class::isInstance));
+    CompletableFuture<Undeliverable> returned = new CompletableFuture<>();
+    orphans.onReturned(returned::complete);
+
+    orphans.at(0).cast(new Echo.Remember("late"));
+
+    assertThat(get(returned).reason()).isInstanceOf(LeaseExpired.class);
+    assertThat(get(orphans.ask(Heard.class, Echo.Recall::new).gather()).failures())
+        .isNotEmpty()
+        .allMatch(cause -> cause.contains("its lease of 50 ms expired"));
+    get(get(world.spawn("echo", Echo.TYPE, PARAMS)).deliver(new Echo.Remember("again")));
+  }
+
+  private Payload encodedParams() {
+    return world.client().controlPlaneClient().codec().encode(PARAMS);
+  }
+}
