@@ -421,42 +421,6 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Adapts this actor mesh to a {@linkplain World#resize resized} world by spawning the actor on
-   * each new rank, with the same parameters. The name, the {@link Ownership} and the listeners are
-   * retained. Members on removed ranks have already stopped and do not count as failed.
-   *
-   * <pre>{@code
-   * World bigger = world.resize("host", 4).join();
-   * greeters = greeters.resize(bigger).join();
-   * }</pre>
-   *
-   * <p>This object is unchanged: its casts and asks still address the previous members.
-   *
-   * @param resized the world of this actor mesh, with its new shape
-   * @return the actor mesh on all ranks of {@code resized}; fails with {@link MeshException} if the
-   *     actor cannot be spawned on a rank or the actor mesh has terminated
-   * @throws IllegalArgumentException if {@code resized} is a different world
-   * @throws IllegalStateException if the actor mesh covers only part of its world, or if another
-   *     node or application spawned it
-   */
-  public CompletableFuture<ActorMesh<M>> resize(World resized) {
-    if (!resized.id().equals(world.id())) {
-      throw new IllegalArgumentException(
-          this + ": cannot be resized to a different world, " + resized);
-    }
-    if (!shared.whole().isAll()) {
-      throw new IllegalStateException(
-          this + ": covers only part of its world; spawn another actor mesh on the new ranks");
-    }
-    Owned owned = owned();
-    return owned
-        .spawner()
-        .resize(resized.client(), owned.supervisor())
-        .thenApply(spawner -> new Owned(spawner, owned.supervisor()))
-        .thenApply(all -> resized.mesh(name(), Optional.of(all)));
-  }
-
-  /**
    * Completes when the actor mesh has failed according to its {@link FailurePolicy} and all members
    * have been stopped. Never completes if it stops normally.
    *

@@ -36,9 +36,7 @@ final class HostsOnDemand {
   }
 
   private void onEvent(WorldEvent event) {
-    if (event instanceof WorldEvent.Current
-        || event instanceof WorldEvent.Created
-        || event instanceof WorldEvent.Resized) {
+    if (event instanceof WorldEvent.Current || event instanceof WorldEvent.Created) {
       check();
     }
   }

@@ -197,8 +197,7 @@ public final class Mesh implements Extension, AutoCloseable {
    * continues with the same world when it is started again. Concurrent callers get the same world.
    *
    * <p>Waits while the existing world is starting or recovering, with the timeouts of a creation. A
-   * world that is being stopped is created again afterwards. A world that was created from this
-   * specification and then resized is returned with its current shape.
+   * world that is being stopped is created again afterwards.
    *
    * <p>The world outlives this application, also under {@code mesh run --seed}: the settings {@code
    * stop-with-creator}, {@code labels} and {@code output-reader} of {@code mesh.client} do not

@@ -20,7 +20,6 @@ import io.rankmesh.internal.client.ClientSettings;
 import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.RankSignal;
 import io.rankmesh.internal.client.Rollout;
-import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.diagnosis.HostLookup;
 import io.rankmesh.internal.diagnosis.Inspector;
 import io.rankmesh.internal.membership.ManualDowning;
@@ -232,8 +231,8 @@ public final class MeshAdmin {
    * not a failure: it counts toward no restart limit and never evicts the world. A world that
    * restarts jointly ({@link WorldSpec#restartAll}) restarts all of its ranks.
    *
-   * <p>Like a move, resize or drain, the restart continues if this application exits or stops
-   * waiting, and across a takeover of the control plane.
+   * <p>Like a move or drain, the restart continues if this application exits or stops waiting, and
+   * across a takeover of the control plane.
    *
    * @return the new procs, once all have joined; fails with {@link MeshException} if the restart is
    *     refused, a rank does not return, the world stops, or there is no progress for {@code
@@ -265,16 +264,6 @@ public final class MeshAdmin {
    */
   public CompletableFuture<Done> signal(SliceName ranks, Signal signal) {
     return RankSignal.send(client, ranks, signal);
-  }
-
-  /**
-   * Resizes a world like {@link World#resize}, given only its name.
-   *
-   * @return the world with its new shape
-   */
-  public CompletableFuture<World> resize(WorldId world, String dimension, int size) {
-    return Rollout.resize(client, new Change.Resize(world, dimension, size))
-        .thenApply(resized -> new World(new WorldClient(client, resized)));
   }
 
   /**

@@ -160,8 +160,8 @@ public sealed class WorldSlice permits World {
    * as the world does, and logs the missing ranks every 30 s. Cancelling the future ends the wait.
    *
    * @return fails with {@link MeshException} as soon as a rank can't return on its own: it has
-   *     exceeded the restart limit, the world does not restart lost ranks, the rank was removed, or
-   *     the world has terminated
+   *     exceeded the restart limit, the world does not restart lost ranks, or the world has
+   *     terminated
    */
   public CompletableFuture<Done> whenRunning() {
     return RunningRanks.await(client, new Ranks(slice.baseRanks().boxed().toList()));

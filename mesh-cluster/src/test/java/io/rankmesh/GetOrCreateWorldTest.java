@@ -34,7 +34,7 @@ class GetOrCreateWorldTest {
   }
 
   @Test
-  @DisplayName("AM-40: concurrent callers get the same world, also after it was resized")
+  @DisplayName("AM-40: concurrent callers get the same world")
   void callersShareAWorld() {
     WorldSpec spec = WorldSpec.named("shared").shape("slot=2").procsPerHost(4);
     CompletableFuture<World> first = mesh.getOrCreateWorld(spec);
@@ -44,9 +44,7 @@ class GetOrCreateWorldTest {
             get(mesh.snapshot(SnapshotFilter.world(spec.id()))).worlds().get(0).labels().entries())
         .isEmpty();
 
-    get(get(first).resize("slot", 3));
-
-    assertThat(get(mesh.getOrCreateWorld(spec)).procs()).hasSize(3);
+    assertThat(get(mesh.getOrCreateWorld(spec)).procs()).hasSize(2);
     get(mesh.stop(spec.id()));
   }
 

@@ -237,21 +237,15 @@ class HeldMessagesTest {
   }
 
   @Test
-  @DisplayName("AM-52: the removal of a rank and the stop of its world return held messages")
-  void aRemovalReturnsHeldMessages() {
+  @DisplayName("AM-52: the stop of a world returns held messages")
+  void theStopOfAWorldReturnsHeldMessages() {
     spawnWithInitializer();
-    restart(3);
     restart(1);
-    var ofRemoved = hold(3);
     var ofStopped = hold(1);
-
-    get(world.resize("host", 1));
-    assertThatThrownBy(() -> get(ofRemoved)).hasMessageContaining(world.id() + "[3]");
-    assertThat(ofStopped).isNotDone();
     get(world.stop());
 
     assertThatThrownBy(() -> get(ofStopped)).hasMessageContaining(world.id() + "[1]");
-    assertThat(returned).hasSize(2).allMatch(back -> back.reason().isCertain());
+    assertThat(returned).hasSize(1).allMatch(back -> back.reason().isCertain());
   }
 
   @Test

@@ -181,8 +181,6 @@ class LostRanksTest {
                 .hasMessageStartingWith("world once: once[1] has exceeded the restart limit")
                 .hasMessageContaining("proc once[1] exited"));
     get(world.at(0).whenRunning());
-    get(world.resize("slot", 1));
-    assertThatThrownBy(() -> get(world.whenRunning())).hasMessageContaining("scaled down");
     get(world.stop());
     assertThatThrownBy(() -> get(world.whenRunning())).hasMessageStartingWith("world once: it ");
     assertThat(get(mesh.failures())).isEmpty();

@@ -25,10 +25,9 @@ class ProgramMeshTest {
   @Test
   void aProgramWithoutSeedNodesRunsItsOwnMeshWithTheHostsThatItNeeds() {
     try (Mesh mesh = Mesh.connect()) {
-      World world = Waiting.get(mesh.createWorld(WorldSpec.named("own").shape("host=2,slot=2")));
-      World bigger = Waiting.get(world.resize("host", 3));
+      World world = Waiting.get(mesh.createWorld(WorldSpec.named("own").shape("host=3,slot=2")));
 
-      assertThat(greetings(bigger)).contains("Hello Ann from host=2,slot=1").hasSize(6);
+      assertThat(greetings(world)).contains("Hello Ann from host=2,slot=1").hasSize(6);
       assertThat(Waiting.get(mesh.snapshot(SnapshotFilter.all())).nodes().orElseThrow()).hasSize(3);
     }
   }

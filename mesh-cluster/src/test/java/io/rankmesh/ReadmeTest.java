@@ -2,7 +2,6 @@ package io.rankmesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.rankmesh.testing.Documentation;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.WorldId;
@@ -28,7 +27,6 @@ class ReadmeTest {
         source("SlicesExample.java"),
         source("OwnerExample.java"),
         source("RespawnExample.java"),
-        source("ResizeExample.java"),
         Path.of("../integration-tests/src/test/java/io/rankmesh/it/takeover/Service.java"));
     Documentation.assertJavaIsPartOf("docs/how-to/move-data.md", source("DataExample.java"));
     Documentation.assertJavaIsPartOf("docs/how-to/run-programs.md", source("ProgramsExample.java"));
@@ -90,15 +88,6 @@ class ReadmeTest {
   void programsExitAsDescribed() {
     try (LocalMesh local = LocalMesh.start()) {
       assertThat(ProgramsExample.run(local.mesh())).containsExactly(0, 0, 0);
-    }
-  }
-
-  @Test
-  void resizesMatchTheGuide() {
-    try (LocalMesh local = LocalMesh.start(3, ConfigFactory.defaultApplication(), Counter.TYPE)) {
-      WorldSpec spec = WorldSpec.named("growing").shape("host=2,slot=2");
-
-      assertThat(ResizeExample.run(Waiting.get(local.mesh().createWorld(spec)))).isEqualTo(6);
     }
   }
 

@@ -155,18 +155,15 @@ class ValuesTest {
   }
 
   @Test
-  @DisplayName("VA-6: parameters of the largest size reach first, new and restarted members")
+  @DisplayName("VA-6: parameters of the largest size reach first and restarted members")
   void largeParametersReachAllMembers() {
     double[] params = new Random(1).doubles(LIMIT / 8 - 1).toArray();
     int hash = Arrays.hashCode(params);
-    World small = get(world.resize("host", 1));
-    ActorMesh<Command> first =
-        get(small.spawn("large", TYPE, params, Ownership.restartOnFailure()));
+    ActorMesh<Command> all = get(world.spawn("large", TYPE, params, Ownership.restartOnFailure()));
     Arrays.fill(params, 0);
     CompletableFuture<MemberReplacement> replaced = new CompletableFuture<>();
-    first.onReplaced(replaced::complete);
+    all.onReplaced(replaced::complete);
 
-    ActorMesh<Command> all = get(first.resize(get(small.resize("host", 2))));
     all.at(1).cast(new Crash());
     get(replaced);
 

@@ -162,8 +162,6 @@ class MainTest {
         "world create w --shape a=1 --label x=1 --label x=2 | Invalid value for option '--label':"
             + " x has two values, 1 and 2",
         "world show a b | Unmatched argument",
-        "world resize a | Missing required parameter: 'DIMENSION=SIZE'",
-        "world resize a host=2,slot=4 | host=2,slot=4: give one dimension with its new size, such as host=4",
         "world stop | Missing required parameter: 'NAME'",
         "world stop a --grace 25h | Invalid value for option '--grace': must be at most 24h",
         "snapshot --world 1 | Invalid value for option '--world' (NAME)",
@@ -235,7 +233,6 @@ class MainTest {
         "world create w --shape a=1 --label x=1 --label x=1",
         "world list --json",
         "world show w",
-        "world resize w host=4",
         "world stop w",
         "snapshot",
         "watch",

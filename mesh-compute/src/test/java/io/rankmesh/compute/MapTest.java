@@ -275,21 +275,6 @@ class MapTest {
   }
 
   @Test
-  @DisplayName("CO-25: a map ends if its ranks were removed by a resize")
-  void endsIfItsRanksAreRemoved() {
-    World world = mesh.world(WorldSpec.named("shrunk").shape("slot=2").respawn());
-    CompletableFuture<List<TaskResult<Integer>>> results =
-        Compute.on(world.at(1)).map(items(1), MapTest::block);
-    awaitBlocked(1);
-
-    get(world.resize("slot", 1));
-
-    assertThat(error(get(results).get(0)))
-        .hasMessageContainingAll("no rank is left", "scaled down");
-    get(world.stop());
-  }
-
-  @Test
   @DisplayName("CO-25: a map ends at the restart limit, even if its world is never evicted")
   void endsAtTheRestartLimit() {
     WorldSpec spec = WorldSpec.named("spent").shape("slot=1").respawn(1, Duration.ofHours(1));

@@ -197,23 +197,6 @@ final class ApiHandlers {
     return refusedWith(StatusCodes.CONFLICT, procs).thenApply(WorldReport::restarted);
   }
 
-  CompletableFuture<Report> resize(String world, Parameters body) {
-    Optional<String> dimension = body.text("dimension");
-    Optional<Integer> size = body.integer("size", 1, Integer.MAX_VALUE);
-    if (dimension.isEmpty() || size.isEmpty()) {
-      throw HttpProblem.badRequest(
-          "dimension and size: both are required, such as {\"dimension\": \"host\", \"size\": 4}");
-    }
-    return find(world)
-        .thenCompose(
-            found ->
-                refusedWith(
-                    StatusCodes.CONFLICT,
-                    mesh.admin().resize(found.world(), dimension.get(), size.get())))
-        .thenCompose(resized -> find(world))
-        .thenApply(WorldReport::of);
-  }
-
   CompletableFuture<Report> stop(String world, Parameters body) {
     Optional<Duration> gracePeriod =
         body.integer("timeoutSeconds", 1, MAX_STOP_SECONDS).map(Duration::ofSeconds);

@@ -59,7 +59,6 @@ final class ApiRoutes {
         path("stacks", () -> read(query -> api.stacks(world, query), "slice")),
         path("usage", () -> read(query -> api.usage(world, query), "slice", "id")),
         path("timeline", () -> read(query -> api.timeline(world, query), "slice", "id")),
-        path("resize", () -> change(body -> api.resize(world, body), "dimension", "size")),
         path("stop", () -> change(body -> api.stop(world, body), "timeoutSeconds")));
   }
 

@@ -65,10 +65,6 @@ public final class EventReport {
       json.with("shape", created.shape().toString()).with("size", created.shape().size());
       return "shape " + created.shape();
     }
-    if (change instanceof WorldEvent.Resized resized) {
-      json.with("shape", resized.shape().toString()).with("size", resized.shape().size());
-      return "shape " + resized.shape();
-    }
     if (change instanceof WorldEvent.ProcJoined joined) {
       addProc(json, joined.proc()).with("pid", joined.pid()).with("node", joined.node());
       return joined.proc() + ", pid " + joined.pid() + " on " + joined.node();

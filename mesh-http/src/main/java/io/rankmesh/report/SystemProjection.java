@@ -131,8 +131,6 @@ public final class SystemProjection {
       if (change instanceof WorldEvent.Created created) {
         shape = created.shape();
         status = new WorldStatus.Unhealthy(at);
-      } else if (change instanceof WorldEvent.Resized resized) {
-        resize(resized.shape());
       } else if (change instanceof WorldEvent.ProcJoined joined) {
         join(joined);
       } else if (change instanceof WorldEvent.ProcLost lost) {
@@ -158,14 +156,6 @@ public final class SystemProjection {
       }
     }
 
-    /** Ranks outside the new shape are omitted, although they may still be stopping. */
-    private void resize(Shape next) {
-      shape = next;
-      procs.keySet().removeIf(rank -> rank >= next.size());
-      pending.keySet().removeIf(rank -> rank >= next.size());
-      nodes.keySet().removeIf(rank -> rank >= next.size());
-    }
-
     private void join(WorldEvent.ProcJoined joined) {
       int rank = joined.proc().rank().value();
       pending.remove(rank);
@@ -188,10 +178,7 @@ public final class SystemProjection {
       int rank = lost.proc().rank().value();
       Optional<ProcInfo> proc = Optional.ofNullable(procs.get(rank));
       ProcHealth health = lost.health();
-      if (health instanceof ProcHealth.Removed) {
-        failures.reachable(rank);
-        return;
-      }
+
       boolean isRequested =
           health instanceof ProcHealth.Restarting
               || proc.filter(known -> known.health() instanceof ProcHealth.Restarting).isPresent();

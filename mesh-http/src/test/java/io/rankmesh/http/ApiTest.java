@@ -74,7 +74,6 @@ class ApiTest extends HttpTest {
         .containsExactlyInAnyOrder(
             restart,
             "/api/v1/worlds/{world}/ranks/{rank}/move",
-            "/api/v1/worlds/{world}/resize",
             "/api/v1/hosts/{node}/drain",
             stop);
     assertSucceeds(api, restart, post(path(world, "/ranks/0/restart"), ""));
@@ -164,27 +163,6 @@ class ApiTest extends HttpTest {
     assertThat(moved.statusCode()).as(moved.body()).isEqualTo(200);
     JsonNode hosts = json(get(path(world, ""))).get("hosts");
     assertThat(hosts.findValuesAsText("ranks")).containsExactlyInAnyOrder("0", "1");
-  }
-
-  @Test
-  @DisplayName("HT-12, SA-28: changes the size of a world")
-  void resizesAWorld() {
-    World world = mesh.world("host=2,slot=2");
-
-    HttpResponse<String> smaller =
-        post(path(world, "/resize"), "{\"dimension\": \"host\", \"size\": 1}");
-
-    assertThat(smaller.statusCode()).as(smaller.body()).isEqualTo(200);
-    assertThat(json(smaller).get("shape").asText()).isEqualTo("host=1,slot=2");
-    assertThat(post(path(world, "/resize"), "{\"dimension\": \"slot\", \"size\": 1}"))
-        .satisfies(
-            refused -> {
-              assertThat(refused.statusCode()).isEqualTo(409);
-              assertThat(json(refused).get("detail").asText())
-                  .contains("only the outermost dimension");
-            });
-    assertThat(post(path(world, "/resize"), "").body())
-        .contains("dimension and size: both are required");
   }
 
   private static String path(World world, String rest) {

@@ -10,7 +10,7 @@ public enum FailureKind {
   ACTOR_TERMINATED,
   /** The proc of the member was lost. */
   PROC_LOST,
-  /** The proc of the member was stopped for a restart, move, drain or resize. */
+  /** The proc of the member was stopped for a restart, move or drain. */
   STOPPED_ON_REQUEST,
   /** The world was stopped or evicted. */
   WORLD_TERMINATED,

@@ -12,8 +12,7 @@ import java.util.Optional;
  *
  * @param actor the id of the new actor, such as {@code train[3].trainer[0]}
  * @param shape the shape of its world
- * @param members the ranks of the world on which the actor mesh was spawned. Like the shape, they
- *     are those at the start of this actor, and do not follow a later resize.
+ * @param members the ranks of the world on which the actor mesh was spawned
  * @param startNumber identifies the incarnation of the actor's rank, and increases with each
  *     restart of that rank. Use it as a fencing token for external storage.
  * @param ports sends messages by name, and opens ports that receive them

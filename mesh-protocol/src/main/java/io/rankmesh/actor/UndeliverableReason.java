@@ -81,7 +81,7 @@ public sealed interface UndeliverableReason {
    * The proc of the destination has terminated, or was lost with its host.
    *
    * @param cause one line that continues a sentence about the proc: {@code was killed by signal 9}
-   * @param isPlanned whether the proc was stopped for a restart, move, drain or resize
+   * @param isPlanned whether the proc was stopped for a restart, move or drain
    * @param restarting names of the actors that have successors after a planned stop
    */
   record ProcLost(ProcId proc, String cause, boolean isPlanned, Set<String> restarting)

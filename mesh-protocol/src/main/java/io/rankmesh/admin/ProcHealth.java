@@ -11,9 +11,9 @@ import java.util.Set;
  * starts with the proc's name.
  */
 public sealed interface ProcHealth {
-  /** Returns whether the proc was stopped by a restart, move or resize, which is not a failure. */
+  /** Returns whether the proc was stopped by a restart, move or drain, which is not a failure. */
   default boolean isStoppedOnRequest() {
-    return this instanceof Restarting || this instanceof Removed;
+    return this instanceof Restarting;
   }
 
   /** Returns the node of the proc's host if that is unreachable, was removed, or has shut down. */
@@ -124,14 +124,6 @@ public sealed interface ProcHealth {
     @Override
     public String toString() {
       return "was stopped on request and is restarting";
-    }
-  }
-
-  /** The proc was stopped because its world was scaled down, which is not a failure. */
-  record Removed() implements ProcHealth {
-    @Override
-    public String toString() {
-      return "was removed: its world was scaled down";
     }
   }
 

@@ -15,7 +15,7 @@ public record TimelineEntry(Instant from, Instant to, Kind kind, RankSet ranks, 
 
   /** The kinds of entries. */
   public enum Kind {
-    /** The world was created, resized, stopped or evicted, or its programs have all exited. */
+    /** The world was created, stopped or evicted, or its programs have all exited. */
     WORLD,
     /** Ranks have joined for the first time. */
     START,

@@ -28,17 +28,6 @@ public sealed interface WorldEvent extends MeshSerializable {
   }
 
   /**
-   * A world was resized. New ranks join later. A removed rank is reported as lost with {@link
-   * ProcHealth.Removed} once it has stopped, unless it was never started.
-   */
-  record Resized(WorldId world, Shape shape) implements Change {
-    @Override
-    public String toString() {
-      return "world " + world + ": resized, shape " + shape;
-    }
-  }
-
-  /**
    * A rank has joined.
    *
    * @param host the node of its host, if the proc has a node of its own and the host is known

@@ -21,8 +21,8 @@ public sealed interface WorldStatus {
   }
 
   /**
-   * Ranks are stopping or starting for a restart, move, drain or resize, and nothing has failed
-   * since the world was LIVE.
+   * Ranks are stopping or starting for a restart, move or drain, and nothing has failed since the
+   * world was LIVE.
    */
   record Updating() implements WorldStatus {
     @Override

@@ -103,21 +103,6 @@ public final class Shape {
   }
 
   /**
-   * Returns this shape with another size of its outermost dimension. Each rank that both shapes
-   * contain has the same coordinates in both.
-   *
-   * @throws IllegalArgumentException if {@code size} is less than 1, or the product of the sizes
-   *     does not fit an int
-   * @throws IllegalStateException if the shape is unknown
-   */
-  public Shape withOutermostSize(int size) {
-    requireKnown();
-    List<Dimension> resized = new ArrayList<>(dimensions);
-    resized.set(0, new Dimension(dimensions.get(0).name(), size));
-    return new Shape(resized);
-  }
-
-  /**
    * Returns the coordinates of a rank.
    *
    * @throws IndexOutOfBoundsException if {@code rank} is not in 0..size-1

@@ -105,18 +105,15 @@ class ChannelLifecycleTest {
   @DisplayName("RT-12: a message waits for a member that is not spawned yet")
   void aMessageWaitsForTheSpawn() {
     try (TestMesh mesh = TestMesh.start()) {
-      World world = mesh.world(twoSlots("slot=1"));
-      ActorMesh<Command> members = get(world.spawn("m", TYPE, new Params()));
-      World bigger = get(world.resize("slot", 2));
-      CompletableFuture<String> early = send(members, 0, "initial", 1);
-      assertThat(members(members, 0)).isEqualTo("slot=1");
+      World world = mesh.world(twoSlots("slot=2"));
+      ActorMesh<Command> first = get(world.at(0).spawn("m", TYPE, new Params()));
+      CompletableFuture<String> early = send(first, 0, "initial", 1);
+      assertThat(members(first, 0)).doesNotContain("slot=2");
       assertThat(early).isNotDone();
 
-      ActorMesh<Command> resized = get(members.resize(bigger));
+      get(world.at(1).spawn("m", TYPE, new Params()));
 
       assertThat(get(early)).isEqualTo("delivered");
-      assertThat(members(resized, 1)).isEqualTo("slot=2");
-      assertThat(bigger.restartsLostRanks()).isFalse();
     }
   }
 

@@ -7,7 +7,6 @@ import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
@@ -52,13 +51,5 @@ public class ChangeBenchmark {
   @Benchmark
   public void drain() {
     world.drainHostOf(random.nextInt(procs));
-  }
-
-  /** Adds a rank and removes it. These are two changes. */
-  @Benchmark
-  @OperationsPerInvocation(2)
-  public void resize() {
-    world.resize(procs + 1);
-    world.resize(procs);
   }
 }

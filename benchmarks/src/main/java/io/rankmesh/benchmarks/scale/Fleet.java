@@ -112,9 +112,9 @@ final class Fleet {
         node, new Incarnation(1, random.nextLong()), Optional.empty(), agent(node, "mesh-host"));
   }
 
-  /** Returns the proc of a rank, which may be one that a resize adds. */
+  /** Returns the proc of a rank. */
   Member member(int rank) {
-    return rank < size() ? members.get(rank) : newMember(rank);
+    return members.get(rank);
   }
 
   private Member newMember(int rank) {

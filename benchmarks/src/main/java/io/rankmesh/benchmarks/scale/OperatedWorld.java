@@ -16,7 +16,6 @@ import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.ProcStart;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -87,10 +86,6 @@ final class OperatedWorld {
   void drainHostOf(int rank) {
     complete(new Change.Drain(hosts[rank].node(), false));
     addHost();
-  }
-
-  void resize(int size) {
-    complete(new Change.Resize(fleet.world(), Shape.of(size).dimensions().get(0).name(), size));
   }
 
   /** Begins to restart all ranks. Their hosts act only on {@link #nextReport}. */

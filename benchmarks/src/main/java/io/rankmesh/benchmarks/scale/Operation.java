@@ -24,7 +24,6 @@ record Operation(String name, String unit, Measurement measurement) {
                     event("exit, respawn and join", ChangeBenchmark.class, "respawn", records),
                     event("move of a rank", ChangeBenchmark.class, "move", records),
                     event("drain of a host", ChangeBenchmark.class, "drain", records),
-                    event("resize by a rank", ChangeBenchmark.class, "resize", records),
                     event(
                         "exit or join in a restart of all",
                         RestartBenchmark.class,

@@ -40,7 +40,7 @@ public final class ScaleBenchmark implements Callable<Integer> {
 
   @Option(
       names = "--events",
-      description = "Measure the cost per event of respawns, moves, drains and resizes instead.")
+      description = "Measure the cost per event of respawns, moves and drains instead.")
   private boolean events;
 
   @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")

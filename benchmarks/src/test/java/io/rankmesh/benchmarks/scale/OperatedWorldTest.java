@@ -16,8 +16,6 @@ class OperatedWorldTest {
       world.crash(rank);
       world.move(rank);
       world.drainHostOf(rank);
-      world.resize(33);
-      world.resize(32);
     }
 
     assertThat(world.snapshot().get(0).status()).hasToString("LIVE");

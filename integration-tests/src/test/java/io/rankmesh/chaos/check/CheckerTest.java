@@ -198,15 +198,6 @@ class CheckerTest {
   }
 
   @Test
-  void acceptsOnlyCertainReturnsFromARemovedRank() {
-    steady().at(25, new Fact.Removing("ring[1]")).sent(A, B, 11, 26).returned(A, B, 11, true, 27);
-    assertThat(broken()).isEmpty();
-
-    facts.sent(A, B, 12, 26).returned(A, B, 12, false, 27);
-    assertThat(broken()).containsExactly(Guarantee.PLANNED_CHANGES_LOSE_NOTHING);
-  }
-
-  @Test
   void detectsAFailureWithoutAFault() {
     steady().at(30, new Fact.Failure("ring[1]", "was restarted"));
     assertThat(broken()).containsExactly(Guarantee.PLANNED_CHANGES_ARE_NO_FAILURES);

@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * From the moment at which a mesh is steady until the next fault, no message is returned and no
- * member fails, whatever is restarted, moved, drained or resized. A member gets its initialization
- * before any other message. Applies to runs that have been {@linkplain Milestone#STEADY steady}.
+ * member fails, whatever is restarted, moved or drained. A member gets its initialization before
+ * any other message. Applies to runs that have been {@linkplain Milestone#STEADY steady}.
  */
 final class PlannedChangeRule implements Rule {
   @Override
@@ -23,23 +22,16 @@ final class PlannedChangeRule implements Rule {
       return;
     }
     List<Entry> faults = history.reached(Milestone.FAULT);
-    List<Entry> removals = history.all(Fact.Removing.class);
     for (MessageFacts story : history.stories()) {
       Optional<Entry> since = story.sent().flatMap(sent -> lastBefore(sent, steady));
       Optional<Entry> loss = story.loss();
-      if (since.isPresent() && loss.isPresent()) {
-        Fact removal = new Fact.Removing(story.message().destination());
-        boolean isCertain = story.returned().isEmpty() || story.isCertainlyNotDelivered();
-        Stream<Entry> removed =
-            removals.stream().filter(it -> isCertain && it.fact().equals(removal));
-        if (noneBetween(since.get(), loss.get(), Stream.concat(faults.stream(), removed))) {
-          breach.accept(story.breaks(Guarantee.PLANNED_CHANGES_LOSE_NOTHING));
-        }
+      if (since.isPresent() && loss.isPresent() && noneBetween(since.get(), loss.get(), faults)) {
+        breach.accept(story.breaks(Guarantee.PLANNED_CHANGES_LOSE_NOTHING));
       }
     }
     for (Entry entry : history.all(Fact.Failure.class)) {
       Fact.Failure failure = (Fact.Failure) entry.fact();
-      if (noneBetween(lastBefore(entry, steady).orElse(entry), entry, faults.stream())) {
+      if (noneBetween(lastBefore(entry, steady).orElse(entry), entry, faults)) {
         breach.accept(
             new Violation(
                 Guarantee.PLANNED_CHANGES_ARE_NO_FAILURES,
@@ -55,8 +47,8 @@ final class PlannedChangeRule implements Rule {
     return entries.stream().filter(it -> it.nanos() < limit.nanos()).reduce((first, last) -> last);
   }
 
-  private static boolean noneBetween(Entry from, Entry to, Stream<Entry> entries) {
-    return entries.noneMatch(it -> from.nanos() < it.nanos() && it.nanos() < to.nanos());
+  private static boolean noneBetween(Entry from, Entry to, List<Entry> entries) {
+    return entries.stream().noneMatch(it -> from.nanos() < it.nanos() && it.nanos() < to.nanos());
   }
 
   private static void judgeInitializations(History history, Consumer<Violation> breach) {

@@ -17,9 +17,6 @@ public sealed interface Fact {
   /** The owner of the actor on this proc was notified of its failure. */
   record Failure(String proc, String cause) implements Fact {}
 
-  /** A resize that removes this proc is about to be requested. */
-  record Removing(String proc) implements Fact {}
-
   /** The instance is about to send this message, with content of this size. */
   record Sent(MessageId message, Route route, long bytes) implements Fact {}
 

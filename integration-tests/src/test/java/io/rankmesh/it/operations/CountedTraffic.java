@@ -20,7 +20,6 @@ import io.rankmesh.it.operations.Counter.Answer;
 import io.rankmesh.it.operations.Counter.Command;
 import io.rankmesh.it.operations.Counter.Count;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,52 +58,29 @@ public final class CountedTraffic implements AutoCloseable {
   private final AtomicInteger openAsks = new AtomicInteger();
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
   private final ScheduledFuture<?> traffic;
-  private volatile ActorMesh<Command> mesh;
-  private volatile World widest;
+  private final ActorMesh<Command> mesh;
   private volatile long sent;
   private long casts;
 
   /** Spawns the counters, and begins to cast. */
   public CountedTraffic(World world, Ownership ownership, Path run) {
     this.world = world.id();
-    this.widest = world;
     this.log = FactLog.open(run);
     this.self = InstanceId.of("driver-" + world.id());
     log.add(new Fact.Started(self, "", 0, 0));
     Counter.Params params = new Counter.Params(run.toAbsolutePath().toString());
-    ActorMesh<Command> counters = Waiting.get(world.spawn(NAME, Counter.TYPE, params, ownership));
-    counters.onFailure(
+    this.mesh = Waiting.get(world.spawn(NAME, Counter.TYPE, params, ownership));
+    mesh.onFailure(
         failure -> log.add(new Fact.Failure(failure.actor().owner().toString(), failure.cause())));
-    counters.onReplaced(next -> initialize(widest.actors(NAME, Command.class), next.rank()));
-    use(counters, 0);
+    mesh.onReplaced(
+        next -> world.actors(NAME, Command.class).at(next.rank()).cast(new Counter.Initialize()));
+    mesh.onReturned(this::onReturned);
+    mesh.cast(new Counter.Initialize());
     traffic = clock.scheduleAtFixedRate(this::next, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
-  }
-
-  private static void initialize(ActorMesh<Command> counters, int rank) {
-    counters.at(rank).cast(new Counter.Initialize());
-  }
-
-  private synchronized void use(ActorMesh<Command> counters, int firstNewRank) {
-    counters.onReturned(this::onReturned);
-    IntStream.range(firstNewRank, counters.size()).forEach(rank -> initialize(counters, rank));
-    mesh = counters;
-  }
-
-  /** Sends to the ranks of the resized world, as soon as all of them have a counter. */
-  CompletableFuture<Void> follow(World resized) {
-    if (resized.shape().size() > widest.shape().size()) {
-      widest = resized;
-    }
-    return mesh.resize(resized).thenAccept(counters -> use(counters, mesh.size()));
   }
 
   WorldId world() {
     return world;
-  }
-
-  /** Returns the shape of the world when it was last followed. */
-  Shape shape() {
-    return mesh.shape();
   }
 
   /** Returns the number of casts and asks so far. */
@@ -112,7 +88,7 @@ public final class CountedTraffic implements AutoCloseable {
     return sent;
   }
 
-  private synchronized void next() {
+  private void next() {
     mesh.cast(count(Fact.Route.CAST));
     if (++casts % CASTS_PER_ASK == 0) {
       log.add(new Fact.Beat(self));

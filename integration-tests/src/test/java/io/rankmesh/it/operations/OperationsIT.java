@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random restarts, moves, drains and resizes of a JVM world and a LOCAL world under traffic. The
- * facts and the logs of the nodes stay in {@code target/operations}.
+ * Random restarts, moves and drains of a JVM world and a LOCAL world under traffic. The facts and
+ * the logs of the nodes stay in {@code target/operations}.
  */
 @Tag("faults")
 class OperationsIT {

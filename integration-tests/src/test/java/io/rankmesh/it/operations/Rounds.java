@@ -33,17 +33,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 
 /**
  * Plays rounds of random operations that overlap, and waits after each until the mesh is at rest. A
  * seed reproduces the choices, but not the interleaving.
  */
 final class Rounds {
-  /** The dimension that is resized, and its largest size. */
+  /** The outermost dimension of each world. */
   static final String ROW = "row";
 
-  private static final int MAX_ROWS = 3;
   private static final int MAX_OPERATIONS = 4;
 
   /** The longest time between two steps of a round, in messages of the traffic. */
@@ -58,7 +56,6 @@ final class Rounds {
   private final Deque<Kind> kinds = new ArrayDeque<>();
   private final Deque<Victim> victims = new ArrayDeque<>();
   private final Map<String, Integer> counts = new TreeMap<>();
-  private final Set<WorldId> resized = new HashSet<>();
   private final List<Request> requests = new ArrayList<>();
   private boolean hasFailures;
 
@@ -66,8 +63,7 @@ final class Rounds {
     RESTART,
     MOVE,
     MOVE_TO,
-    DRAIN,
-    RESIZE
+    DRAIN
   }
 
   private enum Victim {
@@ -137,28 +133,24 @@ final class Rounds {
   }
 
   private Operation choose(SystemSnapshot before) {
-    CountedTraffic traffic = any(worlds);
-    WorldSnapshot world = world(traffic.world(), before);
+    WorldSnapshot world = world(any(worlds).world(), before);
     return switch (draw(kinds, Kind.values())) {
       case RESTART -> restart(world, false, Optional.empty());
       case MOVE -> restart(world, true, Optional.empty());
       case MOVE_TO -> restart(world, true, Optional.of(any(nodes.hosts())));
       case DRAIN -> drain(any(nodes.hosts()));
-      case RESIZE -> resized.contains(world.world()) ? choose(before) : resize(traffic);
     };
   }
 
   /** Returns an operation that starts a JVM, so that its client has to wait. */
   private Operation chooseLasting(SystemSnapshot before) {
-    CountedTraffic jvm = worlds.get(0);
-    WorldSnapshot world = world(jvm.world(), before);
+    WorldSnapshot world = world(worlds.get(0).world(), before);
     return switch (any(List.of(Kind.values()))) {
       case RESTART -> restart(world, false, Optional.empty());
       case MOVE, MOVE_TO -> restart(world, true, Optional.empty());
       case DRAIN ->
           drain(
               any(world.hosts().stream().filter(host -> !host.ranks().isEmpty()).toList()).node());
-      case RESIZE -> resize(jvm);
     };
   }
 
@@ -188,21 +180,6 @@ final class Rounds {
         List.of("host", "drain", host),
         () -> mesh.admin().drain(host),
         () -> !nodes.hosts().contains(host));
-  }
-
-  private Operation resize(CountedTraffic traffic) {
-    WorldId world = traffic.world();
-    resized.add(world);
-    Shape before = traffic.shape();
-    int rows =
-        any(IntStream.rangeClosed(1, MAX_ROWS).filter(n -> n != rows(before)).boxed().toList());
-    Shape after = before.withOutermostSize(rows);
-    IntStream.range(after.size(), before.size())
-        .forEach(rank -> log.add(new Fact.Removing(world.proc(rank).toString())));
-    return new Operation(
-        List.of("world", "resize", world.name(), ROW + "=" + rows),
-        () -> mesh.admin().resize(world, ROW, rows).thenCompose(traffic::follow),
-        () -> world(world, client.snapshot()).shape().equals(after));
   }
 
   private static int rows(Shape shape) {
@@ -296,19 +273,13 @@ final class Rounds {
       }
     }
     requests.clear();
-    resized.clear();
   }
 
   private void awaitRest() {
     nodes.replaceDrainedHosts();
     nodes.awaitUp();
     await("a mesh at rest", () -> isAtRest(client.snapshot()));
-    for (CountedTraffic traffic : worlds) {
-      if (!world(traffic.world(), client.snapshot()).shape().equals(traffic.shape())) {
-        Waiting.get(mesh.world(traffic.world()).thenCompose(traffic::follow));
-      }
-      traffic.awaitAnswers();
-    }
+    worlds.forEach(CountedTraffic::awaitAnswers);
     log.add(new Fact.Reached(Milestone.STEADY, "all ranks answer"));
   }
 

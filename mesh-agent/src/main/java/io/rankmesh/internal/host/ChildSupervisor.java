@@ -282,7 +282,7 @@ final class ChildSupervisor {
 
   /** Stops procs on request. Reports those that have already exited, or have not been started. */
   void terminate(TerminateProcs end) {
-    String reason = "a user has restarted or removed its rank";
+    String reason = "a user has restarted its rank";
     for (ProcStart proc : end.procs().stream().toList()) {
       planner.cancel(proc).ifPresentOrElse(this::report, () -> stopper.handOver(proc, reason));
     }

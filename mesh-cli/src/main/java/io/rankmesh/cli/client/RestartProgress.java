@@ -4,23 +4,17 @@ import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
-import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Shape;
-import io.rankmesh.topology.WorldId;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Prints the progress of ranks that a request starts, restarts or removes. */
+/** Prints the progress of ranks that a request restarts. */
 public final class RestartProgress implements Consumer<WorldEvent> {
   private final Consumer<String> log;
   private final Set<ProcId> starting = new HashSet<>();
-  private final Map<WorldId, Shape> shapes = new HashMap<>();
 
   private RestartProgress(Consumer<String> log) {
     this.log = log;
@@ -42,28 +36,13 @@ public final class RestartProgress implements Consumer<WorldEvent> {
 
   @Override
   public void accept(WorldEvent event) {
-    if (event instanceof WorldEvent.Current current) {
-      for (WorldSnapshot world : current.snapshot().worlds()) {
-        shapes.put(world.world(), world.shape());
-      }
-    } else if (event instanceof WorldEvent.Resized resized) {
-      onResized(resized);
-    } else if (event instanceof WorldEvent.ProcLost lost) {
+    if (event instanceof WorldEvent.ProcLost lost) {
       if (lost.health().isStoppedOnRequest() && starting.add(lost.proc())
           || starting.contains(lost.proc())) {
         log.accept(lost.proc() + " " + lost.health());
       }
     } else if (event instanceof WorldEvent.ProcJoined joined && starting.remove(joined.proc())) {
       log.accept(joined.proc() + " runs on " + joined.node());
-    }
-  }
-
-  private void onResized(WorldEvent.Resized resized) {
-    Shape before = shapes.put(resized.world(), resized.shape());
-    if (before != null && before.isKnown()) {
-      for (int rank = before.size(); rank < resized.shape().size(); rank++) {
-        starting.add(resized.world().proc(rank));
-      }
     }
   }
 }

@@ -1,20 +1,15 @@
 package io.rankmesh.cli.world;
 
 import io.rankmesh.Mesh;
-import io.rankmesh.World;
 import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
-import io.rankmesh.cli.client.PendingRanks;
-import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.client.StopProgress;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.report.WorldReport;
 import io.rankmesh.report.WorldStopReport;
-import io.rankmesh.topology.Dimension;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -28,12 +23,11 @@ import picocli.CommandLine.Parameters;
 /** {@code mesh world}: the commands for worlds. */
 @Command(
     name = "world",
-    description = "Creates, lists, shows, resizes and stops worlds.",
+    description = "Creates, lists, shows and stops worlds.",
     subcommands = {
       WorldCreateCommand.class,
       WorldCommand.ListWorlds.class,
       WorldCommand.ShowWorld.class,
-      WorldCommand.ResizeWorld.class,
       WorldCommand.StopWorlds.class
     })
 public final class WorldCommand {
@@ -71,51 +65,6 @@ public final class WorldCommand {
       Mesh mesh = connection.attach();
       WorldId world = name.orElseGet(() -> onlyWorld(mesh, true));
       return print(Await.value(findOrFinished(mesh, world, id).reportWithHistory(mesh)));
-    }
-  }
-
-  /** {@code mesh world resize}. */
-  @Command(
-      name = "resize",
-      description = {
-        "Adds ranks to a world or removes its last ranks.",
-        "Waits until new ranks run and removed ranks have stopped. If a new rank fails or"
-            + " has no host, the world returns to its previous size. Ctrl-C interrupts the"
-            + " command, not the resize."
-      })
-  static final class ResizeWorld extends MeshCommand {
-    @Parameters(paramLabel = "NAME", description = "Name of the world.")
-    private WorldId world;
-
-    @Parameters(
-        paramLabel = "DIMENSION=SIZE",
-        description = "The outermost dimension with its new size, such as host=4.")
-    private Shape size;
-
-    @Override
-    protected void check() {
-      if (size.dimensions().size() != 1) {
-        throw invalid(size + ": give one dimension with its new size, such as host=4");
-      }
-    }
-
-    @Override
-    protected int run(Connection connection) {
-      Mesh mesh = connection.attach();
-      Dimension target = size.dimensions().get(0);
-      SnapshotFilter events = SnapshotFilter.world(world);
-      RestartProgress.await(
-          mesh,
-          events,
-          this::log,
-          () -> {
-            log("resizing world " + world + " to " + target);
-            CompletableFuture<World> resized =
-                mesh.admin().resize(world, target.name(), target.size());
-            PendingRanks.report(mesh, events, resized, this::log);
-            return resized;
-          });
-      return print(WorldReport.of(find(mesh, List.of(world)).get(0)));
     }
   }
 

@@ -126,16 +126,6 @@ public final class Placement {
     return Arrays.stream(procs).filter(Objects::nonNull).map(ProcInfo::node);
   }
 
-  /** Returns whether this placement has each proc of the other, or a newer incarnation. */
-  boolean includes(Placement other) {
-    return other.procs().stream()
-        .allMatch(
-            its ->
-                proc(rank(its))
-                    .filter(own -> !its.incarnation().isNewerThan(own.incarnation()))
-                    .isPresent());
-  }
-
   /** Returns the existing procs in rank order. */
   public List<ProcInfo> procs() {
     return Arrays.stream(procs).filter(Objects::nonNull).toList();

@@ -87,8 +87,6 @@ public final class ProgramExits {
       exits.put(rank, COMPLETED);
     } else if (health instanceof ProcHealth.Exited exited) {
       exits.put(rank, exited.exit());
-    } else if (health instanceof ProcHealth.Removed) {
-      exits.put(rank, UNKNOWN);
     }
   }
 

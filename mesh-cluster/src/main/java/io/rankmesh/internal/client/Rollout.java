@@ -122,44 +122,6 @@ public final class Rollout {
         .thenCompose(restarted -> lookup.find(world).thenApply(restarted::joined));
   }
 
-  /**
-   * Resizes a world.
-   *
-   * @return the world after the change, with a proc on each rank
-   */
-  public static CompletableFuture<WorldSnapshot> resize(
-      ControlPlaneClient client, Change.Resize resize) {
-    WorldId world = resize.world();
-    WorldLookup lookup = new WorldLookup(client);
-    Description description = Description.ofWorld(world, "world " + world, "resize");
-    return lookup
-        .find(world)
-        .thenCompose(
-            before -> {
-              Duration timeout = idleTimeout(client, List.of(before));
-              return start(client, resize, description, timeout)
-                  .thenCompose(added -> withAllProcs(lookup, world));
-            });
-  }
-
-  /** Waits for ranks that another change is restarting, so that actors can be spawned on all. */
-  private static CompletableFuture<WorldSnapshot> withAllProcs(WorldLookup lookup, WorldId world) {
-    return lookup
-        .await(world, found -> found.pending().isEmpty(), Duration.ZERO)
-        .thenApply(
-            found -> {
-              if (!found.pending().isEmpty()) {
-                throw new MeshException(
-                    "world %s: it was resized, but some of its ranks do not run; watch them with `%s`%s"
-                        .formatted(
-                            world,
-                            lookup.client().commands().line("world show", world),
-                            TerminationCause.lines(Ranks.ALL.missing(found))));
-              }
-              return found;
-            });
-  }
-
   /** Drains a host, and waits until it has shut down. */
   public static CompletableFuture<Done> drain(ControlPlaneClient client, Change.Drain drain) {
     Description description = Description.ofHost(drain.node(), "drain");

@@ -140,9 +140,6 @@ public final class RunningRanks {
           "%s[%s] has exceeded the restart limit; remove the cause, or raise the limit in the WorldSpec"
               .formatted(now.world(), abandoned));
     }
-    if (!ranks.equals(Ranks.ALL) && ranks.set().end() > now.shape().size()) {
-      return Optional.of("it was scaled down to " + now.shape());
-    }
     boolean hasLost =
         ranks.joined(now).stream().map(ProcInfo::health).anyMatch(RunningRanks::isFailure);
     return hasLost && !now.restartsLostRanks()

@@ -3,7 +3,6 @@ package io.rankmesh.internal.client;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
-import io.rankmesh.MeshException;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
@@ -11,13 +10,10 @@ import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.cast.Locator;
-import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,43 +29,16 @@ public final class WorldClient {
   private final WorldId id;
   private final Shape shape;
   private final boolean restartsLostRanks;
-  private final WorldClient root; // has the placement and the watch; usually this object
   private volatile Placement placement; // many threads read, the watch updates
   private Optional<WorldWatch.Handle> watch = Optional.empty();
 
   public WorldClient(ControlPlaneClient controlPlane, WorldSnapshot snapshot) {
     this.controlPlane = controlPlane;
-    this.root = this;
     this.id = snapshot.world();
     this.shape = snapshot.shape();
     this.restartsLostRanks = snapshot.restartsLostRanks();
     String self = controlPlane.system().address().toString();
     this.placement = new Placement(snapshot, self, controlPlane.settings().castWidth());
-  }
-
-  private WorldClient(WorldClient root, Shape shape) {
-    this.controlPlane = root.controlPlane;
-    this.root = root;
-    this.id = root.id;
-    this.shape = shape;
-    this.restartsLostRanks = root.restartsLostRanks;
-  }
-
-  /**
-   * Returns a client with the shape of another, but the placement and the watch of this one. It
-   * completes when that watch has reported all procs that the other client knows.
-   */
-  public CompletableFuture<WorldClient> withShapeOf(WorldClient other) {
-    CompletableFuture<Done> known = controlPlane.pending();
-    watch().watch().tell(new WorldWatch.CatchUp(other.placement(), known));
-    watch().termination().thenRun(() -> known.complete(Done.getInstance()));
-    Duration timeout = settings().controlPlaneTimeout();
-    MeshException late =
-        new MeshException(
-            "world %s: its new ranks were not reported within %s s; try again"
-                .formatted(id, timeout.toSeconds()));
-    AwakeClock.after(timeout).thenRun(() -> known.completeExceptionally(late));
-    return known.thenApply(done -> new WorldClient(root, other.shape));
   }
 
   public ControlPlaneClient controlPlaneClient() {
@@ -94,7 +63,7 @@ public final class WorldClient {
 
   /** Returns where the procs run. The object stays the same until a rank has moved. */
   public Placement placement() {
-    return root.placement;
+    return placement;
   }
 
   /**
@@ -140,7 +109,7 @@ public final class WorldClient {
   /** Returns the watch of this world. The first call starts it. */
   public synchronized WorldWatch.Handle watch() {
     if (watch.isEmpty()) {
-      watch = Optional.of(root == this ? WorldWatch.start(this) : root.watch());
+      watch = Optional.of(WorldWatch.start(this));
     }
     return watch.get();
   }

@@ -14,7 +14,6 @@ import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,7 +95,7 @@ final class WorldView {
     private final WorldId id;
     private final Map<ProcId, Proc> procs = new HashMap<>();
     private final Map<ActorId, WorldEvent.ActorFailed> failures = new LinkedHashMap<>();
-    private Optional<Shape> shape = Optional.empty(); // once the world is created
+    private boolean isCreated;
     private Optional<Change> upSince = Optional.empty(); // Live or Updating, unless it has failed
     private boolean isOver;
 
@@ -105,19 +104,13 @@ final class WorldView {
     }
 
     boolean apply(Change change) {
-      if (change instanceof WorldEvent.Created created) {
-        shape = Optional.of(created.shape());
-      } else if (change instanceof WorldEvent.Resized resized) {
-        shape = Optional.of(resized.shape());
+      if (change instanceof WorldEvent.Created) {
+        isCreated = true;
       } else if (change instanceof WorldEvent.ProcJoined joined) {
         procs.put(joined.proc(), new Proc(joined.incarnation(), new ProcHealth.Alive()));
       } else if (change instanceof WorldEvent.ProcLost lost) {
         procs.computeIfPresent(
-            lost.proc(),
-            (id, proc) ->
-                lost.health() instanceof ProcHealth.Removed
-                    ? null
-                    : new Proc(proc.incarnation(), lost.health()));
+            lost.proc(), (id, proc) -> new Proc(proc.incarnation(), lost.health()));
       } else if (change instanceof WorldEvent.ProcCompleted completed) {
         ProcHealth health = new ProcHealth.Completed();
         procs.computeIfPresent(
@@ -139,13 +132,9 @@ final class WorldView {
     }
 
     void apply(WorldSnapshot now, List<Change> missed) {
-      boolean exists = !(now.status() instanceof WorldStatus.AwaitingCreation);
-      if (exists && !shape.equals(Optional.of(now.shape()))) {
-        missed.add(
-            shape.isEmpty()
-                ? new WorldEvent.Created(id, now.shape())
-                : new WorldEvent.Resized(id, now.shape()));
-        shape = Optional.of(now.shape());
+      if (!isCreated && !(now.status() instanceof WorldStatus.AwaitingCreation)) {
+        isCreated = true;
+        missed.add(new WorldEvent.Created(id, now.shape()));
       }
       Map<Integer, String> hosts = new HashMap<>();
       now.hosts().forEach(host -> host.ranks().stream().forEach(r -> hosts.put(r, host.node())));
@@ -153,7 +142,6 @@ final class WorldView {
         apply(proc, Optional.ofNullable(hosts.get(proc.proc().rank().value())), missed);
       }
       now.pending().forEach(ranks -> apply(ranks, missed));
-      removeAllOutside(now.shape(), missed);
       Optional<Change> before = upSince;
       Change up =
           now.status() instanceof WorldStatus.Live
@@ -170,19 +158,6 @@ final class WorldView {
         isOver = true;
       } else if (!upSince.equals(before)) {
         missed.add(upSince.orElseGet(() -> new WorldEvent.Unhealthy(id, causes(now))));
-      }
-    }
-
-    /** Removes the ranks that are no longer part of the world. */
-    private void removeAllOutside(Shape shape, List<Change> missed) {
-      List<ProcId> removed =
-          procs.keySet().stream()
-              .filter(proc -> shape.isKnown() && !shape.contains(proc.rank()))
-              .sorted()
-              .toList();
-      for (ProcId proc : removed) {
-        procs.remove(proc);
-        missed.add(new WorldEvent.ProcLost(proc, new ProcHealth.Removed()));
       }
     }
 

@@ -51,7 +51,6 @@ public final class WorldWatch {
   private final Set<ProcId> awaitedExits = new HashSet<>();
   private final Map<ProcId, WorldEvent.ProcJoined> replaced = new TreeMap<>();
   private final Map<ActorRef<News>, Listen> listeners = new LinkedHashMap<>();
-  private final List<CatchUp> behind = new ArrayList<>();
   private Optional<String> lastSeenIn = Optional.empty();
 
   /**
@@ -92,9 +91,6 @@ public final class WorldWatch {
    * the sender has seen is in the mailboxes of the listeners.
    */
   public record Flush(CompletableFuture<Done> flushed) implements Command {}
-
-  /** Like {@link Flush}, but first waits until the watch knows the procs of another placement. */
-  record CatchUp(Placement with, CompletableFuture<Done> flushed) implements Command {}
 
   private record Forget(ActorRef<News> listener) implements Command {}
 
@@ -163,7 +159,6 @@ public final class WorldWatch {
     return Behaviors.receive(Command.class)
         .onMessage(Listen.class, this::onListen)
         .onMessage(Flush.class, WorldWatch::onFlush)
-        .onMessage(CatchUp.class, this::onCatchUp)
         .onMessage(Forget.class, this::onForget)
         .onMessage(
             Received.class,
@@ -221,19 +216,6 @@ public final class WorldWatch {
     return Behaviors.same();
   }
 
-  private Behavior<Command> onCatchUp(CatchUp request) {
-    behind.add(request);
-    completeCatchUps();
-    return Behaviors.same();
-  }
-
-  private void completeCatchUps() {
-    behind.stream()
-        .filter(request -> world.placement().includes(request.with()))
-        .forEach(request -> request.flushed().complete(Done.getInstance()));
-    behind.removeIf(request -> request.flushed().isDone());
-  }
-
   private Behavior<Command> onForget(Forget forget) {
     listeners.remove(forget.listener());
     return Behaviors.same();
@@ -266,7 +248,6 @@ public final class WorldWatch {
       }
     }
     publish(news, update.changes());
-    completeCatchUps();
     if (!removed.isEmpty()) {
       timers.startSingleTimer(
           removed, new ExitsOverdue(removed), world.settings().lateReportTimeout());

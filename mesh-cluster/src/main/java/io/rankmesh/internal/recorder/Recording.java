@@ -77,8 +77,6 @@ final class Recording {
     history.record(at, event);
     if (event instanceof WorldEvent.Created created) {
       shape = created.shape();
-    } else if (event instanceof WorldEvent.Resized resized) {
-      shape = resized.shape();
     } else if (event instanceof WorldEvent.Live) {
       transition(at, new WorldStatus.Live(), List.of());
     } else if (event instanceof WorldEvent.Unhealthy unhealthy) {

@@ -3,7 +3,6 @@ package io.rankmesh.internal.supervision;
 import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.topology.ProcId;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -11,9 +10,6 @@ import java.util.function.Consumer;
 interface MemberCalls {
   /** Returns a function that renews the leases of all members for the given time. */
   Consumer<Duration> renewal();
-
-  /** Starts members on all of these procs or on none. */
-  CompletableFuture<List<MeshMember>> start(List<ProcId> procs);
 
   /** Starts a successor on this incarnation of a proc, and on no other. It is closed. */
   CompletableFuture<MeshMember> restart(ProcId proc, long incarnation);

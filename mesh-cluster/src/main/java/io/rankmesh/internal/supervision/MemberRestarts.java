@@ -32,7 +32,7 @@ final class MemberRestarts {
   private final Successors successors;
   private final List<Consumer<MemberReplacement>> listeners = new ArrayList<>();
   private final Map<ProcId, CompletableFuture<MeshMember>> starts = new HashMap<>();
-  private MemberCalls calls;
+  private final MemberCalls calls;
   private boolean mayRestart; // once the owner has had time to add its initializer
 
   MemberRestarts(
@@ -47,11 +47,6 @@ final class MemberRestarts {
     this.calls = settings.calls();
     this.successors = new Successors(settings.initialization());
     timers.startSingleTimer(Step.of(() -> mayRestart = true), settings.retry().dividedBy(4));
-  }
-
-  /** Uses the calls of a resized mesh from now on. */
-  void use(MemberCalls resized) {
-    calls = resized;
   }
 
   /** Adds a listener that initializes nothing. */
@@ -84,7 +79,7 @@ final class MemberRestarts {
   /** A member that was started while the mesh was stopping is stopped by the supervisor. */
   private List<MemberFailure> onStarted(MeshMember successor) {
     starts.remove(successor.proc());
-    if (!mesh.isKeptAlive() || !mesh.hasMember(successor.proc())) {
+    if (!mesh.isKeptAlive()) {
       return List.of();
     }
     MemberReplacement replacement = mesh.replacement(successor.proc());

@@ -1,6 +1,5 @@
 package io.rankmesh.internal.supervision;
 
-import akka.Done;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.FailurePolicy;
@@ -72,41 +71,6 @@ public record MemberSpawner(
             settings.spawnTimeout(),
             world.watch(),
             this));
-  }
-
-  /**
-   * Extends an actor mesh to all ranks of another view of its world. Spawns the actor on all new
-   * ranks or on none.
-   *
-   * @return the spawner of the resized mesh. It keeps the watch that the supervisor listens to, so
-   *     that a restart finds the proc that has caused it.
-   */
-  public CompletableFuture<MemberSpawner> resize(WorldClient view, SupervisorHandle supervisor) {
-    return world
-        .withShapeOf(view)
-        .thenApply(
-            same ->
-                new MemberSpawner(
-                    same, Slice.all(same.shape()), name, type, params, ownership, spawnId))
-        .thenCompose(resized -> resized.extend(supervisor));
-  }
-
-  private CompletableFuture<MemberSpawner> extend(SupervisorHandle supervisor) {
-    List<ProcId> procs = slice.baseRanks().mapToObj(world.id()::proc).toList();
-    CompletableFuture<Done> resized = world.controlPlaneClient().pending();
-    supervisor
-        .terminated()
-        .thenRun(
-            () ->
-                resized.completeExceptionally(
-                    MeshSupervisor.hasTerminated(world.id() + "." + name)));
-    supervisor.ref().tell(new MeshSupervisor.Resize(this, procs, resized));
-    return resized.thenApply(done -> this);
-  }
-
-  @Override
-  public CompletableFuture<List<MeshMember>> start(List<ProcId> procs) {
-    return start(world.placement(), procs.stream().mapToInt(proc -> proc.rank().value()), false);
   }
 
   private CompletableFuture<List<MeshMember>> start(

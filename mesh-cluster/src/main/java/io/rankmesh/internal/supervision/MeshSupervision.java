@@ -5,7 +5,6 @@ import io.rankmesh.MemberFailure;
 import io.rankmesh.MemberReplacement;
 import io.rankmesh.MeshFailure;
 import io.rankmesh.Restarts;
-import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.topology.ProcId;
@@ -72,38 +71,24 @@ final class MeshSupervision {
     this.policy = policy;
     this.limit = limit;
     this.nanoTime = nanoTime;
-    add(members);
-  }
-
-  /** Adds running members. Ignores those that another resize has already added. */
-  void add(Collection<MeshMember> added) {
-    for (MeshMember member : added) {
-      ranks.putIfAbsent(member.proc(), new SupervisedRank(member, restarts(), this::lastFailureAt));
+    for (MeshMember member : members) {
+      ranks.put(member.proc(), new SupervisedRank(member, restarts(), this::lastFailureAt));
     }
-  }
-
-  boolean hasMember(ProcId proc) {
-    return ranks.containsKey(proc);
   }
 
   /** Returns whether a member is the current one of its rank, and has not failed or stopped. */
   boolean isRunning(MeshMember started) {
     return isKeptAlive()
-        && hasMember(started.proc())
         && !down.containsKey(started.proc())
         && ranks.get(started.proc()).latest() == started;
   }
 
-  /** Records changes of the world. A rank that is removed from it has not failed. */
+  /** Records changes of the world. */
   List<MemberFailure> changed(List<WorldEvent.Change> changes) {
     List<MemberFailure> news = new ArrayList<>();
     for (WorldEvent.Change change : changes) {
       if (change instanceof WorldEvent.ActorFailed actor) {
         news.addAll(update(actor.failed().actor().owner(), rank -> rank.changed(change)));
-      } else if (change instanceof WorldEvent.ProcLost lost
-          && lost.health() instanceof ProcHealth.Removed) {
-        List.of(ranks, down, deaths).forEach(byProc -> byProc.remove(lost.proc()));
-        forgetFailures(lost.proc());
       } else if (change instanceof WorldEvent.ProcLost lost) {
         news.addAll(update(lost.proc(), rank -> rank.changed(change)));
       } else if (change instanceof WorldEvent.ProcJoined joined) {

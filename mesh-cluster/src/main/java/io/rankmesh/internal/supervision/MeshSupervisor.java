@@ -20,7 +20,6 @@ import io.rankmesh.internal.client.ControlPlaneClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.time.Timers;
-import io.rankmesh.topology.ProcId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,8 +51,8 @@ public final class MeshSupervisor {
   private final MemberRestarts restarts;
   private final List<Consumer<MemberFailure>> failureListeners = new ArrayList<>();
   private final List<CompletableFuture<List<MemberFailure>>> queries = new ArrayList<>();
-  private MemberCalls calls; // of the latest resize
-  private Consumer<Duration> renewal;
+  private final MemberCalls calls;
+  private final Consumer<Duration> renewal;
   private long renewedAtNanos = System.nanoTime();
   private boolean hasStopped;
 
@@ -74,14 +73,6 @@ public final class MeshSupervisor {
    * A stop of the mesh has been requested. Members that terminate because of it have not failed.
    */
   record Stops(Supplier<CompletableFuture<?>> stop) implements Command {}
-
-  /**
-   * Extends the mesh to these procs, which are all that it has afterwards.
-   *
-   * @param result completes when the new members are supervised
-   */
-  record Resize(MemberCalls calls, List<ProcId> procs, CompletableFuture<Done> result)
-      implements Command {}
 
   /** The continuation of a request or timer. It returns the new failures of members. */
   record Step(Supplier<List<MemberFailure>> action) implements Command {
@@ -176,7 +167,7 @@ public final class MeshSupervisor {
       context.getSelf().tell(new WatchTerminated());
     }
     context.watchWith(world.watch(), new WatchTerminated());
-    listen();
+    world.watch().tell(new WorldWatch.Listen(changes, WorldEvent.Change.class));
     settings
         .ownership()
         .owner()
@@ -191,17 +182,11 @@ public final class MeshSupervisor {
         .onMessage(ListenToRestarts.class, listen -> onListenToRestarts(listen.listener()))
         .onMessage(AddInitializer.class, add -> onAddInitializer(add.initializer()))
         .onMessage(GetFailures.class, this::onGetFailures)
-        .onMessage(Resize.class, this::onResize)
         .onMessage(Stops.class, this::onStops)
         .onMessage(Stopped.class, stopped -> then(mesh.afterStop()))
         .onMessage(WatchTerminated.class, signal -> onWatchTerminated())
         .onSignal(PostStop.class, stopped -> onPostStop())
         .build();
-  }
-
-  /** Subscribes to changes of the world. The first ones are those that have already occurred. */
-  private void listen() {
-    world.watch().tell(new WorldWatch.Listen(changes, WorldEvent.Change.class));
   }
 
   private Behavior<Command> onRenew() {
@@ -283,43 +268,6 @@ public final class MeshSupervisor {
     return advance(List.of());
   }
 
-  private Behavior<Command> onResize(Resize resize) {
-    if (mesh.isKeptAlive()) {
-      List<ProcId> missing = resize.procs().stream().filter(proc -> !mesh.hasMember(proc)).toList();
-      restarts.then(
-          resize.calls().start(missing),
-          members -> onExtended(resize, members),
-          failure -> refuse(resize, failure));
-    } else {
-      refuse(resize, hasTerminated(settings.mesh()));
-    }
-    return Behaviors.same();
-  }
-
-  /** Members that have started while the mesh was being stopped are stopped, too. */
-  private List<MemberFailure> onExtended(Resize resize, List<MeshMember> members) {
-    if (!mesh.isKeptAlive()) {
-      resize.calls().stop();
-      return refuse(resize, hasTerminated(settings.mesh()));
-    }
-    calls = resize.calls();
-    renewal = calls.renewal();
-    restarts.use(calls);
-    mesh.add(members);
-    listen();
-    resize.result().complete(Done.getInstance());
-    return List.of();
-  }
-
-  private static List<MemberFailure> refuse(Resize resize, Throwable why) {
-    resize.result().completeExceptionally(why);
-    return List.of();
-  }
-
-  static MeshException hasTerminated(String mesh) {
-    return new MeshException(mesh + ": the actor mesh has terminated; spawn it again");
-  }
-
   private CompletableFuture<?> stopWithOwner() {
     log.info("{}: the owner has terminated; stopping the actor mesh", settings.mesh());
     return calls.stop();
@@ -338,13 +286,12 @@ public final class MeshSupervisor {
    */
   private void await(CompletableFuture<?> stop) {
     timers.cancel(Renew.class);
-    MemberCalls all = calls;
     CompletableFuture<?> stopped = stop;
     if (!restarts.inProgress().isEmpty()) {
       stopped =
           CompletableFuture.allOf(restarts.inProgress().toArray(CompletableFuture<?>[]::new))
               .handle((started, failure) -> stop)
-              .thenCompose(first -> first.handle((any, failure) -> all.stop()))
+              .thenCompose(first -> first.handle((any, failure) -> calls.stop()))
               .thenCompose(again -> again.thenApply(any -> null));
     }
     restarts.then(stopped, any -> onStopEnded(), this::onStopFailed);

@@ -18,7 +18,6 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.protocol.system.Change;
@@ -34,7 +33,6 @@ import io.rankmesh.protocol.system.SystemMessage.GetProgress;
 import io.rankmesh.protocol.system.UpsertWorldReply;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -165,27 +163,6 @@ class RepeatedRequestsTest {
             calls, SliceName.parse("train[0]"), ranks -> new Change.Restart(TRAIN, ranks));
     replyWith(Events.world(List.of(Events.proc(0, 1, Events.ALIVE))));
     return restarted;
-  }
-
-  @Test
-  @DisplayName("SA-28: a resize waits for a rank that is restarting, which casts would skip")
-  void aResizeWaitsForRestartingRanks() {
-    var whole = Events.world(List.of(Events.proc(0, 2, Events.ALIVE)));
-    var pending = new PendingRanks(TRAIN.proc(0), 1, "starting");
-    var resized = Rollout.resize(calls, new Change.Resize(TRAIN, "slot", 1));
-    replyWith(whole);
-    accept();
-    system
-        .expectMessageClass(GetProgress.class)
-        .replyTo()
-        .tell(new Progress.Reached(RankSet.none()));
-
-    replyWith(whole.with(List.of(), List.of(), List.of(pending)));
-    assertThat(resized).isNotDone();
-    passRetryInterval();
-    replyWith(whole);
-
-    assertThat(get(resized)).isEqualTo(whole);
   }
 
   private void replyWith(WorldSnapshot world) {

@@ -171,16 +171,6 @@ class WorldViewTest {
   }
 
   @Test
-  @DisplayName("SA-19: a missed change of the size is reported once")
-  void aMissedResizeIsReported() {
-    learn(new WorldEvent.Resized(TRAIN, Shape.of(2)));
-    SystemSnapshot now = state(LIVE, proc(0, 1, ALIVE), proc(1, 1, ALIVE));
-
-    assertThat(known.apply(now)).containsExactly(new WorldEvent.Resized(TRAIN, Shape.of(8)));
-    assertThat(known.apply(now)).isEmpty();
-  }
-
-  @Test
   @DisplayName("SA-18: the state of another run replaces the previous state")
   void anotherRunReplacesTheState() {
     SystemSnapshot another = new SystemSnapshot(List.of(), List.of(), "another run", 1);

@@ -60,18 +60,14 @@ final class Records {
             ProcLifecycle.MANAGING_SYSTEM,
             Duration.ofSeconds(30),
             Optional.of(new ProcAddress("akka://driver@10.0.0.9:25520/system/mesh-create-1#7"))),
-        new WorldRecord.Goal(
-            8,
-            Optional.of(Shape.parse("host=1,slot=4")),
-            Optional.of(4 * hosts),
-            List.of(
-                new WorldRecord.Restart(
-                    RankSet.range(1, 2),
-                    new RankGoal(
-                        9,
-                        RankGoal.Cause.MOVE,
-                        Optional.of(0),
-                        Optional.of(new ProcHealth.Restarting(Set.of("trainer"))))))),
+        List.of(
+            new WorldRecord.Restart(
+                RankSet.range(1, 2),
+                new RankGoal(
+                    9,
+                    RankGoal.Cause.MOVE,
+                    Optional.of(0),
+                    Optional.of(new ProcHealth.Restarting(Set.of("trainer")))))),
         List.of(
             new ChangeRecord(
                 "request-8",
@@ -99,7 +95,6 @@ final class Records {
                             new ProcExit(
                                 new ProcExit.Outcome.Signaled(9), List.of("out of memory"))))))),
         new WorldRecord.Group(
-            4 * hosts,
             Optional.of(new Rendezvous("10.0.0.1", 29_500, 4)),
             RestartCounts.NONE.restarted(RankSet.range(0, 1)),
             true),

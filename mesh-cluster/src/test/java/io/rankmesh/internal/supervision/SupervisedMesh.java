@@ -61,11 +61,6 @@ public final class SupervisedMesh {
     }
 
     @Override
-    public CompletableFuture<List<MeshMember>> start(List<ProcId> procs) {
-      throw new AssertionError("the mesh is not resized");
-    }
-
-    @Override
     public CompletableFuture<MeshMember> restart(ProcId proc, long incarnation) {
       CompletableFuture<MeshMember> start = new CompletableFuture<>();
       starts.ref().tell(new Start(proc, start));

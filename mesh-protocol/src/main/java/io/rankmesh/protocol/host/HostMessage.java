@@ -312,10 +312,10 @@ public sealed interface HostMessage extends MeshSerializable {
   }
 
   /**
-   * Terminates procs that will be restarted, here or on another host, or whose ranks were removed:
-   * each has the grace period of its world. The host replies with {@link Ack} and reports the exit
-   * of each proc. The control plane repeats this message until the host replies. On a repetition,
-   * the host reports again the procs that have exited.
+   * Terminates procs that will be restarted, here or on another host: each has the grace period of
+   * its world. The host replies with {@link Ack} and reports the exit of each proc. The control
+   * plane repeats this message until the host replies. On a repetition, the host reports again the
+   * procs that have exited.
    */
   record TerminateProcs(Epoch epoch, ProcStarts procs, ActorRef<Ack> replyTo)
       implements HostMessage, OfEpoch {}

@@ -33,15 +33,6 @@ public sealed interface Change {
   record Move(WorldId world, RankSet ranks, Optional<String> node) implements Change {}
 
   /**
-   * Adds or removes the last ranks of a world. If the new ranks fail or make no progress, the world
-   * is rolled back to its previous size.
-   *
-   * @param dimension must be the outermost one
-   * @param size the new size of the dimension, at least 1
-   */
-  record Resize(WorldId world, String dimension, int size) implements Change {}
-
-  /**
    * Moves the ranks of a host to other hosts, then shuts the host down.
    *
    * @param isForced whether ranks that cannot move are stopped; otherwise, the drain is refused

@@ -29,8 +29,8 @@ public sealed interface Progress extends MeshSerializable {
   record Reached(RankSet ranks) implements Progress {}
 
   /**
-   * The change will not complete: it was rolled back, superseded or cancelled, a rank was given up,
-   * or the world has terminated.
+   * The change will not complete: it was cancelled, a rank was given up, or the world has
+   * terminated.
    *
    * @param reason the whole error for the user, which starts with the world or the host
    */

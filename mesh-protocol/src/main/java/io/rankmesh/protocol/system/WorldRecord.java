@@ -8,7 +8,6 @@ import io.rankmesh.protocol.host.HostNode;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.host.RestartCounts;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +33,7 @@ public sealed interface WorldRecord extends MeshSerializable {
    * A world that was created and has not terminated.
    *
    * @param request the request that created the world
-   * @param goal the rest of its desired state
+   * @param restarts the goals of the ranks that must restart
    * @param changes its recent changes, oldest first
    * @param hosts the host of each host rank, in rank order
    * @param ranks the ranks that were ever placed or have joined
@@ -46,7 +45,7 @@ public sealed interface WorldRecord extends MeshSerializable {
   record Created(
       RecordVersion version,
       WorldRequest request,
-      Goal goal,
+      List<Restart> restarts,
       List<ChangeRecord> changes,
       WorldStatus status,
       List<Host> hosts,
@@ -104,19 +103,6 @@ public sealed interface WorldRecord extends MeshSerializable {
    */
   record DrainedHost(HostNode host, boolean isForced) {}
 
-  /**
-   * The desired state of a world, apart from its request.
-   *
-   * @param generation that of the latest change, or 0
-   * @param rollback the shape to which the world returns if its new ranks do not start
-   * @param strayRank the lowest removed rank that may still be running, and so can't be added again
-   */
-  record Goal(
-      long generation,
-      Optional<Shape> rollback,
-      Optional<Integer> strayRank,
-      List<Restart> restarts) {}
-
   /** Ranks with the same goal. */
   record Restart(RankSet ranks, RankGoal goal) {}
 
@@ -126,28 +112,22 @@ public sealed interface WorldRecord extends MeshSerializable {
   /**
    * The ranks of a world as a process group.
    *
-   * @param size the world size for which ranks that restart jointly were or are being started; 0 if
-   *     they must restart at any size
    * @param rendezvous where the programs find each other
    * @param restartCounts how often the programs have been restarted
    * @param isHeld whether no rank may start, because programs of a lost host are being killed
    */
-  record Group(
-      int size, Optional<Rendezvous> rendezvous, RestartCounts restartCounts, boolean isHeld) {
-    public Group withSize(int other) {
-      return new Group(other, rendezvous, restartCounts, isHeld);
-    }
+  record Group(Optional<Rendezvous> rendezvous, RestartCounts restartCounts, boolean isHeld) {
 
     public Group withRendezvous(Optional<Rendezvous> other) {
-      return new Group(size, other, restartCounts, isHeld);
+      return new Group(other, restartCounts, isHeld);
     }
 
     public Group withRestartCounts(RestartCounts other) {
-      return new Group(size, rendezvous, other, isHeld);
+      return new Group(rendezvous, other, isHeld);
     }
 
     public Group withHold(boolean other) {
-      return new Group(size, rendezvous, restartCounts, other);
+      return new Group(rendezvous, restartCounts, other);
     }
   }
 

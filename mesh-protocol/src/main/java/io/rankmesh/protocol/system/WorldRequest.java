@@ -28,7 +28,6 @@ import java.util.stream.IntStream;
  * @param gracePeriod how long a proc may take to stop before it is killed
  * @param owner subscriber to world events whose subscription keeps the world running; empty if the
  *     world runs until it is stopped
- * @param initialShape the shape before any resize
  */
 public record WorldRequest(
     String id,
@@ -41,38 +40,9 @@ public record WorldRequest(
     Recovery recovery,
     ProcLifecycle lifecycle,
     Duration gracePeriod,
-    Optional<ProcAddress> owner,
-    Shape initialShape) {
+    Optional<ProcAddress> owner) {
   public WorldRequest {
     Timeouts.check(gracePeriod);
-  }
-
-  /** Creates the request for a new world. */
-  public WorldRequest(
-      String id,
-      WorldId world,
-      Shape shape,
-      int procsPerHost,
-      Environment environment,
-      Labels labels,
-      Labels procLabels,
-      Recovery recovery,
-      ProcLifecycle lifecycle,
-      Duration gracePeriod,
-      Optional<ProcAddress> owner) {
-    this(
-        id,
-        world,
-        shape,
-        procsPerHost,
-        environment,
-        labels,
-        procLabels,
-        recovery,
-        lifecycle,
-        gracePeriod,
-        owner,
-        shape);
   }
 
   /** Returns the same request for programs with an empty standard input. */
@@ -89,35 +59,17 @@ public record WorldRequest(
             recovery,
             lifecycle,
             gracePeriod,
-            owner,
-            initialShape)
+            owner)
         : this;
   }
 
-  /** Returns the same request with another shape. */
-  public WorldRequest withShape(Shape other) {
-    return new WorldRequest(
-        id,
-        world,
-        other,
-        procsPerHost,
-        environment,
-        labels,
-        procLabels,
-        recovery,
-        lifecycle,
-        gracePeriod,
-        owner,
-        initialShape);
-  }
-
   /**
-   * Describes how this existing world differs from the wanted one, one line each. A resize, other
-   * grace periods and additional labels are no differences. The lines reveal no variables.
+   * Describes how this existing world differs from the wanted one, one line each. Other grace
+   * periods and additional labels are no differences. The lines reveal no variables.
    */
   public List<String> differences(WorldRequest wanted) {
     List<String> lines = new ArrayList<>();
-    compare("shape", shape, wanted.shape.equals(initialShape) ? shape : wanted.shape, lines);
+    compare("shape", shape, wanted.shape, lines);
     compare("procs per host", procsPerHost, wanted.procsPerHost, lines);
     compare("environment", kind(environment), kind(wanted.environment), lines);
     if (environment instanceof Jvm jvm && wanted.environment instanceof Jvm other) {

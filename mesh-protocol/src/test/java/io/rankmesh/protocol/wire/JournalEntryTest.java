@@ -54,6 +54,6 @@ class JournalEntryTest {
 
     assertThat(JournalEntry.parse(line.substring(0, line.length() - 1))).isEmpty();
     assertThat(JournalEntry.parse("")).isEmpty();
-    assertThat(JournalEntry.parse(line.replace("Live", "Resized"))).isEmpty();
+    assertThat(JournalEntry.parse(line.replace("Live", "Renamed"))).isEmpty();
   }
 }

@@ -39,7 +39,6 @@ final class Timeline {
   private Optional<Incident> incident = Optional.empty();
   private Instant lastFailure = Instant.MIN;
   private boolean isRecovering;
-  private int resizes;
 
   /** Records an event that is not a join. {@code at} is {@code now} on the wall clock. */
   void record(long now, Instant at, WorldEvent.Change event) {
@@ -53,9 +52,6 @@ final class Timeline {
       entries.add(new Entry(Kind.WORLD, "ranks", now, now, rank, "completed"), CLOSE_MILLIS);
     } else if (event instanceof WorldEvent.Created created) {
       world(now, "created", "created with shape " + created.shape());
-    } else if (event instanceof WorldEvent.Resized resized) {
-      resizes++;
-      world(now, "resized", "resized to shape " + resized.shape());
     } else if (event instanceof WorldEvent.Live && isRecovering) {
       isRecovering = false;
       world(now, "recovered", "recovered");
@@ -87,7 +83,7 @@ final class Timeline {
     }
     running(rank, incarnation, node);
     if (before == null) {
-      Entry started = new Entry(Kind.START, "" + resizes, now, now, only(rank), "started");
+      Entry started = new Entry(Kind.START, "", now, now, only(rank), "started");
       entries.add(started, Long.MAX_VALUE);
     } else {
       boolean isPlanned = stoppedOnRequest.get(rank);
@@ -110,9 +106,7 @@ final class Timeline {
 
   private void lost(long now, Instant at, WorldEvent.ProcLost lost) {
     int rank = lost.proc().rank().value();
-    if (lost.health() instanceof ProcHealth.Removed) {
-      starts.remove(rank);
-    } else if (lost.health() instanceof ProcHealth.Restarting) {
+    if (lost.health() instanceof ProcHealth.Restarting) {
       stoppedOnRequest.set(rank);
     } else if (!lost.health().equals(ProcHealth.ConnectionFailure.SUPERSEDED)) {
       failed(now, RankFailure.ofProc(lost.proc(), lost.health(), at, "", 0));

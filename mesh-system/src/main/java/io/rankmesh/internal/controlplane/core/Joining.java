@@ -157,10 +157,6 @@ public record Joining(MeshState state, Routing routing, Shutdowns shutdowns, Evi
     if (isOlder(request) || slot.filter(s -> start < s.start()).isPresent()) {
       return replaced(proc);
     }
-    if (slot.filter(s -> s.start() != ProcSlot.NEVER).isEmpty()
-        && world.filter(w -> start < w.goal().generation()).isPresent()) {
-      return refuse(proc, "its rank was removed", STOP_IT);
-    }
     return slot.filter(s -> start == s.start() && !s.hasProcess() && s.joined().isEmpty())
         .flatMap(
             ended ->

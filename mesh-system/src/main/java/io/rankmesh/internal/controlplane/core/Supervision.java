@@ -206,7 +206,7 @@ public record Supervision(
     Set<String> actors =
         health instanceof ProcHealth.Exited exited ? exited.exit().restartableActors() : Set.of();
     Optional<RankGoal> goal = world.goal().of(slot.rank()).filter(RankGoal::isPlanned);
-    if (goal.isEmpty() || !world.hasRank(slot.rank()) || !isStopped(world, health)) {
+    if (goal.isEmpty() || !isStopped(world, health)) {
       return;
     }
     boolean passesOn =
@@ -227,7 +227,7 @@ public record Supervision(
   private void stopped(WorldState world, ProcSlot slot, ProcHealth health, Instant now) {
     world.ranks().transition(slot, new Pending());
     world.failures().reachable(slot.rank());
-    if (world.isStopping() || !world.hasRank(slot.rank())) {
+    if (world.isStopping()) {
       return;
     }
     Optional<ProcHealth.Restarting> planned = world.goal().handedOver(slot.rank());
@@ -265,7 +265,7 @@ public record Supervision(
     RankState next =
         isCompleted ? new Completed(slot.joined()) : new Lost(health, slot.joined(), hadJoined);
     world.ranks().transition(slot, next);
-    if (!isFailure(world, slot, health) || !world.hasRank(slot.rank())) {
+    if (!isFailure(world, slot, health)) {
       return;
     }
     if (isCompleted) {

@@ -101,8 +101,7 @@ record WorldRecords(MeshState state) {
     WorldState world = state.worldOrAwaiting(record.world());
     world.request(record.request());
     world.status(record.status());
-    world.goal().restore(record.goal());
-    state.numberUsed(record.goal().generation());
+    world.goal().restore(record.restarts());
 
     record.hosts().forEach(host -> world.hosts().add(host.rank(), known(host.host())));
     for (WorldRecord.Ranks some : record.ranks()) {
@@ -149,9 +148,7 @@ record WorldRecords(MeshState state) {
 
   /** Joins are not stored, but the status implies those of the ranks that no change concerns. */
   private static boolean hadJoined(WorldState world, int rank) {
-    boolean isChanging =
-        world.goal().of(rank).isPresent()
-            || rank >= world.goal().rollback().orElse(world.shape()).size();
+    boolean isChanging = world.goal().of(rank).isPresent();
     return world.status() instanceof WorldStatus.Live || world.status().isUp() && !isChanging;
   }
 }

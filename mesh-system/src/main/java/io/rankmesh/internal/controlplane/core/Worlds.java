@@ -84,11 +84,11 @@ public final class Worlds {
     this.shutdowns = new Shutdowns(state, routing, snapshots::of);
     this.evictions = new Evictions(state, shutdowns);
     this.launcher = new Launcher(state);
-    this.changes = new ChangeTracker(state, evictions);
+    this.changes = new ChangeTracker(state);
     this.drains = new Drains(state, launcher, shutdowns);
     this.creation = new WorldAdmission(state);
     this.admission = new Admission(state, changes, drains);
-    this.reconciler = new Reconciler(state, launcher, changes, drains, evictions, routing);
+    this.reconciler = new Reconciler(state, launcher, changes, drains, evictions);
     this.joining = new Joining(state, routing, shutdowns, evictions);
     this.supervision = new Supervision(state, joining, launcher, shutdowns, routing);
     this.takeover = new Takeover(state, shutdowns);
@@ -253,8 +253,8 @@ public final class Worlds {
     if (deadline instanceof Deadline.ProgramsKilled) {
       world.group(world.group().withHold(false));
     } else if (deadline instanceof Deadline.Stalled) {
-      changes.stalled(world, now);
-    } else if (!changes.rollBackBeforeEviction(world, now)) {
+      changes.stalled(world);
+    } else {
       evictions.deadlineExpired(world, now);
     }
   }

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.protocol.system.ChangeReply;
-import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
@@ -62,22 +61,6 @@ class HostDrainTest {
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Live());
     assertThat(scene.deadlines()).isEmpty();
     assertThat(scene.progress(drain)).isEqualTo(Scene.reached());
-  }
-
-  @Test
-  @DisplayName("SA-27: a drain whose ranks have room continues while a growth waits for a host")
-  void aWaitingGrowthCancelsNoDrain() {
-    scene.poolHosts("r");
-    ChangeReply drain = scene.drain("q");
-    ChangeReply growth = scene.resize(TRAIN, 6);
-    assertThat(scene.remaining(growth)).contains("1 more host is needed");
-
-    scene.stalls(WorldId.SYSTEM);
-
-    assertThat(scene.progress(drain)).isInstanceOf(Progress.Pending.class);
-    endsAndJoins(THIRD);
-    endsAndJoins(LAST);
-    assertThat(endedHosts()).containsExactly("q");
   }
 
   @Test

@@ -50,37 +50,6 @@ class OverlappingChangesTest {
   }
 
   @Test
-  @DisplayName("SA-28: a growth that has taken the room of a lost rank is rolled back")
-  void aGrowthYieldsToALostRank() {
-    twoRanksOnTwoHosts();
-    scene.poolHosts(R);
-    ChangeReply resize = scene.resize(TRAIN, 3);
-    scene.removed(Q);
-    join(2);
-
-    assertThat(scene.remaining(resize)).contains("1 more host is needed");
-
-    scene.stalls(TRAIN);
-    scene.end(TRAIN, 2);
-
-    assertThat(scene.spawned()).endsWith(R + ": train[1]");
-  }
-
-  @Test
-  @DisplayName("SA-26: a restart fails if one of its ranks is removed, even one that has restarted")
-  void aShrinkFailsARestart() {
-    twoRanksOnTwoHosts();
-    ChangeReply restart = scene.restart(TRAIN, 0, 1);
-    scene.endAndJoin(TRAIN, 1);
-
-    scene.resize(TRAIN, 1);
-    scene.end(TRAIN, 1);
-    scene.movesControlPlane();
-
-    assertThat(scene.failure(restart)).contains("train[1] was removed by a resize");
-  }
-
-  @Test
   @DisplayName("SA-26: the move of a recovering rank begins the eviction deadline again")
   void aMoveRenewsTheEvictionDeadline() {
     twoRanksOnTwoHosts();
@@ -124,17 +93,6 @@ class OverlappingChangesTest {
 
     assertThat(scene.spawned()).endsWith(Q + ": train[1]");
     assertThat(scene.failure(move)).contains("the new host of train[1] was lost");
-  }
-
-  @Test
-  @DisplayName("SA-28: a removed rank that was recovering does not evict its world while it stops")
-  void aRemovedRankDoesNotRecover() {
-    twoRanksOnTwoHosts();
-    scene.exits(TRAIN.proc(1), 1);
-
-    scene.resize(TRAIN, 1);
-
-    assertThat(scene.deadlines()).doesNotContain(new Deadline.Eviction(TRAIN));
   }
 
   @Test

@@ -14,7 +14,6 @@ import io.rankmesh.protocol.Refusal;
 import io.rankmesh.protocol.host.FindPortReply;
 import io.rankmesh.protocol.host.Rendezvous;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
-import io.rankmesh.protocol.system.ChangeReply;
 import io.rankmesh.protocol.system.Recovery;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
@@ -262,22 +261,6 @@ class ProgramWorldsTest {
     scene.exits(TRAIN.proc(2), 0);
     scene.exits(LAST, 0);
     assertThat(scene.status(TRAIN)).isEqualTo(new WorldStatus.Completed());
-  }
-
-  @Test
-  @DisplayName("SA-28, SA-23: programs that have ended do not delay a resize, also after a move")
-  void endedProgramsDoNotDelayAResize() {
-    create(new Recovery.Evict());
-    join(0, 1, 2, 3);
-    scene.exits(TRAIN.proc(0), 0);
-    scene.exits(TRAIN.proc(1), 3);
-    scene.movesControlPlane();
-    join(2, 3);
-
-    ChangeReply resize = scene.resize(TRAIN, 3);
-    scene.exits(LAST, 0);
-
-    assertThat(scene.progress(resize)).isEqualTo(Scene.reached());
   }
 
   @Test

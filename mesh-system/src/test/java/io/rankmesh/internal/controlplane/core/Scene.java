@@ -228,10 +228,6 @@ final class Scene {
     return apply(new Change.Move(world, RankSet.of(Arrays.stream(ranks)), Optional.empty()));
   }
 
-  ChangeReply resize(WorldId world, int size) {
-    return apply(new Change.Resize(world, "d0", size));
-  }
-
   ChangeReply drain(String node) {
     return apply(new Change.Drain(node, false));
   }

@@ -60,7 +60,6 @@ class SeverityTest {
     // A rank that was ended on request is not supervised until it has joined again.
     assertThat(ProcHealth.class.getPermittedSubclasses())
         .filteredOn(kind -> kind != ProcHealth.Restarting.class)
-        .filteredOn(kind -> kind != ProcHealth.Removed.class)
         .filteredOn(kind -> kind != ProcHealth.Stopped.class)
         .containsExactlyInAnyOrderElementsOf(inTable);
   }

@@ -8,17 +8,14 @@ import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.ProcStart;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
- * Checks that restarts, moves, drains and resizes compose. It follows each change on its own, so
- * the checks do not depend on a client that survives.
+ * Checks that restarts, moves and drains compose. It follows each change on its own, so the checks
+ * do not depend on a client that survives.
  */
 final class ChangeChecker {
   /** The time in which a drain takes its next step if nothing that concerns it is in progress. */
@@ -149,13 +146,6 @@ final class ChangeChecker {
     List<Runnable> outcomes = new ArrayList<>();
     for (ChangeHistory change : open) {
       if (change.decidedBy.orElse(null) != plane) {
-        if (change.world.isPresent() && resizes(change.world.get()).findAny().isPresent()) {
-          plane
-              .snapshot(change.generation.world())
-              .ifPresent(
-                  world ->
-                      change.smallestSize = Math.min(change.smallestSize, world.shape().size()));
-        }
         Progress progress = plane.worlds().progress(change.generation);
         if (progress instanceof Progress.Pending pending) {
           check(!pending.remaining().isEmpty(), "%s is pending without a reason", change);
@@ -176,24 +166,11 @@ final class ChangeChecker {
     if (progress instanceof Progress.Reached reached) {
       Optional<String> contradiction = change.contradiction(reached);
       check(contradiction.isEmpty(), "%s is not %s: %s", change, reached, contradiction);
-      if (change.change instanceof Change.Resize resize) {
-        resized(plane, change, resize);
-      }
+
     } else {
       check(!((Progress.Failed) progress).reason().isBlank(), "%s fails without a reason", change);
       check(mayFail(change), "nothing stood in the way of %s, but it is %s", change, progress);
     }
-  }
-
-  private void resized(Plane plane, ChangeHistory change, Change.Resize resize) {
-    WorldHistory world = change.world.orElseThrow();
-    if (resizes(world).noneMatch(other -> all.indexOf(other) > all.indexOf(change))) {
-      check(
-          plane.snapshot(resize.world()).filter(w -> w.shape().size() != resize.size()).isEmpty(),
-          "%s is reached with another shape",
-          change);
-    }
-    world.settledSize = resize.size();
   }
 
   private boolean mayFail(ChangeHistory change) {
@@ -207,18 +184,11 @@ final class ChangeChecker {
                         || other.world.equals(change.world))
         || mesh.checker.worlds.histories().stream()
             .filter(change::concerns)
-            .anyMatch(world -> world.isGivenUp() || hasExits(world))
-        || change.change instanceof Change.Resize resize
-            && !canGrow(change.world.orElseThrow(), resize.size());
+            .anyMatch(world -> world.isGivenUp() || hasExits(world));
   }
 
   private static boolean hasExits(WorldHistory world) {
     return world.failures() > 0 || world.procs().anyMatch(SimulatedProc::hasCompleted);
-  }
-
-  private boolean canGrow(WorldHistory world, int size) {
-    return size <= mesh.hostCount * world.spec.procsPerHost()
-        && IntStream.range(0, size).noneMatch(rank -> world.behavior(rank).fails());
   }
 
   private void announced(ChangeHistory change, Progress progress) {
@@ -242,31 +212,6 @@ final class ChangeChecker {
             now);
       }
     }
-  }
-
-  /** Checks that the world has the size of its last resize that has not been rolled back. */
-  void checkFinalSize(WorldHistory world) {
-    Set<Integer> sizes = new HashSet<>(Set.of(world.spec.shape().size()));
-    for (ChangeHistory change : resizes(world).filter(some -> some.isStored).toList()) {
-      int size = ((Change.Resize) change.change).size();
-      if (change.isReached()) {
-        sizes.clear();
-      }
-      if (change.isReached() || size < Collections.max(sizes)) {
-        sizes.add(size); // ranks that were removed need not return
-      }
-    }
-    check(sizes.contains(world.size()), "%s has the size %s, not %s", world, world.size(), sizes);
-  }
-
-  private Stream<ChangeHistory> resizes(WorldHistory world) {
-    return all.stream()
-        .filter(change -> change.change instanceof Change.Resize)
-        .filter(change -> change.world.equals(Optional.of(world)));
-  }
-
-  boolean isSizeWanted(WorldHistory world, int size) {
-    return resizes(world).anyMatch(change -> ((Change.Resize) change.change).size() == size);
   }
 
   // Processes

@@ -43,17 +43,8 @@ final class ChangeHistory {
   /** The time at which it got its outcome or was forgotten. */
   long endedAt = Long.MAX_VALUE;
 
-  /** The smallest size that the world has had since the change was accepted. */
-  int smallestSize;
-
   /** Whether a later change may have moved its ranks again. */
   boolean isOvertaken;
-
-  /** The size of the world when it was accepted. */
-  private final int sizeBefore;
-
-  /** The size below which no rank was removed by it or by its rollback. */
-  private final int safeSize;
 
   /** The worlds that used the host when it was accepted, even if only for a future start. */
   private final List<WorldHistory> usingHost;
@@ -81,12 +72,6 @@ final class ChangeHistory {
             .filter(node -> Optional.of(node.address()).equals(node(change)))
             .findAny()
             .map(node -> mesh.hosts.get(node.uid()));
-    this.sizeBefore = snapshot.map(some -> some.shape().size()).orElse(0);
-    this.smallestSize = sizeBefore;
-    this.safeSize =
-        change instanceof Change.Resize resize
-            ? Math.min(resize.size(), Math.min(sizeBefore, world.orElseThrow().settledSize))
-            : Integer.MAX_VALUE;
     this.usingHost =
         before.stream()
             .filter(
@@ -134,34 +119,23 @@ final class ChangeHistory {
   private IntStream ranksAsked() {
     RankSet ranks =
         change instanceof Change.Restart restart ? restart.ranks() : ((Change.Move) change).ranks();
-    return ranks.isEmpty() ? IntStream.range(0, sizeBefore) : ranks.stream();
+    return ranks.isEmpty() ? IntStream.range(0, world.orElseThrow().size()) : ranks.stream();
   }
 
-  /** Returns whether it empties the host of the process or may remove its rank. */
+  /** Returns whether it empties the host of the process. */
   boolean displaces(SimulatedProc proc) {
     return proc.begunAt - Times.IN_TRANSIT_MOST <= endedAt
         && concerns(proc.world)
-        && (drains(proc.host)
-            || change instanceof Change.Drain && proc.world.isJoint()
-            || proc.rank() >= safeSize && !(isReached() && proc.rank() < size()));
+        && (drains(proc.host) || change instanceof Change.Drain && proc.world.isJoint());
   }
 
-  private int size() {
-    return ((Change.Resize) change).size();
-  }
-
-  /**
-   * Returns whether it restarts the process, and counts that. A change restarts a rank once. The
-   * rollback of a resize does so again if the world restarts jointly.
-   */
+  /** Returns whether it restarts the process, and counts that. A change restarts a rank once. */
   boolean restarts(SimulatedProc proc) {
     if (!isStored || isReached() || !world.equals(Optional.of(proc.world))) {
       return false;
     }
-    boolean isResize = change instanceof Change.Resize;
-    boolean isMeant =
-        proc.world.isJoint() || !isResize && ranksAsked().anyMatch(rank -> rank == proc.rank());
-    return isMeant && stops.merge(proc.rank(), 1, Integer::sum) <= (isResize ? 2 : 1);
+    boolean isMeant = proc.world.isJoint() || ranksAsked().anyMatch(rank -> rank == proc.rank());
+    return isMeant && stops.merge(proc.rank(), 1, Integer::sum) <= 1;
   }
 
   /** Returns how the processes contradict the claim that the change is reached, if they do. */
@@ -176,34 +150,11 @@ final class ChangeHistory {
           ? Optional.empty()
           : Optional.of(drained + " is still running, with " + drained.procs());
     }
-    return change instanceof Change.Resize
-        ? contradictionOfResize()
-        : contradictionOfRestart(reached.ranks());
-  }
-
-  private Optional<String> contradictionOfResize() {
-    WorldHistory of = world.orElseThrow();
-    return first(
-            IntStream.range(Math.min(safeSize, size()), size())
-                .filter(rank -> of.procs(rank).noneMatch(SimulatedProc::wasUp)),
-            "has never started")
-        .or(
-            () ->
-                first(
-                    runningBefore.stream()
-                        .filter(proc -> proc.world == of && proc.rank() >= size() && isLeft(proc))
-                        .mapToInt(SimulatedProc::rank),
-                    "is still running"));
-  }
-
-  /** Only its host can stop a process without a lease. */
-  private static boolean isLeft(SimulatedProc proc) {
-    return proc.isAlive() && !proc.host.node.wasRemoved();
+    return contradictionOfRestart(reached.ranks());
   }
 
   private Optional<String> contradictionOfRestart(RankSet reported) {
-    IntStream asked = ranksAsked().filter(rank -> rank < smallestSize);
-    return first(asked.filter(rank -> !reported.contains(rank)), "is not reported")
+    return first(ranksAsked().filter(rank -> !reported.contains(rank)), "is not reported")
         .or(() -> first(reported.stream().filter(rank -> !hasRestarted(rank)), "is not as asked"));
   }
 

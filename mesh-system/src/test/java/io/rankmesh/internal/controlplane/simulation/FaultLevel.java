@@ -2,7 +2,7 @@ package io.rankmesh.internal.controlplane.simulation;
 
 /** What may go wrong in a history. The fewer faults it has, the stricter are its checks. */
 enum FaultLevel {
-  /** The control plane moves, clients are killed, and ranks that a resize adds may not start. */
+  /** The control plane moves, and clients are killed. */
   TAKEOVERS(0),
   /** Some ranks also crash each time. */
   CRASHES(0.12),

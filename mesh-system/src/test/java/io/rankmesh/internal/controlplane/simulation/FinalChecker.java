@@ -28,7 +28,6 @@ final class FinalChecker {
         WorldSnapshot world = there.remove(history);
         check(world != null && !history.isGivenUp(), "%s is %s", history, world);
         checkRanks(history, world);
-        mesh.checker.changes.checkFinalSize(history);
       }
     }
     check(there.isEmpty(), "nobody wanted %s", there.values());

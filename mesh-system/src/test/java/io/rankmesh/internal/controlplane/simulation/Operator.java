@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Restarts, moves, drains and resizes without waiting for earlier changes. Each request has a
- * client of its own, which repeats it until it is answered, and may be killed at any time.
+ * Restarts, moves and drains without waiting for earlier changes. Each request has a client of its
+ * own, which repeats it until it is answered, and may be killed at any time.
  */
 final class Operator {
   private static final long REPEAT = 2_000;
@@ -60,17 +60,11 @@ final class Operator {
 
   private Change of(WorldHistory history) {
     WorldId world = history.spec.world();
-    int dice = (int) clock.between(0, 99);
-    if (dice < 30) {
+    if (clock.chance(0.5)) {
       return new Change.Restart(world, anyRanks(history));
     }
-    if (dice < 60) {
-      Optional<String> target = clock.chance(0.5) ? Optional.of(anyHost()) : Optional.empty();
-      return new Change.Move(world, anyRanks(history), target);
-    }
-    int most = Math.min(8, mesh.hostCount * history.spec.procsPerHost());
-    int size = (int) clock.between(1, clock.chance(0.2) ? most + 4 : most);
-    return new Change.Resize(world, history.shape().dimensions().get(0).name(), size);
+    Optional<String> target = clock.chance(0.5) ? Optional.of(anyHost()) : Optional.empty();
+    return new Change.Move(world, anyRanks(history), target);
   }
 
   private RankSet anyRanks(WorldHistory world) {

@@ -14,13 +14,12 @@ enum ProcBehavior {
   HANGS_BEFORE_JOINING;
 
   /**
-   * @param crashing the probability that a rank of a new world fails each time
-   * @param isAdded whether a resize has added the rank. Such ranks fail to start more often.
+   * @param crashing the probability that a rank fails each time
    */
-  static ProcBehavior any(VirtualClock clock, Environment of, double crashing, boolean isAdded) {
+  static ProcBehavior any(VirtualClock clock, Environment of, double crashing) {
     boolean isProgram = of instanceof Environment.Exec;
-    if (clock.chance(isAdded ? 0.1 : crashing / 3)) {
-      boolean canHang = of instanceof Environment.Jvm || isProgram && isAdded;
+    if (clock.chance(crashing / 3)) {
+      boolean canHang = of instanceof Environment.Jvm;
       return canHang && clock.chance(0.4) ? HANGS_BEFORE_JOINING : CRASHES_BEFORE_JOINING;
     }
     if (clock.chance(crashing)) {

@@ -248,7 +248,7 @@ final class SimulatedHost {
     }
   }
 
-  /** Stops procs that are restarted or removed, and reports those that do not run. */
+  /** Stops procs that are restarted, and reports those that do not run. */
   void terminateProcs(Plane plane, Effect.TerminateProcs end, Runnable replyTo) {
     if (isOld(plane)) {
       return;

@@ -21,7 +21,7 @@ class SimulationTest {
   private static final int LINES = 60;
 
   @Test
-  @DisplayName("SA-19, SA-26, SA-27, SA-28: changes compose with each other and with any fault")
+  @DisplayName("SA-19, SA-26, SA-27: changes compose with each other and with any fault")
   void changesCompose() {
     if (SEED != null) {
       run(SEED).trace(Integer.MAX_VALUE).forEach(System.out::println);
@@ -32,7 +32,7 @@ class SimulationTest {
 
   @Test
   @Tag("faults")
-  @DisplayName("SA-19, SA-26, SA-27, SA-28: the same holds in further histories")
+  @DisplayName("SA-19, SA-26, SA-27: the same holds in further histories")
   void changesComposeInFurtherHistories() {
     assertThat(runSeeds(SCHEDULES, 5_000))
         .contains(
@@ -51,9 +51,9 @@ class SimulationTest {
         .contains("SpawnProcs", "FindPort", "TerminateProcs", "StopProc", "StopWorldOnHost")
         .contains("StopHost", "Reply", "StartDeadline", "CancelDeadline", "TerminateSystem")
         .contains("Created", "Live", "Unhealthy", "ProcJoined", "ProcLost", "ProcCompleted")
-        .contains("Resized", "Stopped", "Evicted", "overlap", "repeated", "forgotten")
+        .contains("Stopped", "Evicted", "overlap", "repeated", "forgotten")
         .contains("restored", "restore time over", "Updating");
-    for (String change : List.of("Restart", "Move", "Drain", "Resize")) {
+    for (String change : List.of("Restart", "Move", "Drain")) {
       assertThat(seen)
           .contains(
               change + " Reached",

@@ -109,13 +109,7 @@ final class WorldChecker {
       end(before);
     }
     check(!history.isEnded, "%s has ended and is there again", history);
-    int size = record.request().shape().size();
-    check(
-        record.request().withShape(spec.shape()).equals(spec)
-            && (size == spec.shape().size() || mesh.checker.changes.isSizeWanted(history, size)),
-        "%s is kept as %s",
-        history,
-        record);
+    check(record.request().equals(spec), "%s is kept as %s", history, record);
     if (history.kept.isEmpty()) {
       history.lastWhole = mesh.clock.now();
     }

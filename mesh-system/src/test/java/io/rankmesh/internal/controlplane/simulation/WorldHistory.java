@@ -19,11 +19,8 @@ final class WorldHistory {
   boolean isStopWanted;
   boolean isEnded;
 
-  /** Whether it has lost a rank that it needs. New ranks that fail to start do not count. */
+  /** Whether it has lost a rank. */
   boolean mayBeEvicted;
-
-  /** The size at the creation, or after the last resize that was reached. */
-  int settledSize;
 
   Optional<WorldRecord.Created> kept = Optional.empty();
 
@@ -51,11 +48,10 @@ final class WorldHistory {
   WorldHistory(Mesh mesh, WorldRequest spec) {
     this.mesh = mesh;
     this.spec = spec;
-    this.settledSize = spec.shape().size();
   }
 
   Shape shape() {
-    return kept.isPresent() ? kept.get().request().shape() : spec.shape();
+    return spec.shape();
   }
 
   int size() {
@@ -103,13 +99,7 @@ final class WorldHistory {
 
   ProcBehavior behavior(int rank) {
     return behaviors.computeIfAbsent(
-        rank,
-        r ->
-            ProcBehavior.any(
-                mesh.clock,
-                spec.environment(),
-                mesh.faultLevel.crashing,
-                r >= spec.shape().size()));
+        rank, r -> ProcBehavior.any(mesh.clock, spec.environment(), mesh.faultLevel.crashing));
   }
 
   // Processes
@@ -122,7 +112,7 @@ final class WorldHistory {
   /** The process has ended although nobody has stopped it, or has not joined in time. */
   void failed(SimulatedProc proc) {
     failed.add(proc);
-    mayBeEvicted |= proc.wasUp() || proc.rank() < settledSize;
+    mayBeEvicted = true;
     if (newest.get(proc.rank()) == proc) {
       missingSince.putIfAbsent(proc.rank(), Long.MAX_VALUE);
     }
@@ -191,7 +181,6 @@ final class WorldHistory {
     if (missingSince.isEmpty()) {
       return 0;
     }
-    missingSince.keySet().removeIf(rank -> rank >= size());
     if (isKnown) {
       missingSince.replaceAll((rank, since) -> Math.min(since, now));
     }

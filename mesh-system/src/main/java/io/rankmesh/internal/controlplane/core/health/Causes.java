@@ -17,7 +17,6 @@ import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,8 +80,6 @@ public final class Causes {
         .filter(slot -> !explained.contains(slot.proc()))
         .filter(slot -> slot.joined().isEmpty() && !(slot.state() instanceof Ended))
         .forEach(slot -> causes.add(awaited(world, slot)));
-    Optional<Shape> before = world.goal().rollback();
-    before.ifPresent(shape -> causes.add("it is growing from " + shape + " to " + world.shape()));
     return first(MAX_LINES + 1, causes);
   }
 

@@ -83,9 +83,7 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
     RankTable ranks = world.ranks();
     int size = world.shape().size();
     int completed = ranks.count(Completed.class);
-    if (world.runsPrograms()
-        && completed + ranks.count(Failed.class) == size
-        && ranks.countLeaving() == 0) {
+    if (world.runsPrograms() && completed + ranks.count(Failed.class) == size) {
       return completed == size ? new WorldStatus.Completed() : new WorldStatus.Failed();
     }
     int stopping = world.status() instanceof WorldStatus.Live ? ranks.count(Stopping.class) : 0;
@@ -153,10 +151,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
 
   /** A proc that uses its grace period may keep the lost ranks from starting. */
   private boolean waitsForStop(WorldState world) {
-    RankTable ranks = world.ranks();
-    return world.restartsJointly() && ranks.countLeaving() > 0
-        || ranks.in(Stopping.class).stream()
-            .anyMatch(slot -> world.goal().isRecovering(slot.rank()));
+    return world.ranks().in(Stopping.class).stream()
+        .anyMatch(slot -> world.goal().isRecovering(slot.rank()));
   }
 
   /** Gives a world the full timeout to replace the ranks of a host that it has waited for. */
@@ -201,9 +197,8 @@ public record Evictions(MeshState state, Shutdowns shutdowns) {
 
   /** Returns the unhealthy procs, except those that were asked to stop. */
   private Stream<ProcSupervisionState> unhealthy(WorldState world) {
-    Predicate<ProcSlot> isLeaving =
-        slot -> slot.state() instanceof Stopping || !world.hasRank(slot.rank());
+    Predicate<ProcSlot> isStopping = slot -> slot.state() instanceof Stopping;
     return state.ledger().unhealthy(world.id()).stream()
-        .filter(proc -> world.slot(proc.proc()).filter(isLeaving).isEmpty());
+        .filter(proc -> world.slot(proc.proc()).filter(isStopping).isEmpty());
   }
 }

@@ -43,7 +43,7 @@ public record Snapshots(MeshState state) {
     world.hosts().byRank().forEach((hostRank, host) -> hosts.add(info(world, hostRank, host)));
     Labels procLabels = world.request().map(WorldRequest::procLabels).orElse(Labels.none());
     List<ProcInfo> procs = new ArrayList<>();
-    List<ProcSlot> slots = world.ranks().inShape();
+    List<ProcSlot> slots = world.ranks().all();
     for (ProcSlot slot : slots) {
       slot.joined()
           .map(proc -> info(proc, procLabels.and(proc.labels()), slot.lostStart()))
@@ -65,8 +65,7 @@ public record Snapshots(MeshState state) {
 
   private static HostInfo info(WorldState world, int hostRank, HostNode host) {
     IntStream ranks = world.ranks().on(hostRank).stream().mapToInt(ProcSlot::rank);
-    return new HostInfo(
-        HostId.of(world.id(), hostRank), host.node(), RankSet.of(ranks.filter(world::hasRank)));
+    return new HostInfo(HostId.of(world.id(), hostRank), host.node(), RankSet.of(ranks));
   }
 
   private ProcInfo info(JoinRequest proc, Labels labels, long lostStart) {

@@ -17,16 +17,15 @@ import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.protocol.system.RankGoal.Cause;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Checks a {@link Change} and edits the desired state. It starts and stops nothing, and a refusal
@@ -68,7 +67,7 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
     if (change instanceof Change.CancelDrain) {
       log.open(generation).ifPresent(log::reach);
     }
-    state.world(subject).ifPresent(world -> changes.begin(world, generation, applied.ranks()));
+    state.world(subject).ifPresent(world -> changes.begin(world, applied.ranks()));
     return new ChangeReply.Accepted(new Generation(subject, generation));
   }
 
@@ -109,10 +108,9 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
       return new Refuse(id, "its programs have exited", "create it again");
     } else if (change instanceof Change.Restart restart) {
       return check(world.get(), restart.ranks(), slots -> restart(world.get(), restart, slots));
-    } else if (change instanceof Change.Move move) {
-      return check(world.get(), move.ranks(), slots -> move(world.get(), move, slots));
     }
-    return resize(world.get(), (Change.Resize) change);
+    Change.Move move = (Change.Move) change;
+    return check(world.get(), move.ranks(), slots -> move(world.get(), move, slots));
   }
 
   // Restarts and moves
@@ -132,11 +130,11 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
       return refuse(world, List.of(proc + " is waiting for a host"));
     }
     List<ProcSlot> slots = world.ranks().get(ranks);
-    Optional<ProcSlot> stray = slots.stream().filter(world.ranks()::mayStillRun).findFirst();
-    if (stray.isPresent()) {
-      return mayStillRun(stray.get().proc());
+    Optional<ProcSlot> lost = slots.stream().filter(world.ranks()::mayStillRun).findFirst();
+    if (lost.isPresent()) {
+      return mayStillRun(lost.get().proc());
     }
-    List<String> foreign = foreign(world.restartingWith(slots).stream());
+    List<String> foreign = foreign(world.restartingWith(slots));
     return foreign.isEmpty() ? next.apply(slots) : refuse(world, foreign);
   }
 
@@ -196,77 +194,11 @@ public record Admission(MeshState state, ChangeTracker changes, Drains drains) {
         : RankSet.of(slots.stream().mapToInt(ProcSlot::rank));
   }
 
-  // Resizes
-
-  private Verdict resize(WorldState world, Change.Resize resize) {
-    Shape current = world.shape();
-    List<String> names = current.dimensions().stream().map(its -> its.name()).toList();
-    if (!names.get(0).equals(resize.dimension())) {
-      return new Refuse(
-          world.id(),
-          names.contains(resize.dimension())
-              ? "resizing " + resize.dimension() + " would renumber its ranks"
-              : "it has no dimension " + resize.dimension(),
-          "only the outermost dimension of %s can be resized, which is %s"
-              .formatted(current, names.get(0)));
-    }
-    Shape shape;
-    try {
-      shape = current.withOutermostSize(resize.size());
-    } catch (IllegalArgumentException e) {
-      String next =
-          resize.size() < 1 ? "stop the world to remove all its ranks" : "choose a smaller size";
-      return new Refuse(world.id(), e.getMessage(), next);
-    }
-    return resize(world, resize, shape);
-  }
-
-  /** A request for the size that the world is about to get waits with the earlier one. */
-  private Verdict resize(WorldState world, Change.Resize resize, Shape shape) {
-    Shape current = world.shape();
-    Shape stable = world.goal().rollback().orElse(current);
-    int size = shape.size();
-    RankSet ranks = RankSet.range(world.restartsJointly() ? 0 : stable.size(), size);
-    if (shape.equals(current)) {
-      return world.changes().open().stream().anyMatch(open -> ChangeTracker.isResize(open.record()))
-          ? new Applied(resize, ranks)
-          : new Refuse(world.id(), "it already has the shape " + shape, "choose a different size");
-    }
-    if (size > current.size() && world.ranks().countLeaving() > 0) {
-      String lines = listed(ChangeTracker.leaving(world).toList());
-      String reason = "its ranks are still changing (" + lines + ")";
-      return new Refuse(world.id(), reason, "try again when this is complete");
-    }
-    Optional<Integer> stray = world.goal().strayRank().filter(rank -> rank < size);
-    if (stray.isPresent()) {
-      return mayStillRun(world.id().proc(stray.get()));
-    }
-    List<String> foreign = foreign(world.ranks().from(size));
-    if (!foreign.isEmpty()) {
-      return new Refuse(world.id(), listed(foreign), "stop these procs first");
-    }
-    Optional<Refusal> tooMany =
-        WorldAdmission.tooManyOnOneHost(
-            world.request().orElseThrow().withShape(shape), state.limits());
-    if (tooMany.isPresent()) {
-      return new Refuse(tooMany.get());
-    }
-    String superseded =
-        "world %s: its shape is now %s, not %s, because of another request; try again";
-    world.changes().fail(ChangeTracker::isResize, superseded.formatted(world.id(), shape, current));
-    world.goal().resize(shape, Optional.of(stable).filter(its -> its.size() < size));
-    for (int hostRank :
-        world.hosts().byRank().tailMap(current.size() / world.procsPerHost()).keySet()) {
-      WorldAdmission.offerOwnRanks(world, hostRank);
-    }
-    return new Applied(resize, ranks);
-  }
-
   // Refusals
 
   /** Returns a line for each running proc that no host can stop. */
-  private static List<String> foreign(Stream<ProcSlot> slots) {
-    return slots
+  private static List<String> foreign(Collection<ProcSlot> slots) {
+    return slots.stream()
         .filter(slot -> slot.state().isActive() && slot.host().isEmpty())
         .map(slot -> slot.proc() + " was not started by a host")
         .toList();

@@ -2,7 +2,6 @@ package io.rankmesh.internal.controlplane.core.reconcile;
 
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.internal.controlplane.core.health.Causes;
-import io.rankmesh.internal.controlplane.core.health.Evictions;
 import io.rankmesh.internal.controlplane.core.state.ChangeLog;
 import io.rankmesh.internal.controlplane.core.state.Effect;
 import io.rankmesh.internal.controlplane.core.state.Effect.Deadline;
@@ -20,27 +19,20 @@ import io.rankmesh.protocol.system.ChangeRecord;
 import io.rankmesh.protocol.system.Progress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * Decides when the changes of a world are complete or have failed, and rolls back a resize whose
- * new ranks do not start. An outcome is stored and never changes.
+ * Decides when the changes of a world are complete or have failed. An outcome is stored and never
+ * changes.
  */
-public record ChangeTracker(MeshState state, Evictions evictions) {
-  static boolean isResize(ChangeRecord change) {
-    return change.change() instanceof Change.Resize;
-  }
+public record ChangeTracker(MeshState state) {
 
-  /** Begins to track a change that was admitted. Some of its ranks may be running already. */
-  void begin(WorldState world, long generation, RankSet ranks) {
-    world.goal().generation(generation);
+  /** Begins to track a change that was admitted. */
+  void begin(WorldState world, RankSet ranks) {
     if (!ranks.isEmpty()) {
       world
           .ranks()
@@ -60,47 +52,30 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   }
 
   private Duration timeout(WorldState world) {
-    boolean onlyAdds = !world.goal().isRestarting() && world.ranks().countLeaving() == 0;
-    return state.limits().changeTimeout().plus(onlyAdds ? Duration.ZERO : state.gracePeriod(world));
+    return state.limits().changeTimeout().plus(state.gracePeriod(world));
   }
 
   /** Compares the changes in progress with the ranks that have changed. */
-  void observe(WorldState world, RankSet dirty, Instant now) {
+  void observe(WorldState world, RankSet dirty) {
     boolean hasProgress = false;
     for (ChangeLog.Open change : world.changes().open()) {
-      int last = change.record().ranks().end() - 1;
-      if (!world.hasRank(last)) {
-        String how = " was removed by a resize before the restart was complete";
-        fail(world, change.record(), world.id().proc(last) + how);
-      }
       for (int rank : dirty.stream().toArray()) {
         if (change.awaited().contains(rank) && world.changes().isOpen(change)) {
-          world.ranks().get(rank).ifPresent(slot -> observe(world, change, slot, now));
+          world.ranks().get(rank).ifPresent(slot -> observe(world, change, slot));
           hasProgress = true;
         }
       }
-      hasProgress |= isResize(change.record()) && dirty.end() > world.shape().size();
     }
     if (hasProgress) {
       restartDeadline(world);
     }
   }
 
-  /**
-   * Completes the changes whose ranks run anew. A growth is not final while other ranks lack a
-   * host, because it may have taken their room.
-   */
+  /** Completes the changes whose ranks run anew. */
   void complete(WorldState world) {
-    boolean isResizing =
-        world.ranks().countLeaving() > 0
-            || world.goal().rollback().isPresent() && Reconciler.lacksHosts(world);
     for (ChangeLog.Open change : world.changes().open()) {
-      boolean isResize = isResize(change.record());
-      if (change.awaited().isEmpty() && !(isResize && isResizing)) {
+      if (change.awaited().isEmpty()) {
         world.changes().reach(change);
-        if (isResize) {
-          world.goal().commitShape();
-        }
       }
     }
     if (world.changes().open().isEmpty()) {
@@ -108,11 +83,11 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
     }
   }
 
-  private void observe(WorldState world, ChangeLog.Open open, ProcSlot slot, Instant now) {
+  private void observe(WorldState world, ChangeLog.Open open, ProcSlot slot) {
     ChangeRecord change = open.record();
     boolean isOutdated = world.goal().isOutdated(slot);
     Optional<Change.Move> move = moveOf(change, slot.rank());
-    if (runsAnew(world, change, slot)) {
+    if (runsAnew(world, slot)) {
       open.awaited().remove(slot.rank());
       String node = slot.host().map(HostNode::node).orElse("no host");
       if (!move.flatMap(Change.Move::node).orElse(node).equals(node)) {
@@ -120,11 +95,7 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
         fail(world, change, slot.proc() + " runs on " + node + why);
       }
     } else if (slot.state() instanceof Failed failed && !isOutdated) {
-      if (isResize(change)) {
-        failResize(world, "a rank has failed", evictions.causes(world), now);
-      } else {
-        fail(world, change, "the restart of " + slot.proc() + " failed: it " + failed.health());
-      }
+      fail(world, change, "the restart of " + slot.proc() + " failed: it " + failed.health());
     } else if (move.isPresent()
         && world.hosts().at(world.hosts().nextHostRank(slot.rank())).isEmpty()) {
       String next = "the rank restarts on any host with room";
@@ -141,11 +112,8 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   }
 
   /** A program that runs on its own has started, whatever its exit code will be. */
-  private static boolean runsAnew(WorldState world, ChangeRecord change, ProcSlot slot) {
-    boolean awaitsJointRestart =
-        isResize(change) && world.restartsJointly() && world.group().size() != world.shape().size();
-    boolean isNew =
-        !awaitsJointRestart && !world.goal().isOutdated(slot) && !world.ranks().mayStillRun(slot);
+  private static boolean runsAnew(WorldState world, ProcSlot slot) {
+    boolean isNew = !world.goal().isOutdated(slot) && !world.ranks().mayStillRun(slot);
     return isNew
         && (slot.state() instanceof Running
             || slot.state() instanceof Completed
@@ -158,48 +126,15 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
   // Failures
 
   /** Fails the changes of a world that have made no progress. The goals of its ranks remain. */
-  public void stalled(WorldState world, Instant now) {
+  public void stalled(WorldState world) {
     if (world.isDebugged()) {
       return;
     }
     String reason =
         "no progress for " + timeout(world).toMillis() + " ms (mesh.system.change-timeout)";
     for (ChangeLog.Open change : world.changes().open()) {
-      List<String> lines = remaining(world, change);
-      if (!isResize(change.record())) {
-        String outcome = "not all ranks have restarted, but they will when they can; ";
-        fail(world, change.record(), outcome + reason + Causes.indented(lines));
-      } else if (world.changes().isOpen(change)) {
-        failResize(world, reason, lines, now);
-      }
-    }
-  }
-
-  /** Rolls back a resize in place of an eviction, and returns whether there was one. */
-  public boolean rollBackBeforeEviction(WorldState world, Instant now) {
-    boolean rollsBack =
-        world.goal().rollback().isPresent()
-            && world.evictionAt().isPresent()
-            && !world.isDebugged();
-    if (rollsBack) {
-      failResize(world, "the world has not recovered in time", evictions.causes(world), now);
-    }
-    return rollsBack;
-  }
-
-  private void failResize(WorldState world, String reason, List<String> lines, Instant now) {
-    Optional<Shape> rollback = world.goal().rollback();
-    String outcome =
-        rollback.isPresent()
-            ? "the new ranks did not start, and it keeps the shape %s; start the missing hosts or fix the cause, then try again"
-            : "it has the shape %s, but not all of its ranks are ready; start the missing hosts, or choose a smaller size";
-    String summary =
-        "world " + world.id() + ": " + outcome.formatted(rollback.orElse(world.shape()));
-    world.changes().fail(ChangeTracker::isResize, summary + ": " + reason + Causes.indented(lines));
-    if (rollback.isPresent()) {
-      world.goal().generation(state.nextNumber(now));
-      world.goal().resize(rollback.get(), Optional.empty());
-      world.cancelEviction(); // the remaining ranks get the whole time to recover
+      String outcome = "not all ranks have restarted, but they will when they can; ";
+      fail(world, change.record(), outcome + reason + Causes.indented(remaining(world, change)));
     }
   }
 
@@ -219,9 +154,6 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
       lines.add(hosts == 1 ? "1 more host is needed" : hosts + " more hosts are needed");
     }
     int max = Progress.Pending.MAX_LINES - 3;
-    if (isResize(change.record())) {
-      leaving(world).limit(max).forEach(lines::add);
-    }
     for (ProcSlot slot : world.ranks().get(RankSet.of(change.awaited().first(max)))) {
       lines.add(line(world, slot));
     }
@@ -229,15 +161,11 @@ public record ChangeTracker(MeshState state, Evictions evictions) {
       ProcId first = world.id().proc(world.ranks().unplaced().findFirst().orElseThrow());
       lines.add(new PendingRanks(first, unplaced, new Pending().doing(), Set.of()).toString());
     }
-    int ranks = change.awaited().size() + world.ranks().countLeaving();
+    int ranks = change.awaited().size();
     if (ranks > max) {
       lines.add(0, ranks + " ranks remain");
     }
     return lines;
-  }
-
-  static Stream<String> leaving(WorldState world) {
-    return world.ranks().from(world.shape().size()).map(slot -> line(world, slot));
   }
 
   /** Returns what a rank is doing for a change. */

@@ -110,7 +110,6 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     int hostRank = world.hosts().rankOf(host).get();
     List<ProcSlot> arriving = world.ranks().get(world.goal().reservedOn(hostRank));
     return Stream.concat(world.ranks().on(hostRank).stream(), arriving.stream())
-        .filter(slot -> world.hasRank(slot.rank()))
         .filter(slot -> world.hosts().nextHostRank(slot.rank()) == hostRank)
         .filter(slot -> slot.host().isPresent() || !slot.hasProcess())
         .filter(slot -> !(slot.state() instanceof Ended) || world.goal().isOutdated(slot))
@@ -221,7 +220,7 @@ public record Drains(MeshState state, Launcher launcher, Shutdowns shutdowns) {
     restartDeadline();
   }
 
-  /** New ranks that wait for a host hold up only a joint restart. */
+  /** Ranks that were never placed hold up only a joint restart. */
   private static boolean isMoveBlocked(WorldState world) {
     return world.goal().isMoving()
         && (world.restartsJointly()

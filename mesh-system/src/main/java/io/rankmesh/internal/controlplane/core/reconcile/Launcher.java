@@ -51,12 +51,12 @@ public record Launcher(MeshState state) {
 
   /**
    * Ranks share a number whenever it is new for each of them, so that the record stays small when
-   * they restart one by one. A new rank may have had a predecessor before the latest change.
+   * they restart one by one.
    */
   private long startNumber(WorldState world, List<ProcSlot> slots, Instant now) {
     long shared = world.ranks().newestStart();
     for (ProcSlot slot : slots) {
-      if (shared <= (slot.start() == ProcSlot.NEVER ? world.goal().generation() : slot.start())) {
+      if (shared <= slot.start()) {
         return state.nextNumber(now);
       }
     }

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Selects hosts for ranks: at creation, and for restarts, moves, drains and resizes. It changes
- * nothing, so admission checks use the same plan as the reconciler.
+ * Selects hosts for ranks: at creation, and for restarts, moves and drains. It changes nothing, so
+ * admission checks use the same plan as the reconciler.
  *
  * <ol>
  *   <li>A rank stays with its host rank. If that has no host, the least used spare one takes it, so

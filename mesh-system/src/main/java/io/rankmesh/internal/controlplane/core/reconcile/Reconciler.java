@@ -1,10 +1,8 @@
 package io.rankmesh.internal.controlplane.core.reconcile;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.internal.controlplane.core.health.Causes;
 import io.rankmesh.internal.controlplane.core.health.Evictions;
-import io.rankmesh.internal.controlplane.core.routing.Routing;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
 import io.rankmesh.internal.controlplane.core.state.RankRuns;
@@ -37,12 +35,7 @@ import java.util.Optional;
  * WorkQueue}, so the cost of an input does not depend on the size of a world.
  */
 public record Reconciler(
-    MeshState state,
-    Launcher launcher,
-    ChangeTracker changes,
-    Drains drains,
-    Evictions evictions,
-    Routing routing) {
+    MeshState state, Launcher launcher, ChangeTracker changes, Drains drains, Evictions evictions) {
   /**
    * Reconciles the worlds that have changed.
    *
@@ -71,7 +64,7 @@ public record Reconciler(
     boolean hadChanges = !world.changes().open().isEmpty();
     do {
       RankSet dirty = queue.dirty().take();
-      changes.observe(world, dirty, now);
+      changes.observe(world, dirty);
       List<ProcSlot> toStop = new ArrayList<>();
       List<Integer> toPlace = new ArrayList<>();
       dirty.stream().filter(world.ranks()::isUnplaced).forEach(toPlace::add);
@@ -83,7 +76,6 @@ public record Reconciler(
           case RESET -> reset(world, slot);
           case RESERVE -> toPlace.add(slot.rank());
           case STOP -> toStop.add(slot);
-          case REMOVE -> remove(world, slot);
         }
       }
       launcher.stop(world, toStop);
@@ -108,10 +100,8 @@ public record Reconciler(
     RESET,
     /** Reserves a host for the next start. Then the old start stops, or the next one begins. */
     RESERVE,
-    /** Stops the rank at once, because it needs no host or is lost already. */
-    STOP,
-    /** The rank is outside the shape and has no process. */
-    REMOVE
+    /** Stops the rank at once, because it is lost already. */
+    STOP
   }
 
   /** Returns the next step of a rank toward its goal. The first match counts. */
@@ -121,9 +111,6 @@ public record Reconciler(
     boolean hasHost = slot.host().filter(state.hosts()::contains).isPresent();
     if (observed instanceof Stopping) {
       return Step.NONE; // until its host reports the exit
-    }
-    if (!world.hasRank(slot.rank())) {
-      return hasHost && (observed.isActive() || isExitUnconfirmed(slot)) ? Step.STOP : Step.REMOVE;
     }
     if (observed instanceof Lost && (!isOutdated || world.ranks().mayStillRun(slot))) {
       return Step.RECOVER;
@@ -176,23 +163,6 @@ public record Reconciler(
     state.ledger().remove(slot.proc());
   }
 
-  private void remove(WorldState world, ProcSlot slot) {
-    state.ledger().remove(slot.proc());
-    routing.forget(slot.proc());
-    if (world.ranks().mayStillRun(slot)) {
-      world.goal().stray(slot.rank());
-    }
-    world.ranks().remove(slot);
-    world.goal().clear(slot.rank());
-    world.failures().reachable(slot.rank());
-    if (!world.restartsJointly()) {
-      world.budget().reset(slot.rank());
-    }
-    if (slot.start() != ProcSlot.NEVER) {
-      world.publish(new WorldEvent.ProcLost(slot.proc(), new ProcHealth.Removed()));
-    }
-  }
-
   /** Reserves hosts for the next starts, so that no rank is stopped with nowhere to go. */
   private void place(WorldState world, List<Integer> ranks) {
     WorkQueue queue = world.queue();
@@ -225,19 +195,12 @@ public record Reconciler(
    */
   private void launch(WorldState world, Instant now) {
     WorkQueue queue = world.queue();
-    boolean isResized = world.group().size() != world.shape().size();
-    boolean isJoint = world.restartsJointly() && (isResized || world.goal().isRestarting());
+    boolean isJoint = world.restartsJointly() && world.goal().isRestarting();
     if (isJoint && lacksHosts(world)) {
       return;
     }
-    if (isJoint && isResized) {
-      world.group(world.group().withSize(world.shape().size()));
-      world.goal().outdate(List.of(), Cause.RESTART);
-      return;
-    }
     launcher.stop(world, world.ranks().get(queue.readyToStop().take()));
-    boolean isStopping =
-        world.ranks().count(Stopping.class) > 0 || world.ranks().countLeaving() > 0;
+    boolean isStopping = world.ranks().count(Stopping.class) > 0;
     if (!world.group().isHeld() && !(isJoint && isStopping)) {
       launcher.start(world, world.ranks().get(queue.readyToStart().take()), now);
     }

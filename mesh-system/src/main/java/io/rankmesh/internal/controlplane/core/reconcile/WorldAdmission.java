@@ -36,7 +36,6 @@ public record WorldAdmission(MeshState state) {
     WorldState world = state.worldOrAwaiting(request.world());
     world.request(request);
     world.status(new WorldStatus.Unhealthy(now));
-    world.group(world.group().withSize(request.shape().size()));
     request.owner().ifPresent(owner -> state.emit(new Effect.AwaitOwner(owner)));
     world.publish(new WorldEvent.Created(world.id(), request.shape()));
     // These hosts have served an evicted world of this name, or their rank was taken.
@@ -51,7 +50,7 @@ public record WorldAdmission(MeshState state) {
   }
 
   /** A host that was started for the world gets its ranks even while lower ones lack a host. */
-  static void offerOwnRanks(WorldState world, int hostRank) {
+  private static void offerOwnRanks(WorldState world, int hostRank) {
     world.request().ifPresent(request -> request.ranksOf(hostRank).forEach(world.queue()::add));
   }
 
@@ -90,7 +89,7 @@ public record WorldAdmission(MeshState state) {
   }
 
   /** Returns a refusal if a host would get more ranks than it may run. */
-  static Optional<Refusal> tooManyOnOneHost(WorldRequest request, Limits limits) {
+  private static Optional<Refusal> tooManyOnOneHost(WorldRequest request, Limits limits) {
     int maxOnOneHost = Math.min(request.procsPerHost(), request.shape().size());
     boolean local = request.environment() instanceof Environment.Local;
     int max = local ? MAX_LOCAL_PROCS_PER_HOST : limits.processesPerHost();

@@ -118,12 +118,14 @@ public final class Routing {
     unbind(
         outside,
         world.id(),
-        world.ranks().from(0).flatMap(slot -> state.ledger().state(slot.proc()).stream()).toList());
+        world.ranks().all().stream()
+            .flatMap(slot -> state.ledger().state(slot.proc()).stream())
+            .toList());
     procs.forEach(this::forget);
   }
 
   /** Removes the address of a proc and all subscriptions of and to it. */
-  public void forget(ProcId proc) {
+  private void forget(ProcId proc) {
     find(proc).ifPresent(join -> detached.remove(join.member(), proc));
     forgetSubscriber(proc);
     forgetDestination(proc);

@@ -137,7 +137,7 @@ public final class Shutdowns {
   /** Asks the procs to stop, or their host if they run in its JVM. */
   private void stopProcs(WorldState world, WorldShutdown shutdown) {
     List<ProcSlot> insideHosts = new ArrayList<>();
-    for (ProcSlot slot : world.ranks().from(0).toList()) {
+    for (ProcSlot slot : world.ranks().all()) {
       if (slot.joined().isPresent() && !state.ledger().isGone(slot.proc())) {
         if (slot.isInsideHost()) {
           shutdown.awaitProc(slot.joined().get());

@@ -56,7 +56,7 @@ public sealed interface Effect {
   /** Notifies the host that no world uses it. */
   record RefuseHost(HostNode host, Refusal refusal) implements Effect {}
 
-  /** Asks the host to terminate procs that are being restarted, or whose ranks were removed. */
+  /** Asks the host to terminate procs that are being restarted. */
   record TerminateProcs(HostNode host, ProcStarts procs) implements HostRequest {}
 
   /**

@@ -234,8 +234,8 @@ public final class MeshState {
   public void remove(WorldState world) {
     world.changed();
     long newestStart =
-        world.ranks().from(0).mapToLong(ProcSlot::start).max().orElse(ProcSlot.NEVER);
-    worldStopped(world.id(), Math.max(newestStart, world.goal().generation()));
+        world.ranks().all().stream().mapToLong(ProcSlot::start).max().orElse(ProcSlot.NEVER);
+    worldStopped(world.id(), newestStart);
     worlds.remove(world.id());
     awake.remove(world.id());
     needHosts.remove(world.id());

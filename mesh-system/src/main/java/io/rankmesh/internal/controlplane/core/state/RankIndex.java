@@ -24,10 +24,6 @@ final class RankIndex<K> {
     return groups.isEmpty();
   }
 
-  int size() {
-    return groups.values().stream().mapToInt(RankRuns::size).sum();
-  }
-
   int count(K key) {
     return groups.containsKey(key) ? groups.get(key).size() : 0;
   }

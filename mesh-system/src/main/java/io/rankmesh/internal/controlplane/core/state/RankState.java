@@ -18,7 +18,7 @@ public sealed interface RankState {
       Set.of(
           new Transition(Pending.class, Starting.class), // it has a host, and may start
           new Transition(Starting.class, Running.class), // it has joined
-          new Transition(Starting.class, Stopping.class), // it is outdated or was removed
+          new Transition(Starting.class, Stopping.class), // it is outdated
           new Transition(Starting.class, Lost.class), // it has exited, or its host is gone
           new Transition(Starting.class, Completed.class), // its program has exited with code 0
           new Transition(Running.class, Stopping.class),

@@ -37,7 +37,6 @@ public final class RankTable {
   private final RankIndex<Class<?>> byState = new RankIndex<>();
   private final RankIndex<Integer> byHostRank = new RankIndex<>();
   private final RankIndex<Assignment> byAssignment = new RankIndex<>();
-  private int size = Integer.MAX_VALUE;
   private int moved;
   private long newestStart;
 
@@ -55,43 +54,43 @@ public final class RankTable {
     return ranks.stream().mapToObj(slots::get).filter(slot -> slot != null).toList();
   }
 
-  /** Returns the slots of the shape, in rank order. */
-  public List<ProcSlot> inShape() {
-    return List.copyOf(slots.headMap(size).values());
+  /** Returns all slots, in rank order. */
+  public List<ProcSlot> all() {
+    return List.copyOf(slots.values());
   }
 
-  /** Returns the slots from this rank on, including those that a resize has removed. */
+  /** Returns the slots from this rank on. */
   public Stream<ProcSlot> from(int rank) {
     return slots.tailMap(rank).values().stream();
   }
 
-  /** Returns the slots of the shape that are in this state. */
+  /** Returns the slots that are in this state. */
   public List<ProcSlot> in(Class<? extends RankState> state) {
     return get(byState.ranks(state));
   }
 
-  /** Returns how many ranks of the shape are in this state. */
+  /** Returns how many ranks are in this state. */
   public int count(Class<? extends RankState> state) {
     return byState.count(state);
   }
 
-  /** Returns how many ranks that a resize has removed still have to stop. */
-  public int countLeaving() {
-    return slots.size() - byState.size();
-  }
-
-  /** Returns the ranks of the shape that have no slot, lazily. */
+  /** Returns the ranks that have no slot, lazily. */
   public IntStream unplaced() {
     return IntStream.iterate(
-        present.nextAbsent(0), rank -> rank < size, rank -> present.nextAbsent(rank + 1));
+        present.nextAbsent(0), rank -> rank < size(), rank -> present.nextAbsent(rank + 1));
   }
 
   public boolean isUnplaced(int rank) {
-    return rank < size && !slots.containsKey(rank);
+    return rank < size() && !slots.containsKey(rank);
   }
 
   public int countUnplaced() {
-    return size - byState.size();
+    return size() - slots.size();
+  }
+
+  /** Any rank may join a world that is not created yet. */
+  private int size() {
+    return world.request().isPresent() ? world.shape().size() : Integer.MAX_VALUE;
   }
 
   /** Returns the slots that belong to a host rank. */
@@ -171,44 +170,21 @@ public final class RankTable {
   public void put(ProcSlot slot) {
     mesh.numberUsed(slot.start());
     present.add(slot.rank());
-    changed(slot.rank(), Optional.ofNullable(slots.put(slot.rank(), slot)), Optional.of(slot));
-  }
-
-  /** Removes a rank that is outside the shape and has stopped. */
-  public void remove(ProcSlot slot) {
-    present.remove(slot.rank());
-    changed(slot.rank(), Optional.of(slots.remove(slot.rank())), Optional.empty());
-  }
-
-  private void changed(int rank, Optional<ProcSlot> before, Optional<ProcSlot> after) {
-    if (rank < size) {
-      byState.update(rank, before.map(RankTable::stateOf), after.map(RankTable::stateOf));
-    }
-    Optional<Assignment> stored = before.map(slot -> slot.toAssignment(world.procsPerHost()));
-    Optional<Assignment> toStore = after.map(slot -> slot.toAssignment(world.procsPerHost()));
+    int rank = slot.rank();
+    Optional<ProcSlot> before = Optional.ofNullable(slots.put(rank, slot));
+    byState.update(
+        rank, before.map(its -> its.state().getClass()), Optional.of(slot.state().getClass()));
+    Optional<Assignment> stored = before.map(its -> its.toAssignment(world.procsPerHost()));
+    Optional<Assignment> toStore = Optional.of(slot.toAssignment(world.procsPerHost()));
     if (!stored.equals(toStore)) {
       byAssignment.update(rank, stored, toStore);
-      byHostRank.update(
-          rank, before.flatMap(ProcSlot::hostRank), after.flatMap(ProcSlot::hostRank));
+      byHostRank.update(rank, before.flatMap(ProcSlot::hostRank), slot.hostRank());
       moved -= stored.flatMap(Assignment::movedTo).isPresent() ? 1 : 0;
       moved += toStore.flatMap(Assignment::movedTo).isPresent() ? 1 : 0;
       world.changed();
-      world.hosts().vacate(before.flatMap(ProcSlot::hostRank), after.flatMap(ProcSlot::hostRank));
+      world.hosts().vacate(before.flatMap(ProcSlot::hostRank), slot.hostRank());
     }
     world.queue().add(rank);
-  }
-
-  private static Class<?> stateOf(ProcSlot slot) {
-    return slot.state().getClass();
-  }
-
-  /** Sets the size of the shape. It grows only while no removed rank is left. */
-  void resize(int newSize) {
-    for (ProcSlot slot : slots.subMap(Math.min(size, newSize), size).values()) {
-      byState.update(slot.rank(), Optional.of(stateOf(slot)), Optional.empty());
-      world.queue().add(slot.rank());
-    }
-    size = newSize;
   }
 
   /** Returns the stored form, at a cost that depends on its size, not on the number of ranks. */

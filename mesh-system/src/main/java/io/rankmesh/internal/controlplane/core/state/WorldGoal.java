@@ -1,12 +1,10 @@
 package io.rankmesh.internal.controlplane.core.state;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.protocol.system.RankGoal;
 import io.rankmesh.protocol.system.RankGoal.Cause;
 import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.RankSet;
-import io.rankmesh.topology.Shape;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -26,28 +24,10 @@ public final class WorldGoal {
   private final RankIndex<RankGoal> byGoal = new RankIndex<>();
   private final RankIndex<Cause> byCause = new RankIndex<>();
   private final RankIndex<Integer> byHostRank = new RankIndex<>();
-  private long generation;
-  private Optional<Shape> rollback = Optional.empty();
-  private Optional<Integer> strayRank = Optional.empty();
 
   WorldGoal(MeshState mesh, WorldState world) {
     this.mesh = mesh;
     this.world = world;
-  }
-
-  /** Returns the generation of the latest change, or 0. */
-  public long generation() {
-    return generation;
-  }
-
-  /** Returns the shape to which the world returns if its new ranks do not start. */
-  public Optional<Shape> rollback() {
-    return rollback;
-  }
-
-  /** Returns the lowest removed rank that may still be running. */
-  public Optional<Integer> strayRank() {
-    return strayRank;
   }
 
   public Optional<RankGoal> of(int rank) {
@@ -105,31 +85,6 @@ public final class WorldGoal {
 
   // Edits
 
-  public void generation(long next) {
-    generation = next;
-  }
-
-  /** Changes the shape. Ranks that are in both shapes keep their hosts. */
-  public void resize(Shape shape, Optional<Shape> rollbackShape) {
-    if (world.ranks().from(shape.size()).anyMatch(slot -> slot.start() != ProcSlot.NEVER)) {
-      world.group(world.group().withSize(0)); // the others miss these ranks, whatever the size
-    }
-    world.ranks().from(shape.size()).map(ProcSlot::rank).toList().forEach(this::clear);
-    rollback = rollbackShape;
-    world.request(world.request().orElseThrow().withShape(shape));
-    world.publish(new WorldEvent.Resized(world.id(), shape));
-  }
-
-  /** Makes the current shape final. */
-  public void commitShape() {
-    rollback = Optional.empty();
-  }
-
-  /** Keeps the world from growing to a removed rank that may still be running. */
-  public void stray(int rank) {
-    strayRank = Optional.of(Math.min(rank, strayRank.orElse(rank)));
-  }
-
   /**
    * Outdates the newest starts of these ranks, or of all ranks if they restart jointly. A planned
    * change that interrupts a recovery gives it the whole eviction timeout again.
@@ -172,16 +127,12 @@ public final class WorldGoal {
     }
   }
 
-  public WorldRecord.Goal toRecord() {
-    return new WorldRecord.Goal(
-        generation, rollback, strayRank, byGoal.map(WorldRecord.Restart::new));
+  public List<WorldRecord.Restart> toRecord() {
+    return byGoal.map(WorldRecord.Restart::new);
   }
 
-  public void restore(WorldRecord.Goal record) {
-    generation = record.generation();
-    rollback = record.rollback();
-    strayRank = record.strayRank();
-    for (WorldRecord.Restart restart : record.restarts()) {
+  public void restore(List<WorldRecord.Restart> restarts) {
+    for (WorldRecord.Restart restart : restarts) {
       restart.ranks().stream().forEach(rank -> set(rank, restart.goal()));
     }
   }

@@ -36,7 +36,7 @@ public final class WorldState {
   private final FailureHistory failures = new FailureHistory();
   private Optional<WorldRequest> request = Optional.empty();
   private WorldRecord.Group group =
-      new WorldRecord.Group(0, Optional.empty(), RestartCounts.NONE, false);
+      new WorldRecord.Group(Optional.empty(), RestartCounts.NONE, false);
   private WorldStatus status = new WorldStatus.AwaitingCreation();
   private Optional<Instant> evictionAt = Optional.empty();
 
@@ -150,11 +150,8 @@ public final class WorldState {
 
   /** Sets the request. Hosts and procs that arrived earlier are kept. */
   public void request(WorldRequest next) {
-    if (request.isEmpty()) {
-      ranks.from(0).forEach(slot -> queue.add(slot.rank()));
-    }
+    ranks.all().forEach(slot -> queue.add(slot.rank()));
     request = Optional.of(next);
-    ranks.resize(next.shape().size());
     queue.retryPlacement();
     changed();
   }
@@ -211,7 +208,7 @@ public final class WorldState {
 
   /** Returns the ranks that restart if these do. */
   public Collection<ProcSlot> restartingWith(Collection<ProcSlot> slots) {
-    return restartsJointly() ? ranks.inShape() : slots;
+    return restartsJointly() ? ranks.all() : slots;
   }
 
   /** Returns whether the other ranks continue when one has exited for good. */
@@ -223,7 +220,7 @@ public final class WorldState {
     return ranks.get(proc.rank().value());
   }
 
-  /** Returns whether the rank is in the shape, so that it is not being removed. */
+  /** Returns whether the rank is in the shape. Before the creation, any rank is. */
   public boolean hasRank(int rank) {
     return request.isEmpty() || rank < shape().size();
   }
