@@ -3,7 +3,6 @@ package io.rankmesh;
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
@@ -12,12 +11,9 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.AskMessages;
-import io.rankmesh.internal.ask.Gather;
-import io.rankmesh.internal.ask.LoadBalancer;
 import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.Initialization;
 import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.WorldClient;
@@ -31,6 +27,7 @@ import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +37,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * A group of actors of the same type and name, one on each rank of a world or slice. Thread-safe.
@@ -74,49 +70,21 @@ public final class ActorMesh<M> {
   private final Optional<Initialization> initialization; // in the handle of a successor
   private final Supplier<Group> members;
 
-  /** State that a mesh shares with all its slices. */
-  record Shared(String name, Slice whole, Sender sender, Optional<Owned> owned) {}
+  /**
+   * State that a mesh shares with all its slices.
+   *
+   * @param returnHandlers the handlers of a {@link World} object for returned messages, by actor
+   *     name
+   */
+  record Shared(
+      String name,
+      Slice whole,
+      Caster caster,
+      Map<String, Consumer<Undeliverable>> returnHandlers,
+      Optional<Owned> owned) {}
 
   /** State that exists only on the node that owns the actor mesh. */
   record Owned(MemberSpawner spawner, SupervisorHandle supervisor) {}
-
-  /** Sends messages to all actors that have the same name. */
-  static final class Sender {
-    private final Caster caster;
-    private final LoadBalancer balancer;
-    private final Consumer<Sender> retain;
-    private volatile Consumer<Undeliverable> onReturned;
-
-    /** {@code retain} keeps a sender for handles that are created later. */
-    Sender(WorldClient world, LoadBalancer balancer, Consumer<Sender> retain) {
-      ActorSystem<?> system = world.controlPlaneClient().system();
-      this.balancer = balancer;
-      this.retain = retain;
-      this.onReturned = Links.get(system).undelivered()::add;
-      this.caster = Casts.get(system).caster(this::returned);
-    }
-
-    private void onReturned(Consumer<Undeliverable> handler) {
-      retain.accept(this);
-      onReturned = handler;
-    }
-
-    private int leastBusy(Slice slice) {
-      retain.accept(this);
-      return balancer.leastBusy(slice);
-    }
-
-    private void returned(Undeliverable message) {
-      balancer.exclude(IntStream.of(message.destination().owner().owner().rank().value()));
-      onReturned.accept(message);
-    }
-
-    /** Records that this node has started members, which its supervisor may restart. */
-    void onSpawned(Slice members, SupervisorHandle supervisor) {
-      balancer.include(members.baseRanks());
-      supervisor.onRestarted(replacement -> balancer.include(IntStream.of(replacement.rank())));
-    }
-  }
 
   ActorMesh(WorldClient world, Shared shared, Slice slice) {
     this(world, shared, slice, Optional.empty());
@@ -190,21 +158,6 @@ public final class ActorMesh<M> {
   }
 
   /**
-   * Returns the member with the fewest outstanding asks. Counts only asks that were sent to a
-   * single member through the same {@link World} object.
-   *
-   * <p>Skips members that have failed, whose proc is lost, or that this {@link World} object has
-   * stopped. A member that has stopped in another way is skipped after the first message to it has
-   * failed. If no member is left, returns any, so that an ask fails with the cause.
-   *
-   * <p>The owner uses a restarted member immediately. For other handles, calls of this method check
-   * the skipped members in the background, once per {@code mesh.client.advanced.retry-interval}.
-   */
-  public ActorMesh<M> leastBusy() {
-    return at(shared.sender().leastBusy(slice));
-  }
-
-  /**
    * Returns a reference to the member at one rank, for use with Akka's own API. Messages to this
    * reference are delivered at most once, and are not ordered with casts.
    *
@@ -224,7 +177,7 @@ public final class ActorMesh<M> {
    *     it exceeds {@code mesh.max-message-size}
    */
   public void cast(M message) {
-    shared.sender().caster.cast(members.get(), message);
+    shared.caster().cast(members.get(), message);
   }
 
   /**
@@ -242,11 +195,7 @@ public final class ActorMesh<M> {
    * @throws IllegalArgumentException as {@link #cast}
    */
   public CompletableFuture<Done> deliver(M message) {
-    return deliverAny(message).outcome();
-  }
-
-  SentCast deliverAny(Object message) {
-    return shared.sender().caster.deliver(members.get(), message);
+    return shared.caster().deliver(members.get(), message).outcome();
   }
 
   /**
@@ -256,7 +205,7 @@ public final class ActorMesh<M> {
    * @throws IllegalArgumentException as {@link #cast}; no message is sent in this case
    */
   public void scatter(IntFunction<M> messageOf) {
-    shared.sender().caster.scatter(members.get(), base -> messageOf.apply(slice.rankOf(base)));
+    shared.caster().scatter(members.get(), base -> messageOf.apply(slice.rankOf(base)));
   }
 
   /**
@@ -264,8 +213,7 @@ public final class ActorMesh<M> {
    */
   public CompletableFuture<Done> deliverEach(IntFunction<M> messageOf) {
     return shared
-        .sender()
-        .caster
+        .caster()
         .deliverEach(members.get(), base -> messageOf.apply(slice.rankOf(base)))
         .outcome();
   }
@@ -286,7 +234,7 @@ public final class ActorMesh<M> {
     return window()
         .<T, Done>flow(
             message -> {
-              SentCast sent = deliverAny(message);
+              SentCast sent = shared.caster().deliver(members.get(), message);
               return new StreamWindow.Sent<>(sent.sizeBytes(), sent.outcome());
             })
         .toMat(Sink.ignore(), Keep.right());
@@ -350,7 +298,7 @@ public final class ActorMesh<M> {
    * @param consumer called on any thread; must not block
    */
   public void onReturned(Consumer<Undeliverable> consumer) {
-    shared.sender().onReturned(consumer);
+    shared.returnHandlers().put(name(), consumer);
   }
 
   /**
@@ -382,10 +330,6 @@ public final class ActorMesh<M> {
     return new Ask<>(this, messages, timeout, timeout);
   }
 
-  <R, T> CompletableFuture<T> ask(Gather.Request<R, T> request) {
-    return shared.sender().balancer.ask(request);
-  }
-
   Recipients recipients() {
     return Recipients.of(members.get());
   }
@@ -413,8 +357,7 @@ public final class ActorMesh<M> {
   public CompletableFuture<StopReport> stop() {
     CompletableFuture<StopReport> stopped =
         new ActorCalls(world, name(), shared.owned().flatMap(owned -> owned.spawner().spawnId()))
-            .stopReport(slice.baseRanks(), world.settings().stopTimeout())
-            .whenComplete((report, failure) -> shared.sender().balancer.exclude(slice.baseRanks()));
+            .stopReport(slice.baseRanks(), world.settings().stopTimeout());
     return shared.owned().isPresent() && slice.equals(shared.whole())
         ? supervisor().stopsBy(stopped)
         : stopped;

@@ -2,7 +2,6 @@ package io.rankmesh;
 
 import akka.Done;
 import io.rankmesh.actor.Reducer;
-import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.ask.AskMessages;
 import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.ReplySink;
@@ -13,8 +12,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * A request to the members of an actor mesh or slice. Nothing is sent until a method that collects
@@ -138,18 +135,6 @@ public final class Ask<R> {
   }
 
   /**
-   * Folds each reply into a running value as it arrives, in any order.
-   *
-   * @param start initial value
-   * @param op folds one reply into the value; called on an actor's thread, must not block
-   * @param running called with the new value after each reply, on an actor's thread; must not block
-   */
-  public <A> CompletableFuture<Reduced<A>> accumulate(
-      A start, Accumulator<A, R> op, Consumer<A> running) {
-    return ask(ReplySink.accumulate(start, op, running), Optional.empty());
-  }
-
-  /**
    * Completes when every member has replied.
    *
    * @return fails with {@link MeshException} if a member does not reply. The message lists these
@@ -164,34 +149,9 @@ public final class Ask<R> {
             });
   }
 
-  /**
-   * Combines the replies as {@link #reduce(Reducer)} does, then casts the result to the same
-   * members.
-   *
-   * @param message creates the message from the combined value
-   * @return the combined value, once every member has begun to handle the message. Fails with
-   *     {@link MeshException} if a member does not reply, without casting, or if the message is
-   *     returned for a member; the cause is then an {@link UndeliverableException}.
-   */
-  public <M> CompletableFuture<R> allReduce(Reducer<R> reducer, Function<R, M> message) {
-    return reduce(reducer)
-        .thenApply(Reduced::valueOrThrow)
-        .thenCompose(value -> deliverResult(message.apply(value)).thenApply(done -> value));
-  }
-
-  private CompletableFuture<Done> deliverResult(Object message) {
-    return mesh.deliverAny(message)
-        .outcome()
-        .exceptionallyCompose(
-            cause ->
-                CompletableFuture.failedFuture(
-                    new MeshException(
-                        mesh + ": the result of allReduce was not delivered: " + cause.getMessage(),
-                        cause)));
-  }
-
   private <T> CompletableFuture<T> ask(ReplySink<R, T> sink, Optional<Payload> reducer) {
-    return mesh.ask(
+    return Gather.ask(
+        mesh.world(),
         new Gather.Request<>(
             mesh.recipients(),
             messages,

@@ -9,11 +9,12 @@ import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.ValueMesh;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A world whose procs are running and accept actors. Thread-safe. */
 public final class World extends WorldSlice {
   World(WorldClient client) {
-    super(client, new Senders(client), Slice.all(client.shape()));
+    super(client, new ConcurrentHashMap<>(), Slice.all(client.shape()));
   }
 
   /**

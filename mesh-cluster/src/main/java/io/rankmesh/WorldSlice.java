@@ -4,11 +4,15 @@ import akka.Done;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.ActorMesh.Owned;
 import io.rankmesh.actor.ActorType;
+import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.internal.cast.Caster;
+import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.client.Ranks;
 import io.rankmesh.internal.client.Rollout;
 import io.rankmesh.internal.client.RunningRanks;
 import io.rankmesh.internal.client.WorldClient;
+import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.system.Change;
@@ -18,9 +22,11 @@ import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
 import io.rankmesh.topology.WorldId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -31,17 +37,17 @@ import java.util.function.Function;
  */
 public sealed class WorldSlice permits World {
   private final WorldClient client;
-  private final Senders senders;
+  private final Map<String, Consumer<Undeliverable>> returnHandlers;
   private final Slice slice;
 
   /**
    * Creates a slice.
    *
-   * @param senders shared by all slices of a {@link World} object
+   * @param returnHandlers by actor name; shared by all slices of a {@link World} object
    */
-  WorldSlice(WorldClient client, Senders senders, Slice slice) {
+  WorldSlice(WorldClient client, Map<String, Consumer<Undeliverable>> returnHandlers, Slice slice) {
     this.client = client;
-    this.senders = senders;
+    this.returnHandlers = returnHandlers;
     this.slice = slice;
   }
 
@@ -92,7 +98,7 @@ public sealed class WorldSlice permits World {
    * @throws IllegalArgumentException if the dimension or an index does not exist
    */
   public WorldSlice slice(String dimension, Selection indices) {
-    return new WorldSlice(client, senders, slice.select(dimension, indices));
+    return new WorldSlice(client, returnHandlers, slice.select(dimension, indices));
   }
 
   /**
@@ -103,7 +109,7 @@ public sealed class WorldSlice permits World {
    *     a slice, that is, a product of selected indices of each dimension
    */
   public WorldSlice withLabel(String key, String value) {
-    return new WorldSlice(client, senders, client.placement().withLabel(slice, key, value));
+    return new WorldSlice(client, returnHandlers, client.placement().withLabel(slice, key, value));
   }
 
   /**
@@ -112,7 +118,8 @@ public sealed class WorldSlice permits World {
    * @throws IndexOutOfBoundsException if the rank does not exist
    */
   public WorldSlice at(int rank) {
-    return new WorldSlice(client, senders, Slice.ofRank(client.shape(), slice.baseRank(rank)));
+    return new WorldSlice(
+        client, returnHandlers, Slice.ofRank(client.shape(), slice.baseRank(rank)));
   }
 
   /**
@@ -217,9 +224,13 @@ public sealed class WorldSlice permits World {
   }
 
   <M> ActorMesh<M> mesh(String name, Optional<Owned> owned) {
-    ActorMesh.Sender sender = senders.of(name);
-    owned.ifPresent(members -> sender.onSpawned(slice, members.supervisor()));
-    return new ActorMesh<>(client, new ActorMesh.Shared(name, slice, sender, owned), slice);
+    client.watch(); // keeps the placement current
+    Consumer<Undeliverable> log = Links.get(system()).undelivered()::add;
+    Caster caster =
+        Casts.get(system())
+            .caster(message -> returnHandlers.getOrDefault(name, log).accept(message));
+    return new ActorMesh<>(
+        client, new ActorMesh.Shared(name, slice, caster, returnHandlers, owned), slice);
   }
 
   @Override

@@ -15,13 +15,11 @@ import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Store.Chunk;
 import io.rankmesh.Store.Hold;
-import io.rankmesh.Store.LastWords;
 import io.rankmesh.Store.Message;
 import io.rankmesh.Store.Numbers;
 import io.rankmesh.Store.Put;
 import io.rankmesh.Store.Quit;
 import io.rankmesh.Store.Stored;
-import io.rankmesh.actor.Reducers;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
@@ -171,23 +169,6 @@ class DeliveriesTest {
         .isInstanceOfAny(IllegalStateException.class, UndeliverableException.class);
     assertThat(failure(stores.deliver(chunk(2, 10)), IllegalStateException.class))
         .hasMessageContaining("terminated");
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  @DisplayName("AM-4: allReduce fails if a member does not receive the result")
-  void allReduceFailsIfAMemberMissesTheResult(Node sender) {
-    ActorMesh<Message> stores = spawn(sender);
-
-    CompletableFuture<Long> sum =
-        stores
-            .ask(Long.class, LastWords::new)
-            .allReduce(Reducers.longSum(), total -> chunk(total.intValue(), 10));
-
-    assertThat(failure(sum, MeshException.class))
-        .hasMessageContainingAll("allReduce", member(1) + " does not exist")
-        .hasCauseInstanceOf(UndeliverableException.class);
-    assertThat(numbers(stores.at(0))).containsExactly(2);
   }
 
   @Test

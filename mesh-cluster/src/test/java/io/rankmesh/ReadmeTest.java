@@ -59,14 +59,13 @@ class ReadmeTest {
         1L, 1L, 101L, 1L, 201L, 1L, 301L, 1L, 401L, 1L, 511L, 1L, 601L, 1L, 711L, 1L
       };
       long sum = Arrays.stream(totals).mapToLong(Long::longValue).sum();
-      assertThat(results.subList(0, 5))
+      assertThat(results)
           .containsExactly(
               "10 is rack=0,host=0,gpu=0",
               List.of("10 is rack=0,host=0,gpu=0", "14 is rack=0,host=1,gpu=0"),
               List.of(totals),
               sum,
               711L);
-      assertThat((Long) results.get(5)).isIn(Arrays.stream(totals).map(one -> one + sum).toList());
       assertThat(example.log).hasSize(16).contains("5: 1", "14: 711");
     }
   }

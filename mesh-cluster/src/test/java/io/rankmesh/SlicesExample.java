@@ -43,14 +43,11 @@ final class SlicesExample {
     get(totals.stream((rank, total) -> log.add(rank + ": " + total))); // in order of arrival
     get(totals.barrier()); // completes when all have replied
 
-    get(totals.allReduce(Reducers.longSum(), Add::new)); // casts the sum to the same members
-    long one = get(all.leastBusy().ask(Long.class, Total::new).one());
     return List.of(
         first,
         where.valuesOrThrow().values(),
         each.valuesOrThrow().values(),
         sum.valueOrThrow(),
-        largest.value(),
-        one);
+        largest.value());
   }
 }

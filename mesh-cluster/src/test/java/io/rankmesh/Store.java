@@ -36,9 +36,6 @@ final class Store {
 
   record Quit() implements Message {}
 
-  /** Replies with 1. The actor on rank 1 then stops. */
-  record LastWords(ActorRef<Long> replyTo) implements Message {}
-
   static CountDownLatch gate(String name) {
     return GATES.computeIfAbsent(name, unknown -> new CountDownLatch(1));
   }
@@ -56,9 +53,7 @@ final class Store {
             ask.replyTo().tell(new Stored(List.copyOf(numbers)));
           } else if (message instanceof Hold) {
             Waiting.await(gate(gate));
-          } else if (message instanceof LastWords ask) {
-            ask.replyTo().tell(1L);
-            return where.rank() == 1 ? Behaviors.stopped() : Behaviors.same();
+
           } else if (message instanceof Quit) {
             return Behaviors.stopped();
           }

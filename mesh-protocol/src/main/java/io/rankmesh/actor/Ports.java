@@ -39,9 +39,8 @@ public interface Ports {
   void send(PortId destination, Object message);
 
   /**
-   * Sends a message with headers, such as a trace id. By default, a message inherits the headers of
-   * the message that is being handled, and so do casts and newly spawned actors. The given headers
-   * replace the inherited ones.
+   * Sends a message with headers, such as a trace id. The receiver reads them with {@link
+   * #currentHeaders}.
    *
    * @param headers count towards the maximum size of the message
    */
@@ -74,15 +73,6 @@ public interface Ports {
   default CompletableFuture<Done> deliver(ActorId destination, Object message) {
     return deliver(destination.inbox(), message);
   }
-
-  /**
-   * Resends a message that was returned to this sender. If the first outcome was {@code Unknown},
-   * the receiver may get the message twice. A message can be resent 64 times; after that it is
-   * returned as {@code HopsExhausted}.
-   *
-   * @throws IllegalArgumentException if another actor sent the message
-   */
-  void sendAgain(Undeliverable undeliverable);
 
   /**
    * Opens a new port and returns its name. Messages sent to the port are forwarded to {@code
@@ -123,8 +113,8 @@ public interface Ports {
   Optional<CastPoint> currentCast();
 
   /**
-   * Returns the headers of the message that this actor is handling now. While the actor starts,
-   * these are the headers that it inherited from its spawner.
+   * Returns the headers of the message that this actor is handling now. Empty when the message has
+   * none, and when the actor is not handling a message.
    */
   Labels currentHeaders();
 }

@@ -5,8 +5,8 @@ import io.rankmesh.topology.PortId;
 import java.util.OptionalLong;
 
 /**
- * A message that was returned to its sender, with the reason. {@link Ports#sendAgain} resends a
- * message that was sent by name. {@code toString} describes the message and the reason in one line.
+ * A message that was returned to its sender, with the reason. {@code toString} describes the
+ * message and the reason in one line.
  *
  * <p>Thread-safe. It is not serializable, and so stays on the sender's node.
  */

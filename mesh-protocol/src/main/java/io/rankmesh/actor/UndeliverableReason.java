@@ -161,14 +161,6 @@ public sealed interface UndeliverableReason {
     }
   }
 
-  /** The message was forwarded or resent 64 times. The addresses may form a loop. */
-  record HopsExhausted() implements UndeliverableReason {
-    @Override
-    public String toString() {
-      return "forwarded or resent too often";
-    }
-  }
-
   /** The receiving process has no room for the message. It needs twice the message's size. */
   record TooLarge(long sizeBytes, long heapBytes) implements UndeliverableReason {
     @Override

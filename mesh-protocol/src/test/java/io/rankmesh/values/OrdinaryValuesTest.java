@@ -16,7 +16,6 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.Status;
 import io.rankmesh.protocol.proc.MeshAgentMessage.Gspawn;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Run;
@@ -554,7 +553,6 @@ class OrdinaryValuesTest {
             Shape.of(1),
             Optional.empty(),
             Optional.empty(),
-            Labels.of("trace-id", "7"),
             Optional.empty(),
             false,
             false,

@@ -247,12 +247,6 @@ public final class TestRank {
     }
 
     @Override
-    public void sendAgain(Undeliverable undeliverable) {
-      throw new UnsupportedOperationException(
-          id() + " can't resend: a TestRank returns no messages");
-    }
-
-    @Override
     public <M> PortId open(Class<M> messages, ActorRef<M> receiver) {
       opened++;
       return id().port(opened);

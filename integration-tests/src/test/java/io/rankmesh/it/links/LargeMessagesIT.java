@@ -101,8 +101,6 @@ class LargeMessagesIT {
     assertSameContent(replies.get(0), own.get(0));
     assertSameContent(replies.get(1), own.get(1));
     assertSameContent(get(echo.reduce(new Concat())).valueOrThrow(), both);
-    assertSameContent(get(echo.allReduce(new Concat(), Put::new)), both);
-    assertReceived(stores, List.of(EMPTY, both));
   }
 
   @Test

@@ -11,8 +11,6 @@ import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.cast.CastHandedBack;
-import io.rankmesh.protocol.routing.CurrentHeaders;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.Optional;
 
@@ -24,7 +22,6 @@ final class CastHop implements Outgoing.Listener {
   private final Source source;
   private final boolean mayHaveArrived;
   private final Optional<Transfer> transfer; // of an ask
-  private final Labels headers = CurrentHeaders.get();
 
   /** The part of this node that sends or forwards a cast. Called on any thread. */
   interface Source {
@@ -142,7 +139,7 @@ final class CastHop implements Outgoing.Listener {
 
   /** Sends the cast directly to a branch that the next node has handed back. */
   void takeOver(Branch branch) {
-    CurrentHeaders.run(headers, () -> direct(branch, /* mayHaveArrived= */ true).post());
+    direct(branch, /* mayHaveArrived= */ true).post();
   }
 
   private CastHop direct(Branch branch, boolean mayHaveArrived) {
@@ -156,8 +153,7 @@ final class CastHop implements Outgoing.Listener {
     if (!envelope.members().isEmpty()) {
       fail(reason);
     }
-    CurrentHeaders.run(
-        headers, () -> envelope.branches().forEach(branch -> bypass(branch, why, reason)));
+    envelope.branches().forEach(branch -> bypass(branch, why, reason));
     source.hopDone();
   }
 

@@ -61,7 +61,7 @@ final class CastPort implements InboundPort, DeliveryRoute {
       List<Object> messages =
           envelope.messages().stream().map(one -> casts.codec.decode(one, Object.class)).toList();
       Optional<Reducer<?>> reducer = casts.asks.readReducer(envelope);
-      return from -> deliver(envelope, messages, reducer, from);
+      return (from, headers) -> deliver(envelope, messages, reducer, from);
     } finally {
       transfer.ifPresent(Transfer::end);
     }

@@ -259,7 +259,7 @@ public final class Casts implements Extension, LinkedProc {
 
   private InboundPort.Arrival readNotice(Payload payload) {
     CastNotice notice = codec.decode(payload, CastNotice.class);
-    return inbox -> {
+    return (inbox, headers) -> {
       if (notice instanceof CastHandedBack back) {
         return hops.takeOver(back, () -> inbox.begin(System.nanoTime()))
             ? Optional.empty()

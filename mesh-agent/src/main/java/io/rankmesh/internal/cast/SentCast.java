@@ -13,12 +13,10 @@ import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.cast.CastReply.Failure;
 import io.rankmesh.protocol.cast.CastReply.Replies;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.time.AwakeClock;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.ArrayList;
@@ -49,7 +47,6 @@ public final class SentCast implements Held {
   private final Caster caster;
   private final Content content;
   private final Optional<Asked> asked;
-  private final Labels headers = CurrentHeaders.get();
   private final AtomicInteger open = new AtomicInteger(1); // and one while the cast is sent
   private final List<Undeliverable> returned = new ArrayList<>(); // guarded by this
   private final Optional<CompletableFuture<Done>> outcome;
@@ -153,7 +150,7 @@ public final class SentCast implements Held {
             .map(member -> member.firstHops(casts.self()).get(0))
             .orElse(direct);
     asked.ifPresent(its -> its.status().onResent(rank, proc.incarnation(), AwakeClock.nanos()));
-    CurrentHeaders.run(headers, () -> sendTo(rank, route, proc.node(), Optional.empty()));
+    sendTo(rank, route, proc.node(), Optional.empty());
     release();
   }
 
@@ -245,8 +242,7 @@ public final class SentCast implements Held {
 
   private MessageEnvelope envelopeTo(int rank) {
     PortId member = group.member(rank).inbox();
-    return new MessageEnvelope(
-        caster.id(), member, content.bodyOfRank().apply(rank), headers, MessageEnvelope.HOP_LIMIT);
+    return MessageEnvelope.of(caster.id(), member, content.bodyOfRank().apply(rank));
   }
 
   /** Counts a flight or a held message. */

@@ -3,7 +3,6 @@ package io.rankmesh.internal.link;
 import akka.actor.DeadLetterSuppression;
 import io.rankmesh.actor.CastPoint;
 import io.rankmesh.internal.link.core.Inbox;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.Labels;
 import java.util.Optional;
 
@@ -12,11 +11,10 @@ import java.util.Optional;
  * it at that moment.
  */
 public abstract class Delivery { // a class: instanceof is faster than for an interface
-  private final Labels headers = CurrentHeaders.get();
 
   /** Returns the headers of the message. */
-  public final Labels headers() {
-    return headers;
+  public Labels headers() {
+    return Labels.none();
   }
 
   /** Returns true if the message may be handled now. Called once. */
@@ -55,8 +53,13 @@ public abstract class Delivery { // a class: instanceof is faster than for an in
   }
 
   /** Returns the delivery of a message for one actor that arrived over a link. */
-  public static Delivery of(Object message, Inbox inbox) {
+  public static Delivery of(Object message, Labels headers, Inbox inbox) {
     return new Delivery() {
+      @Override
+      public Labels headers() {
+        return headers;
+      }
+
       @Override
       public boolean begin() {
         return inbox.begin(System.nanoTime());

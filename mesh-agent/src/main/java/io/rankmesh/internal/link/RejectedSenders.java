@@ -51,11 +51,11 @@ public final class RejectedSenders {
       @Override
       public Arrival read(Payload payload) {
         Arrival arrival = inbox.read(payload);
-        return from -> {
+        return (from, headers) -> {
           Optional<UndeliverableReason> why =
               contains(() -> key)
                   ? Optional.of(new Restarting(key.actor()))
-                  : arrival.deliver(from);
+                  : arrival.deliver(from, headers);
           if (why.orElse(null) instanceof Restarting) {
             add(key, AwakeClock.nanos());
           }

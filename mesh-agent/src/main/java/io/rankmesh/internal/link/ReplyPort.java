@@ -39,7 +39,7 @@ record ReplyPort(ActorRefResolver resolver, PayloadCodec codec) implements Inbou
     ActorRef<Object> recipient = resolver.resolveActorRef(new String(attachments.get(last), UTF_8));
     Object message =
         codec.decode(withAttachments(payload, attachments.subList(0, last)), Object.class);
-    return inbox -> {
+    return (inbox, headers) -> {
       if (inbox.begin(System.nanoTime())) {
         recipient.tell(message);
       }

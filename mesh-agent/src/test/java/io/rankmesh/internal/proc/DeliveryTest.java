@@ -75,7 +75,7 @@ class DeliveryTest {
   @Test
   @DisplayName("RT-5: a message from a link is handled while the lease of its node is valid")
   void aMessageIsHandledWhileTheLeaseIsValid() {
-    actor.tell(Delivery.of("hello", inbox(Duration.ofHours(1))));
+    actor.tell(Delivery.of("hello", Labels.none(), inbox(Duration.ofHours(1))));
 
     handled.expectMessage("hello");
   }
@@ -86,7 +86,7 @@ class DeliveryTest {
   void aMessageWithAnExpiredLeaseIsDropped() {
     TestProbe<UnhandledMessage> unhandled = kit.createUnhandledMessageProbe();
 
-    actor.tell(Delivery.of("too late", inbox(Duration.ofNanos(1))));
+    actor.tell(Delivery.of("too late", Labels.none(), inbox(Duration.ofNanos(1))));
     actor.tell("sent here");
 
     handled.expectMessage("sent here");
@@ -98,12 +98,12 @@ class DeliveryTest {
   void nothingIsHandledUnderAnExpiredLease() {
     Inbox over = inbox(Duration.ofNanos(1));
 
-    actor.tell(Delivery.of("too late", over));
-    actor.tell(Delivery.of("still too late", over));
-    actor.tell(Delivery.of("of another epoch", inbox(Duration.ofHours(1))));
+    actor.tell(Delivery.of("too late", Labels.none(), over));
+    actor.tell(Delivery.of("still too late", Labels.none(), over));
+    actor.tell(Delivery.of("of another epoch", Labels.none(), inbox(Duration.ofHours(1))));
 
     handled.expectMessage("of another epoch");
-    assertThat(Delivery.of("again", over).begin()).isFalse();
+    assertThat(Delivery.of("again", Labels.none(), over).begin()).isFalse();
   }
 
   /**
@@ -114,7 +114,7 @@ class DeliveryTest {
     Inbox[] made = new Inbox[1];
     InboundPort port =
         payload ->
-            inbox -> {
+            (inbox, headers) -> {
               made[0] = inbox;
               return Optional.empty();
             };

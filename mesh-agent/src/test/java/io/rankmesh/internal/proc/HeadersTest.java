@@ -1,15 +1,12 @@
 package io.rankmesh.internal.proc;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Ports;
-import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,82 +45,30 @@ class HeadersTest {
   }
 
   @Test
-  @DisplayName("RT-1: headers travel with a message and with those that its handler sends")
-  void headersArePassedOn() {
-    ActorId third = spawn(far, "third", (ports, message) -> {});
-    ActorId second = spawn(far, "second", (ports, message) -> ports.send(third, message));
-    ActorId first = spawn(near, "first", (ports, message) -> ports.send(second, message));
+  @DisplayName("RT-1: headers reach a receiver on the same node and on another")
+  void headersReachTheReceiver() {
+    for (NodeProc proc : List.of(near, far)) {
+      ActorId receiver = spawn(proc, "receiver", (ports, message) -> {});
 
-    near.client().send(first.inbox(), 1, TRACE);
-    expectHeaders(TRACE, TRACE, TRACE);
+      near.client().send(receiver.inbox(), 1, TRACE);
+      near.client().send(receiver, 2);
 
-    near.client().send(first, 2);
-    expectHeaders(Labels.none(), Labels.none(), Labels.none());
+      expectHeaders(TRACE, Labels.none());
+    }
   }
 
   @Test
-  @DisplayName("RT-1: a handler can replace the headers")
-  void headersCanBeReplaced() {
+  @DisplayName("RT-1: a message has only the headers that its sender gives it")
+  void aMessageHasOnlyItsOwnHeaders() {
     Labels other = Labels.of("trace-id", "other");
-    ActorId second = spawn(far, "second", (ports, message) -> {});
+    ActorId third = spawn(far, "third", (ports, message) -> {});
+    ActorId second = spawn(far, "second", (ports, message) -> ports.send(third, message));
     ActorId first =
         spawn(near, "first", (ports, message) -> ports.send(second.inbox(), message, other));
 
     near.client().send(first.inbox(), 1, TRACE);
 
-    expectHeaders(TRACE, other);
-  }
-
-  @Test
-  @DisplayName("RT-1: a cast has the headers of the message that is being handled")
-  void castsHaveHeaders() {
-    for (NodeProc proc : world.procs) {
-      spawn(proc, CastWorld.ACTOR, (ports, message) -> {});
-    }
-    ActorId first = spawn(near, "first", (ports, message) -> world.caster.cast(world.all(), 2));
-
-    near.client().send(first.inbox(), 1, TRACE);
-
-    expectHeaders(TRACE, TRACE, TRACE, TRACE, TRACE);
-  }
-
-  @Test
-  @DisplayName("RT-1: an actor starts with the headers of the message that caused it")
-  void startedActorsHaveHeaders() {
-    ActorId last = spawn(far, "last", (ports, message) -> {});
-    ActorId first =
-        spawn(
-            near,
-            "first",
-            (ports, message) ->
-                near.local()
-                    .spawn(
-                        "started",
-                        Integer.class,
-                        started ->
-                            Behaviors.setup(
-                                context -> {
-                                  started.send(last, 2);
-                                  return Behaviors.empty();
-                                })));
-
-    near.client().send(first.inbox(), 1, TRACE);
-
-    expectHeaders(TRACE, TRACE);
-  }
-
-  @Test
-  @DisplayName("RT-1: a returned message keeps its headers when it is resent")
-  void returnedMessagesKeepTheirHeaders() {
-    ProcClient client = near.client();
-    client.send(far.actor("late").inbox(), 1, TRACE);
-    Undeliverable returned = near.returned.receiveMessage();
-    spawn(far, "late", (ports, message) -> {});
-
-    client.sendAgain(returned);
-
-    expectHeaders(TRACE);
-    assertThat(CurrentHeaders.get()).isEqualTo(Labels.none());
+    expectHeaders(TRACE, other, Labels.none());
   }
 
   /** Starts an actor that reports the headers of each message before it handles the message. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.LoggingTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.actor.UndeliverableReason.HopsExhausted;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
+import io.rankmesh.actor.UndeliverableReason.SenderTerminated;
 import io.rankmesh.admin.NodeLinks;
 import io.rankmesh.internal.proc.messaging.ProcMessaging;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
@@ -161,13 +161,13 @@ class ReturnedMessagesTest {
       LoggingTestKit.warn(
               nobody
                   + ": a java.lang.String from gone[0].any[0] was returned: "
-                  + new HopsExhausted())
+                  + new SenderTerminated())
           .withOccurrences(1)
           .expect(
               quiet.kit.system(),
               () -> {
                 quiet.links.returnToSender(
-                    new ReturnedMessage(envelope(gone.actor("any", 0)), new HopsExhausted()));
+                    new ReturnedMessage(envelope(gone.actor("any", 0)), new SenderTerminated()));
                 return null;
               });
 

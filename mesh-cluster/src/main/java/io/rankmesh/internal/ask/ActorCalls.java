@@ -23,7 +23,6 @@ import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.MeshAgentMessage;
 import io.rankmesh.protocol.proc.ProcMessage;
 import io.rankmesh.protocol.proc.StopActorResult;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Slice;
@@ -88,7 +87,6 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
                     world.shape(),
                     Optional.of(members).filter(slice -> !slice.isAll()),
                     expiresAfter,
-                    CurrentHeaders.get(),
                     spawnId,
                     isRestartable,
                     isSuccessor,

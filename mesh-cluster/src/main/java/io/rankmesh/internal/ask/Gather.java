@@ -3,7 +3,6 @@ package io.rankmesh.internal.ask;
 import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import io.rankmesh.Reply;
-import io.rankmesh.actor.FailureKind;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.internal.cast.AskStatus;
@@ -28,9 +27,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 
 /**
  * Sends one request to many recipients. Completes when each recipient has replied, been lost or
@@ -101,29 +98,10 @@ public final class Gather<R> implements Losses.Listener {
     this.recipients = request.recipients();
   }
 
-  /**
-   * Sends a request to actors of a world, and diagnoses failures.
-   *
-   * @param onAbsent receives the ranks whose actor has terminated or could not be reached
-   */
-  static <R, T> CompletableFuture<T> ask(
-      WorldClient world, Request<R, T> request, Consumer<IntStream> onAbsent) {
+  /** Sends a request to actors of a world, and diagnoses failures. */
+  public static <R, T> CompletableFuture<T> ask(WorldClient world, Request<R, T> request) {
     FailureDiagnosis diagnosis = new FailureDiagnosis(world, request.recipients());
-    return send(world, request)
-        .thenCompose(
-            unexplained -> {
-              if (!unexplained.isEmpty()) {
-                onAbsent.accept(absent(unexplained, request.recipients()));
-              }
-              return diagnosis.of(unexplained);
-            })
-        .thenApply(request.sink()::result);
-  }
-
-  private static <R> IntStream absent(Map<Integer, Reply.Failure<R>> failures, Recipients of) {
-    return failures.entrySet().stream()
-        .filter(failure -> failure.getValue().kind() != FailureKind.NO_REPLY)
-        .mapToInt(failure -> of.ranks()[failure.getKey()]);
+    return send(world, request).thenCompose(diagnosis::of).thenApply(request.sink()::result);
   }
 
   /** Sends a request like {@link #ask}, without diagnosing failures. */

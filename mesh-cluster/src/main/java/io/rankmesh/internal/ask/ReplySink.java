@@ -1,7 +1,6 @@
 package io.rankmesh.internal.ask;
 
 import akka.Done;
-import io.rankmesh.Accumulator;
 import io.rankmesh.Gathered;
 import io.rankmesh.Reduced;
 import io.rankmesh.Reply;
@@ -12,7 +11,6 @@ import io.rankmesh.topology.ValueMesh;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Processes the replies to a request. Receives exactly one reply per position, separately or as
@@ -69,35 +67,6 @@ public interface ReplySink<R, T> {
       @Override
       public Done result(Map<Integer, Reply.Failure<R>> explained) {
         return Done.getInstance();
-      }
-    };
-  }
-
-  /** Folds the replies into a running value in order of arrival. */
-  static <R, A> ReplySink<R, Reduced<A>> accumulate(
-      A start, Accumulator<A, R> op, Consumer<A> running) {
-    return new ReplySink<>() {
-      private final TreeMap<Integer, Reply.Failure<A>> failed = new TreeMap<>();
-      private A value = start;
-
-      @Override
-      public void onReply(int position, Reply<R> reply) {
-        if (reply instanceof Reply.Failure<R> failure) {
-          fail(position, failure);
-        } else {
-          value = op.apply(value, position, ((Reply.Value<R>) reply).value());
-          running.accept(value);
-        }
-      }
-
-      @Override
-      public Reduced<A> result(Map<Integer, Reply.Failure<R>> explained) {
-        explained.forEach(this::fail);
-        return new Reduced<>(value, failed);
-      }
-
-      private void fail(int position, Reply.Failure<R> failure) {
-        failed.put(position, new Reply.Failure<>(failure.kind(), failure.cause()));
       }
     };
   }

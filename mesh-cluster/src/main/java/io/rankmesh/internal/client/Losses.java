@@ -1,7 +1,6 @@
 package io.rankmesh.internal.client;
 
 import io.rankmesh.admin.ProcHealth;
-import io.rankmesh.admin.WorldEvent.ActorFailed;
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.topology.ProcId;
 import java.util.HashSet;
@@ -12,23 +11,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The lost procs and failed actors of a world and its termination, as its {@link WorldWatch} has
- * reported them. Requests listen here, so that a request costs no message to the watch.
- * Thread-safe.
+ * The lost procs of a world and its termination, as its {@link WorldWatch} has reported them.
+ * Requests listen here, so that a request costs no message to the watch. Thread-safe.
  */
 public final class Losses {
   private final Set<Listener> listeners = new HashSet<>();
   private List<ProcLost> lost = List.of();
   private volatile Map<ProcId, ProcHealth> health = Map.of(); // of the lost procs
-  private List<ActorFailed> failed = List.of();
   private Optional<TerminationCause> termination = Optional.empty();
 
   /** Receives losses, on any thread. Must not block. */
   public interface Listener {
     void onLost(List<ProcLost> procs);
-
-    /** Receives failures of actors, which may have been restarted since. */
-    default void onFailed(List<ActorFailed> actors) {}
 
     void onTerminated(TerminationCause cause);
   }
@@ -39,7 +33,6 @@ public final class Losses {
     if (!lost.isEmpty()) {
       listener.onLost(lost);
     }
-    listener.onFailed(failed);
     termination.ifPresent(listener::onTerminated);
   }
 
@@ -63,16 +56,6 @@ public final class Losses {
     if (!news.isEmpty()) {
       List.copyOf(listeners).forEach(listener -> listener.onLost(news));
     }
-  }
-
-  /**
-   * Records which actors have failed so far.
-   *
-   * @param news the failures since the last call
-   */
-  synchronized void updateFailed(List<ActorFailed> all, List<ActorFailed> news) {
-    failed = all;
-    List.copyOf(listeners).forEach(listener -> listener.onFailed(news));
   }
 
   /** Records that the world has terminated. */

@@ -190,10 +190,7 @@ public final class WorldWatch {
    */
   private void publish(List<? extends WorldEvent.Change> news, List<WorldEvent.Change> changes) {
     List<WorldEvent.ProcLost> newLosses = only(WorldEvent.ProcLost.class, news);
-    List<WorldEvent.ActorFailed> newFailures = only(WorldEvent.ActorFailed.class, news);
-    if (!newFailures.isEmpty()) {
-      handle.losses().updateFailed(subscription.view().failures(world.id()), newFailures);
-    }
+
     handle.losses().update(reportedLosses(), newLosses);
     newLosses.forEach(this::expectSuccessors);
     changes.forEach(nodes::on);

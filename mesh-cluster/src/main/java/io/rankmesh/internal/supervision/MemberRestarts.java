@@ -10,14 +10,12 @@ import io.rankmesh.internal.supervision.MeshSupervisor.Settings;
 import io.rankmesh.internal.supervision.MeshSupervisor.Step;
 import io.rankmesh.protocol.time.Timers;
 import io.rankmesh.topology.ProcId;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -30,7 +28,6 @@ final class MemberRestarts {
   private final MeshSupervision mesh;
   private final Settings settings;
   private final Successors successors;
-  private final List<Consumer<MemberReplacement>> listeners = new ArrayList<>();
   private final Map<ProcId, CompletableFuture<MeshMember>> starts = new HashMap<>();
   private final MemberCalls calls;
   private boolean mayRestart; // once the owner has had time to add its initializer
@@ -47,11 +44,6 @@ final class MemberRestarts {
     this.calls = settings.calls();
     this.successors = new Successors(settings.initialization());
     timers.startSingleTimer(Step.of(() -> mayRestart = true), settings.retry().dividedBy(4));
-  }
-
-  /** Adds a listener that initializes nothing. */
-  void addListener(Consumer<MemberReplacement> listener) {
-    listeners.add(listener);
   }
 
   void addInitializer(Successors.Initializer initializer) {
@@ -84,7 +76,6 @@ final class MemberRestarts {
     }
     MemberReplacement replacement = mesh.replacement(successor.proc());
     context.getLog().info("{}", replacement);
-    listeners.forEach(listener -> listener.accept(replacement));
     then(
         successors.initialize(replacement, calls.initialization(successor)),
         done -> onInitialized(successor),

@@ -63,8 +63,6 @@ public final class MeshSupervisor {
 
   record ListenToReplacements(Consumer<MemberReplacement> listener) implements Command {}
 
-  record ListenToRestarts(Consumer<MemberReplacement> listener) implements Command {}
-
   record AddInitializer(Successors.Initializer initializer) implements Command {}
 
   record GetFailures(CompletableFuture<List<MemberFailure>> result) implements Command {}
@@ -179,7 +177,6 @@ public final class MeshSupervisor {
         .onMessage(Step.class, step -> advance(step.action().get()))
         .onMessage(ListenToFailures.class, listen -> onListen(listen.listener()))
         .onMessage(ListenToReplacements.class, listen -> onListenToReplacements(listen.listener()))
-        .onMessage(ListenToRestarts.class, listen -> onListenToRestarts(listen.listener()))
         .onMessage(AddInitializer.class, add -> onAddInitializer(add.initializer()))
         .onMessage(GetFailures.class, this::onGetFailures)
         .onMessage(Stops.class, this::onStops)
@@ -251,11 +248,6 @@ public final class MeshSupervisor {
           call(listener, replacement);
           return CompletableFuture.completedFuture(Done.getInstance());
         });
-  }
-
-  private Behavior<Command> onListenToRestarts(Consumer<MemberReplacement> listener) {
-    restarts.addListener(replacement -> call(listener, replacement));
-    return Behaviors.same();
   }
 
   private Behavior<Command> onAddInitializer(Successors.Initializer initializer) {

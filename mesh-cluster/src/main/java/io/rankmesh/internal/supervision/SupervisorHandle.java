@@ -10,7 +10,6 @@ import io.rankmesh.internal.supervision.MeshSupervisor.AddInitializer;
 import io.rankmesh.internal.supervision.MeshSupervisor.GetFailures;
 import io.rankmesh.internal.supervision.MeshSupervisor.ListenToFailures;
 import io.rankmesh.internal.supervision.MeshSupervisor.ListenToReplacements;
-import io.rankmesh.internal.supervision.MeshSupervisor.ListenToRestarts;
 import io.rankmesh.internal.supervision.MeshSupervisor.Stops;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,11 +42,6 @@ public record SupervisorHandle(
   /** Runs the initializer for each successor from now on. */
   public void initializeWith(Successors.Initializer initializer) {
     ref.tell(new AddInitializer(initializer));
-  }
-
-  /** Calls a listener that initializes nothing for each successor. */
-  public void onRestarted(Consumer<MemberReplacement> listener) {
-    ref.tell(new ListenToRestarts(listener));
   }
 
   /**

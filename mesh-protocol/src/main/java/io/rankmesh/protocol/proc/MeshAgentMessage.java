@@ -3,10 +3,8 @@ package io.rankmesh.protocol.proc;
 import akka.actor.typed.ActorRef;
 import io.rankmesh.protocol.Ack;
 import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.Rank;
@@ -61,7 +59,6 @@ public sealed interface MeshAgentMessage extends ProcMessage {
    * @param expiresAfter lifetime of the actor unless {@link KeepAlive} extends it, measured on the
    *     receiver's clock from the start of the actor. Empty when the actor runs until it is
    *     stopped.
-   * @param headers headers that the actor starts with
    * @param spawnId the same for all members of an actor mesh, and for their successors
    * @param isRestartable whether the owner restarts the actor after a planned stop of its proc
    * @param isSuccessor whether the actor receives only the initialization until {@link OpenActor}
@@ -73,7 +70,6 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       Shape shape,
       Optional<Slice> members,
       Optional<Duration> expiresAfter,
-      Labels headers,
       Optional<String> spawnId,
       boolean isRestartable,
       boolean isSuccessor,
@@ -83,7 +79,7 @@ public sealed interface MeshAgentMessage extends ProcMessage {
       expiresAfter.ifPresent(MeshAgentMessage::requireNotNegative);
     }
 
-    /** Creates a request for a mesh on all ranks, with the headers of the current message. */
+    /** Creates a request for a mesh on all ranks. */
     public Gspawn(
         String actorType,
         String actorName,
@@ -99,7 +95,6 @@ public sealed interface MeshAgentMessage extends ProcMessage {
           shape,
           Optional.empty(),
           expiresAfter,
-          CurrentHeaders.get(),
           spawnId,
           false,
           false,

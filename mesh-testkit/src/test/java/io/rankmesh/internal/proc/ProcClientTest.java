@@ -9,7 +9,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.HopsExhausted;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.internal.proc.lifecycle.LocalProc;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
@@ -17,8 +16,6 @@ import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.ResourceMessage;
-import io.rankmesh.protocol.routing.MessageEnvelope;
-import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.system.JoinReply;
 import io.rankmesh.protocol.system.SystemMessage;
 import io.rankmesh.protocol.system.SystemMessage.Join;
@@ -107,35 +104,6 @@ class ProcClientTest {
 
     assertThat(returned.receiveMessage().reason()).isEqualTo(new NoSuchName(nobody));
     others.expectNoMessage(Duration.ZERO);
-  }
-
-  @Test
-  @DisplayName("RT-5: only its sender can resend a returned message, up to the hop limit")
-  void aReturnedMessageCanBeResent() {
-    TestProbe<String> answers = kit.createTestProbe(String.class);
-    ProcClient other = get(proc.local().newClient(returned.getRef()));
-    PortId port = other.open(String.class, answers.getRef());
-    ActorId nobody = TestProc.actor("nobody");
-    client.send(nobody.port(1), "hello");
-    Undeliverable back = returned.receiveMessage();
-    Undeliverable notMine = back;
-    assertThatThrownBy(() -> other.sendAgain(notMine))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("can't resend a message of train[3].client[1]");
-
-    for (int hops = MessageEnvelope.HOP_LIMIT - 1; hops >= 0; hops--) {
-      client.sendAgain(back);
-      back = returned.receiveMessage();
-      assertThat(back.reason()).isEqualTo(new NoSuchName(nobody));
-      assertThat(((ReturnedMessage) back).envelope().hopsLeft()).isEqualTo(hops);
-    }
-    client.sendAgain(back);
-    assertThat(returned.receiveMessage().reason()).isEqualTo(new HopsExhausted());
-
-    MessageEnvelope late =
-        MessageEnvelope.of(client.id(), port, ((ReturnedMessage) notMine).envelope().body());
-    client.sendAgain(new ReturnedMessage(late, new NoSuchName(port)));
-    answers.expectMessage("hello");
   }
 
   @Test

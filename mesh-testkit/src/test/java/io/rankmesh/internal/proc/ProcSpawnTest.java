@@ -9,17 +9,14 @@ import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.protocol.proc.GspawnResult;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Rank;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -35,7 +32,6 @@ class ProcSpawnTest {
 
   private final CountDownLatch constructing = new CountDownLatch(1);
   private final CountDownLatch constructed = new CountDownLatch(1);
-  private final CompletableFuture<Labels> headers = new CompletableFuture<>();
   private TestProc proc;
 
   @BeforeAll
@@ -59,12 +55,6 @@ class ProcSpawnTest {
             ActorType.of(
                 "reader", String.class, SlowToRead.class, (where, any) -> Behaviors.empty()),
             Worker.inSetup(
-                "headers",
-                context -> {
-                  headers.complete(CurrentHeaders.get());
-                  return Behaviors.empty();
-                }),
-            Worker.inSetup(
                 "broken-setup",
                 context -> {
                   throw failure;
@@ -78,15 +68,6 @@ class ProcSpawnTest {
   void endProc() {
     constructed.countDown();
     proc.close();
-  }
-
-  @Test
-  @DisplayName("RT-1: an actor starts with the headers of the request")
-  void aSpawnedActorStartsWithTheHeadersOfTheRequest() {
-    Labels trace = Labels.of("trace-id", "7");
-    CurrentHeaders.run(trace, () -> proc.spawn("headers", "trainer"));
-
-    assertThat(Waiting.get(headers)).isEqualTo(trace);
   }
 
   @Test
@@ -123,7 +104,7 @@ class ProcSpawnTest {
             new GspawnResult.Error(
                 new Rank(3),
                 "train[3].vincent: no actor type is named painter; the registered types are"
-                    + " [broken, broken-setup, headers, nothing, reader, same, short, slow, worker]",
+                    + " [broken, broken-setup, nothing, reader, same, short, slow, worker]",
                 false));
     assertGoesOn("vincent");
   }

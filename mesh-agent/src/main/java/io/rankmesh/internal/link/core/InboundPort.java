@@ -2,6 +2,7 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.topology.Labels;
 import java.util.Optional;
 
 /** Receives messages of a link, in two steps: it reads a message, and then delivers it. */
@@ -43,11 +44,11 @@ public interface InboundPort {
      *
      * @return the reason if the port cannot accept the message
      */
-    Optional<UndeliverableReason> deliver(Inbox inbox);
+    Optional<UndeliverableReason> deliver(Inbox inbox, Labels headers);
 
     /** Returns a message that is returned to its sender. */
     static Arrival rejected(UndeliverableReason why) {
-      return inbox -> Optional.of(why);
+      return (inbox, headers) -> Optional.of(why);
     }
   }
 

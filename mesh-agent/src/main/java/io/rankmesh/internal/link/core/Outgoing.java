@@ -2,7 +2,6 @@ package io.rankmesh.internal.link.core;
 
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.Destinations.Destination;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.Labels;
@@ -15,7 +14,7 @@ public final class Outgoing {
 
   private final Target target;
   private final Payload payload;
-  private final Labels headers = CurrentHeaders.get();
+  private final Labels headers;
   private final Listener listener;
   private final long size;
   private final long wireSize;
@@ -50,10 +49,15 @@ public final class Outgoing {
     }
   }
 
-  /** Creates a message with the {@link CurrentHeaders}. */
+  /** Creates a message without headers. */
   public Outgoing(Target target, Payload payload, Listener listener) {
+    this(target, payload, Labels.none(), listener);
+  }
+
+  public Outgoing(Target target, Payload payload, Labels headers, Listener listener) {
     this.target = target;
     this.payload = payload;
+    this.headers = headers;
     this.listener = listener;
     this.size = payload.size();
     this.wireSize = size + headerBytes() + (long) OVERHEAD * arrays();

@@ -13,7 +13,6 @@ import io.rankmesh.internal.link.core.Parcel.Head;
 import io.rankmesh.internal.link.core.Parcel.PayloadType;
 import io.rankmesh.internal.link.core.Parcel.Whole;
 import io.rankmesh.internal.link.core.ReassemblyMemory.Reservation;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -63,7 +62,7 @@ final class ReceiveBuffer {
 
     Arrival read(Payload payload) {
       try {
-        return CurrentHeaders.with(head.headers(), () -> inbox.port.read(payload));
+        return inbox.port.read(payload);
       } catch (IllegalArgumentException e) {
         return Arrival.rejected(new CannotDeserialize(String.valueOf(e.getMessage())));
       } catch (Throwable e) { // a user's deserializer must not stop the link
@@ -194,8 +193,7 @@ final class ReceiveBuffer {
     if (message.head.awaited()) {
       inbox.awaitNext();
     }
-    Optional<UndeliverableReason> why =
-        CurrentHeaders.with(message.head.headers(), () -> arrival.deliver(inbox));
+    Optional<UndeliverableReason> why = arrival.deliver(inbox, message.head.headers());
     if (why.isPresent()) {
       rejects.add(new Reject(message.head.destination(), message.number, why.get()));
     } else {

@@ -20,11 +20,9 @@ import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
 import io.rankmesh.protocol.proc.ResourceName;
 import io.rankmesh.protocol.proc.ResourceState;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Slice;
 import java.time.Instant;
 import java.util.Optional;
@@ -50,7 +48,7 @@ record ActorRequests(
   void onGspawn(Gspawn spawn) {
     Instant startedAt = setup.now();
     boolean isStopping = ledger.isStopping();
-    CurrentHeaders.with(spawn.headers(), () -> start(spawn))
+    start(spawn)
         .whenComplete(
             (reference, failure) ->
                 spawn
@@ -193,7 +191,6 @@ record ActorRequests(
 
   private <M> CompletableFuture<ActorRef<Object>> start(
       String name, Origin origin, ActorType<M, ?> type, Payload params, Slice members) {
-    Labels headers = CurrentHeaders.get();
     // Akka keeps the function below as long as the actor lives, so it must let go of the payload.
     AtomicReference<Payload> unread = new AtomicReference<>(params);
     return actors.start(
@@ -205,7 +202,7 @@ record ActorRequests(
           SpawnContext context =
               new SpawnContext(
                   ports.id(), members.base(), members, setup.incarnation().start(), ports, runtime);
-          return CurrentHeaders.startWith(headers, () -> type.create(context, decoded));
+          return type.create(context, decoded);
         });
   }
 

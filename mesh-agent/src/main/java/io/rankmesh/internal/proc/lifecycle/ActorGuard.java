@@ -7,10 +7,8 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
-import io.rankmesh.actor.CastPoint;
 import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.internal.link.Delivery;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.topology.ActorId;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +64,7 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
     }
     handed = delivery;
     try {
-      return CurrentHeaders.with(
-          delivery.headers(), () -> receive(context, delivery.message(), target));
+      return receive(context, delivery.message(), target);
     } finally {
       handed = null;
     }
@@ -79,14 +76,11 @@ public final class ActorGuard<M> extends BehaviorInterceptor<Object, M> {
   }
 
   /**
-   * Returns how the current message was cast. Returns empty if the calling thread is not handling a
-   * cast message in this actor.
+   * Returns the delivery of the current message. Returns empty if the calling thread is not
+   * handling a cast or a message by name in this actor.
    */
-  Optional<CastPoint> cast() {
-    if (!thread.isInside(Thread.currentThread())) {
-      return Optional.empty();
-    }
-    return handed == null ? Optional.empty() : handed.cast();
+  Optional<Delivery> delivery() {
+    return thread.isInside(Thread.currentThread()) ? Optional.ofNullable(handed) : Optional.empty();
   }
 
   @Override

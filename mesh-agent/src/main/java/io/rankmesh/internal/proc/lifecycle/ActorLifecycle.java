@@ -170,7 +170,7 @@ public final class ActorLifecycle {
     Runnable whenBegun = () -> onBegan(actor, begun);
     AtomicReference<Optional<String>> refusal = new AtomicReference<>(Optional.empty());
     MemberChannels channels = messaging.channels().onSpawned(actor, origin.spawnId());
-    Ports ports = new ActorPorts(actor, messaging, guard::cast, Optional.of(channels));
+    Ports ports = new ActorPorts(actor, messaging, guard::delivery, Optional.of(channels));
     Supplier<Behavior<M>> factory = () -> create(() -> behavior.apply(ports, runtime), refusal);
     ActorRef<Object> ref =
         context.spawn(

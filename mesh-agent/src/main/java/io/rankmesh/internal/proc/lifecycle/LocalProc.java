@@ -11,8 +11,6 @@ import io.rankmesh.internal.proc.ProcClient;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.GuardedActor;
 import io.rankmesh.internal.proc.lifecycle.ActorLifecycle.TerminatedActor;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.routing.CurrentHeaders;
-import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
 import java.util.List;
 import java.util.Optional;
@@ -72,10 +70,8 @@ public final class LocalProc {
    */
   public <M> CompletionStage<ActorRef<M>> spawn(
       String name, Class<M> messages, Function<Ports, Behavior<M>> behavior) {
-    Labels headers = CurrentHeaders.get();
-    Function<Ports, Behavior<M>> withHeaders =
-        ports -> CurrentHeaders.startWith(headers, () -> behavior.apply(ports));
-    return request(begun -> new SpawnLocally<>(name, messages, withHeaders, begun));
+
+    return request(begun -> new SpawnLocally<>(name, messages, behavior, begun));
   }
 
   /**

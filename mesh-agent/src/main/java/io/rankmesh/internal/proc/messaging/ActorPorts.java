@@ -6,7 +6,7 @@ import io.rankmesh.actor.CastPoint;
 import io.rankmesh.actor.Channel;
 import io.rankmesh.actor.Ports;
 import io.rankmesh.actor.Undeliverable;
-import io.rankmesh.protocol.routing.CurrentHeaders;
+import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.PortId;
@@ -20,24 +20,24 @@ import java.util.function.Supplier;
 public class ActorPorts implements Ports {
   private final ActorId id;
   private final ProcMessaging proc;
-  private final Supplier<Optional<CastPoint>> cast;
+  private final Supplier<Optional<Delivery>> current;
   private final Optional<MemberChannels> channels;
   private final AtomicLong nextPort = new AtomicLong(PortId.INBOX + 1);
 
   /**
    * Creates the ports.
    *
-   * @param cast returns how the current message was cast
+   * @param current returns the delivery of the message that is being handled
    * @param channels empty for a client
    */
   public ActorPorts(
       ActorId id,
       ProcMessaging proc,
-      Supplier<Optional<CastPoint>> cast,
+      Supplier<Optional<Delivery>> current,
       Optional<MemberChannels> channels) {
     this.id = id;
     this.proc = proc;
-    this.cast = cast;
+    this.current = current;
     this.channels = channels;
   }
 
@@ -48,22 +48,17 @@ public class ActorPorts implements Ports {
 
   @Override
   public void send(PortId destination, Object message) {
-    proc.router().send(id, destination, message);
+    send(destination, message, Labels.none());
   }
 
   @Override
   public void send(PortId destination, Object message, Labels headers) {
-    CurrentHeaders.run(headers, () -> send(destination, message));
+    proc.router().send(id, destination, message, headers);
   }
 
   @Override
   public CompletableFuture<Done> deliver(PortId destination, Object message) {
     return proc.router().deliver(id, destination, message);
-  }
-
-  @Override
-  public void sendAgain(Undeliverable undeliverable) {
-    proc.router().sendAgain(id, undeliverable);
   }
 
   @Override
@@ -95,12 +90,12 @@ public class ActorPorts implements Ports {
 
   @Override
   public Optional<CastPoint> currentCast() {
-    return cast.get();
+    return current.get().flatMap(Delivery::cast);
   }
 
   @Override
   public Labels currentHeaders() {
-    return CurrentHeaders.get();
+    return current.get().map(Delivery::headers).orElse(Labels.none());
   }
 
   @Override

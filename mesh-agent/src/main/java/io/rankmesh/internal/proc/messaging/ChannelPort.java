@@ -88,7 +88,7 @@ final class ChannelPort implements InboundPort {
       return Arrival.rejected(closed.get());
     }
     Object message = codec.decode(payload, Object.class);
-    return inbox -> hand(new Remote(message, inbox));
+    return (inbox, headers) -> hand(new Remote(message, inbox));
   }
 
   /** Passes a message to the receiver, now or when it is set. Returns the reason for a refusal. */

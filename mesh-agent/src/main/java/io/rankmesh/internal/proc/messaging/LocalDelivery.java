@@ -13,6 +13,7 @@ import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.proc.ProcSettings;
+import io.rankmesh.topology.Labels;
 
 /**
  * A message in the mailbox of an actor that was sent by name on this node. If the actor terminates
@@ -84,6 +85,11 @@ public final class LocalDelivery extends Delivery implements DeadLetterSuppressi
   /** Returns false if the message already has an outcome. */
   private boolean settle() {
     return !sent.isAwaited() || port.awaited.remove(this);
+  }
+
+  @Override
+  public Labels headers() {
+    return sent.envelope().headers();
   }
 
   @Override

@@ -53,7 +53,7 @@ final class LocalPort<M> implements LocalReceiver {
       return Arrival.rejected(ports.missing(id));
     }
     M message = ports.codec().decode(payload, messages);
-    return inbox -> hand(message, Delivery.of(message, inbox));
+    return (inbox, headers) -> hand(message, Delivery.of(message, headers, inbox));
   }
 
   @Override

@@ -3,10 +3,8 @@ package io.rankmesh.internal.proc.messaging;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
-import io.rankmesh.actor.UndeliverableReason.HopsExhausted;
 import io.rankmesh.actor.UndeliverableReason.NoSuchName;
 import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.actor.UndeliverableReason.TimedOut;
@@ -23,7 +21,6 @@ import io.rankmesh.protocol.cast.NodeLost;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.NoSuchProc;
 import io.rankmesh.protocol.proc.MailboxAdminMessage.Unbind;
 import io.rankmesh.protocol.proc.ProcMessage;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
@@ -34,6 +31,7 @@ import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.MeshName;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcAddress;
@@ -91,7 +89,7 @@ public final class Router {
       this.incarnation = incarnation;
     }
 
-    /** Posts a serialized message with the current headers. */
+    /** Posts a serialized message. */
     void post(SentMessage message) {
       message.post(link, target(message.envelope().destination()));
     }
@@ -132,9 +130,10 @@ public final class Router {
    *
    * @throws IllegalArgumentException if the message must be serialized, and that fails
    */
-  void send(ActorId sender, PortId destination, Object message) {
+  void send(ActorId sender, PortId destination, Object message, Labels headers) {
     LinkedProc here = links.local(destination.owner().owner());
-    MessageEnvelope envelope = MessageEnvelope.of(sender, destination, body(message, here));
+    MessageEnvelope envelope =
+        new MessageEnvelope(sender, destination, body(message, here), headers);
     route(new SentMessage(this, envelope, Optional.empty()), here);
   }
 
@@ -145,34 +144,6 @@ public final class Router {
     CompletableFuture<Done> outcome = links.outcomes().add();
     route(new SentMessage(this, envelope, Optional.of(outcome)), here);
     return outcome;
-  }
-
-  /**
-   * Resends a returned message, which uses one more hop.
-   *
-   * @throws IllegalArgumentException if the message was sent by another sender
-   */
-  void sendAgain(ActorId sender, Undeliverable undeliverable) {
-    MessageEnvelope envelope = ((ReturnedMessage) undeliverable).envelope();
-    if (!envelope.sender().equals(sender)) {
-      throw new IllegalArgumentException(
-          sender + " can't resend a message of " + envelope.sender());
-    }
-    if (envelope.hopsLeft() == 0) {
-      links.returnToSender(new ReturnedMessage(envelope, new HopsExhausted()));
-      return;
-    }
-    LinkedProc here = links.local(envelope.destination().owner().owner());
-    MessageBody before = envelope.body();
-    MessageBody body;
-    try {
-      body = here == null && before.payload().isPresent() ? before : body(before.message(), here);
-    } catch (IllegalArgumentException e) {
-      links.returnToSender(new ReturnedMessage(envelope, new CannotDeserialize(e.getMessage())));
-      return;
-    }
-    SentMessage next = new SentMessage(this, envelope.nextHop(body), Optional.empty());
-    CurrentHeaders.run(envelope.headers(), () -> route(next, here));
   }
 
   /**
@@ -216,7 +187,7 @@ public final class Router {
 
   private void flushHere(ProcId to, long incarnation) {
     for (SentMessage waiting : outbox.take(to)) {
-      CurrentHeaders.run(waiting.envelope().headers(), () -> sendHere(waiting, incarnation));
+      sendHere(waiting, incarnation);
     }
     mayBeBuffering = !outbox.isEmpty();
   }
@@ -321,7 +292,7 @@ public final class Router {
     }
     Route route = new Route(links.to(node), incarnation);
     for (SentMessage waiting : outbox.take(to)) {
-      CurrentHeaders.run(waiting.envelope().headers(), () -> route.post(waiting));
+      route.post(waiting);
     }
     routes.put(to, route);
   }

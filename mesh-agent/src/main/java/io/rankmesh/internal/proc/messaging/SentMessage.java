@@ -11,7 +11,6 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.protocol.routing.CurrentHeaders;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.Payload;
@@ -75,7 +74,7 @@ final class SentMessage implements Outgoing.Listener, Held {
     return body.payload().orElseThrow();
   }
 
-  /** Sends the message with the current headers, or holds it. */
+  /** Sends the message, or holds it. */
   void post(Link link, Target target) {
     if (target.isInbox() && isForInbox()) {
       isInFlight = holds.flights().tryAdd(actor(), target.incarnation());
@@ -84,7 +83,7 @@ final class SentMessage implements Outgoing.Listener, Held {
         return;
       }
     }
-    link.post(new Outgoing(target, payload(), this));
+    link.post(new Outgoing(target, payload(), envelope.headers(), this));
   }
 
   /**
@@ -123,18 +122,15 @@ final class SentMessage implements Outgoing.Listener, Held {
   @Override
   public void resend(int rank, Running proc) {
     router.forgetBefore(proc(), proc.incarnation());
-    CurrentHeaders.run(
-        envelope.headers(),
-        () -> {
-          if (proc.node().equals(links.self())) {
-            router.enqueue(this, proc.incarnation());
-          } else {
-            isInFlight = true;
-            holds.flights().add(actor(), proc.incarnation());
-            Target target = new Target(envelope.destination(), proc.incarnation());
-            links.to(proc.node()).post(new Outgoing(target, payload(), this));
-          }
-        });
+
+    if (proc.node().equals(links.self())) {
+      router.enqueue(this, proc.incarnation());
+    } else {
+      isInFlight = true;
+      holds.flights().add(actor(), proc.incarnation());
+      Target target = new Target(envelope.destination(), proc.incarnation());
+      links.to(proc.node()).post(new Outgoing(target, payload(), envelope.headers(), this));
+    }
   }
 
   @Override

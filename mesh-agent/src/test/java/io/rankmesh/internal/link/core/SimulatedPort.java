@@ -42,7 +42,7 @@ final class SimulatedPort implements InboundPort {
   public Arrival read(Payload payload) {
     int id = ByteBuffer.wrap(payload.bytes()).getInt();
     boolean isIntact = payload.equals(ledger.entry(id).payload);
-    return inbox -> {
+    return (inbox, headers) -> {
       ledger.require(isIntact, () -> id + " is read as " + payload);
       return deliver(id, inbox);
     };

@@ -46,7 +46,7 @@ final class TestLink implements Directory {
 
     @Override
     public Arrival read(Payload payload) {
-      return inbox -> {
+      return (inbox, headers) -> {
         if (rejects.isEmpty()) {
           messages.add((int) payload.bytes()[0]);
           payloads.add(payload);
