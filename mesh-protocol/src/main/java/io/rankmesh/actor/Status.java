@@ -21,11 +21,6 @@ public sealed interface Status {
         .indexOf(getClass());
   }
 
-  /** Returns true if this status satisfies a wait for {@code wanted}. Unknown satisfies none. */
-  default boolean isAtLeast(Status wanted) {
-    return !(this instanceof Unknown) && stage() >= wanted.stage();
-  }
-
   /** No resource of this name was ever created. */
   record NotExist() implements Status {
     @Override

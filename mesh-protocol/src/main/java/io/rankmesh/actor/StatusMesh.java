@@ -46,11 +46,6 @@ public record StatusMesh(@JsonValue ValueMesh<Status> statuses) {
         .orElseThrow();
   }
 
-  /** Returns true if every rank satisfies a wait for {@code wanted}. */
-  public boolean isAtLeast(Status wanted) {
-    return statuses.runs().stream().allMatch(run -> run.value().isAtLeast(wanted));
-  }
-
   /**
    * Returns the number of ranks in each stage, in the order of stages, such as {@code {Running=46,
    * Failed=1}}.

@@ -38,7 +38,7 @@ class StatusMeshTest {
   }
 
   @Test
-  @DisplayName("PA-15: the worst status is the latest stage, or Unknown if no rank has failed")
+  @DisplayName("the worst status is the latest stage, or Unknown if no rank has failed")
   void theWorstStatusIsTheLatestStage() {
     Status timeout = new Status.Timeout(Duration.ofSeconds(2));
     Status other = new Status.Failed("other");
@@ -51,14 +51,6 @@ class StatusMeshTest {
     assertThat(worst(RUNNING, other, FAILED)).isEqualTo(other);
     assertThat(worst(FAILED, timeout)).isEqualTo(timeout);
     assertThatThrownBy(StatusMeshTest::worst).isInstanceOf(NoSuchElementException.class);
-  }
-
-  @Test
-  @DisplayName("PA-15: a wait completes when each rank has reached the status")
-  void aWaitIsForEveryRank() {
-    assertThat(mesh(RUNNING, new Status.Stopped()).isAtLeast(RUNNING)).isTrue();
-    assertThat(mesh(RUNNING, new Status.Initializing()).isAtLeast(RUNNING)).isFalse();
-    assertThat(mesh(RUNNING, UNKNOWN).isAtLeast(new Status.NotExist())).isFalse();
   }
 
   private static Status worst(Status... statuses) {

@@ -19,34 +19,11 @@ class StatusTest {
           new Status.Timeout(Duration.ofSeconds(2)));
 
   @Test
-  @DisplayName("PA-15: NotExist < Initializing < Running < Stopping < Stopped < Failed < Timeout")
-  void aWaitIsSatisfiedByThatStageAndAllLaterOnes() {
-    for (int is = 0; is < ORDER.size(); is++) {
-      for (int wanted = 0; wanted < ORDER.size(); wanted++) {
-        assertThat(ORDER.get(is).isAtLeast(ORDER.get(wanted)))
-            .as("%s is at least %s", ORDER.get(is), ORDER.get(wanted))
-            .isEqualTo(is >= wanted);
-      }
-    }
-  }
-
-  @Test
-  @DisplayName("PA-15: a wait for Failed or Timeout ignores the reason")
-  void theReasonOfAFailureDoesNotMatter() {
-    assertThat(new Status.Failed("a").isAtLeast(new Status.Failed("b"))).isTrue();
-    assertThat(
-            new Status.Timeout(Duration.ofMillis(1))
-                .isAtLeast(new Status.Timeout(Duration.ofDays(1))))
-        .isTrue();
-  }
-
-  @Test
-  @DisplayName("PA-15: Unknown never satisfies a wait")
-  void unknownSatisfiesNothing() {
-    for (Status wanted : ORDER) {
-      assertThat(new Status.Unknown().isAtLeast(wanted)).as("%s", wanted).isFalse();
-    }
-    assertThat(new Status.Unknown().isAtLeast(new Status.Unknown())).isFalse();
+  @DisplayName(
+      "Unknown < NotExist < Initializing < Running < Stopping < Stopped < Failed < Timeout")
+  void stagesAreOrdered() {
+    assertThat(ORDER).extracting(Status::stage).containsExactly(0, 1, 2, 3, 4, 5, 6);
+    assertThat(new Status.Unknown().stage()).isNegative();
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.rankmesh.protocol.proc;
 
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.Status;
 import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.Rank;
@@ -67,13 +66,6 @@ public sealed interface ResourceMessage extends ProcMessage {
       implements ResourceMessage {}
 
   /**
-   * Waits until a resource has reached at least the given status, then replies with {@link
-   * RankStatus}. The resource may be created after this message.
-   */
-  record WaitRankStatus(ResourceName name, Status atLeast, ActorRef<RankStatus> replyTo)
-      implements ResourceMessage {}
-
-  /**
    * Requests the state of a resource. The immediate reply is {@link ResourceState}; the status of
    * an unknown name is NotExist.
    */
@@ -85,12 +77,5 @@ public sealed interface ResourceMessage extends ProcMessage {
    */
   record KeepaliveGetState(
       ResourceName name, Duration expiresAfter, ActorRef<ResourceState> replyTo)
-      implements ResourceMessage {}
-
-  /**
-   * Subscribes to the state of a resource. The subscriber receives the current state, and then
-   * every change in order of generation, until it terminates.
-   */
-  record StreamState(ResourceName name, ActorRef<ResourceState> subscriber)
       implements ResourceMessage {}
 }

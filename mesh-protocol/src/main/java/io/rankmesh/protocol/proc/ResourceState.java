@@ -12,15 +12,10 @@ import java.util.Optional;
  * The state of a resource.
  *
  * @param actor empty when the actor was never started
- * @param generation increases with every change; 0 for a resource that does not exist
  * @param timestamp time of the last change on the proc's clock
  */
 public record ResourceState(
-    ResourceName name,
-    Status status,
-    Optional<ActorState> actor,
-    long generation,
-    Instant timestamp)
+    ResourceName name, Status status, Optional<ActorState> actor, Instant timestamp)
     implements MeshSerializable {
   /** The actor of a resource. */
   public record ActorState(

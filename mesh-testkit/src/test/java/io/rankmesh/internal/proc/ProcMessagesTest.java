@@ -7,7 +7,6 @@ import akka.actor.UnhandledMessage;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.Status;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.IntrospectMessage;
 import io.rankmesh.protocol.proc.MailboxAdminMessage;
@@ -89,10 +88,8 @@ class ProcMessagesTest {
         new ResourceMessage.CreateOrUpdate(name, Optional.of(new Rank(0)), spec, anyone()),
         new ResourceMessage.Stop(name, "a test"),
         new ResourceMessage.GetRankStatus(name, anyone()),
-        new ResourceMessage.WaitRankStatus(name, new Status.Running(), anyone()),
         new ResourceMessage.GetState(name, anyone()),
         new ResourceMessage.KeepaliveGetState(name, Duration.ofMinutes(1), anyone()),
-        new ResourceMessage.StreamState(name, anyone()),
         new MailboxAdminMessage.UpdateAddress(TestProc.EPOCH, OTHER, TestProc.INCARNATION, address),
         new MailboxAdminMessage.NoSuchProc(TestProc.EPOCH, OTHER, OTHER.world()),
         new MailboxAdminMessage.Unbind(TestProc.EPOCH, OTHER.world(), Set.of(42L), Set.of(43L)),

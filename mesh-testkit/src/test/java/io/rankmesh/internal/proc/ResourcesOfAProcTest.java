@@ -159,19 +159,15 @@ class ResourcesOfAProcTest {
   }
 
   @Test
-  @DisplayName(
-      "PA-7: a stopped resource is Stopping until its actor has terminated, then permanently Stopped")
-  void aStopIsStoppingThenStopped() {
+  @DisplayName("PA-7: a stopped resource is permanently Stopped")
+  void aStoppedResourceStaysStopped() {
     resources.create(NAME, "worker");
-    TestProbe<ResourceState> stream = resources.stream(NAME);
     resources.awaitStatus(NAME, new Status.Running());
 
     resources.stop(NAME);
     resources.stop(NAME);
 
     resources.awaitStatus(NAME, new Status.Stopped());
-    assertThat(TestResources.statuses(stream, new Status.Stopped()))
-        .containsSubsequence(new Status.Running(), new Status.Stopping(), new Status.Stopped());
     assertThat(resources.create(NAME, "worker").status()).isEqualTo(new Status.Stopped());
     assertThat(proc.actors()).isEmpty();
   }

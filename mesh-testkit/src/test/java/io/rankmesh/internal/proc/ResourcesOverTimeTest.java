@@ -3,23 +3,13 @@ package io.rankmesh.internal.proc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.actor.testkit.typed.javadsl.TestProbe;
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.Status;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent;
 import io.rankmesh.protocol.proc.ActorSupervisionEvent.Cause;
-import io.rankmesh.protocol.proc.RankStatus;
-import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceName;
-import io.rankmesh.protocol.proc.ResourceState;
 import io.rankmesh.testing.TestKits;
-import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Keepalives, waits and streams of resources. */
+/** Keepalives of resources. */
 class ResourcesOverTimeTest {
   private static final ResourceName NAME = new ResourceName("trainer");
   private static final ResourceName OTHER = new ResourceName("logger");
@@ -106,91 +96,5 @@ class ResourcesOverTimeTest {
     }
     assertThat(resources.state(NAME).status()).isEqualTo(new Status.Running());
     assertThat(resources.keepAlive(OTHER, MINUTE).status()).isEqualTo(new Status.NotExist());
-  }
-
-  @Test
-  @DisplayName(
-      "PA-15: a wait gets a reply when its status is reached, even if the"
-          + " resource is created later")
-  void aWaitIsAnsweredWhenItsStatusIsReached() {
-    TestProbe<RankStatus> running = resources.await(NAME, new Status.Running());
-    TestProbe<RankStatus> stopped = resources.await(NAME, new Status.Stopped());
-    TestProbe<RankStatus> never = resources.await(NAME, new Status.Unknown());
-    running.expectNoMessage(Duration.ZERO);
-
-    resources.create(NAME, "worker");
-    running.expectMessage(new RankStatus(ValueOverlay.of(7, new Status.Running())));
-    stopped.expectNoMessage(Duration.ZERO);
-    resources.stop(NAME);
-
-    stopped.expectMessage(new RankStatus(ValueOverlay.of(7, new Status.Stopped())));
-    resources
-        .await(NAME, new Status.Running())
-        .expectMessage(new RankStatus(ValueOverlay.of(7, new Status.Stopped())));
-    never.expectNoMessage(Duration.ZERO);
-  }
-
-  @Test
-  @DisplayName(
-      "PA-24: a stream contains the current state, then each change in order of generations")
-  void aStreamHasEachChange() {
-    TestProbe<ResourceState> stream = resources.stream(NAME);
-    assertThat(stream.receiveMessage().status()).isEqualTo(new Status.NotExist());
-    resources.create(NAME, "worker");
-    resources.awaitStatus(NAME, new Status.Running());
-    proc.agent.tell(new ResourceMessage.StopAll("a test"));
-    proc.awaitEnd();
-
-    List<Long> generations = new ArrayList<>();
-    List<Status> statuses = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
-      ResourceState state = stream.receiveMessage();
-      generations.add(state.generation());
-      statuses.add(state.status());
-    }
-
-    assertThat(generations).isEqualTo(LongStream.rangeClosed(1, 4).boxed().toList());
-    assertThat(statuses)
-        .containsExactly(
-            new Status.Initializing(),
-            new Status.Running(),
-            new Status.Stopping(),
-            new Status.Stopped());
-    stream.expectNoMessage(Duration.ZERO);
-  }
-
-  @Test
-  @DisplayName("PA-24: a resource whose actor does not stop with its proc is Timeout")
-  void aResourceThatDoesNotStopWithItsProcIsTimeout() {
-    resources.create(NAME, "worker");
-    resources.awaitStatus(NAME, new Status.Running());
-    proc.wedgeStubbornly("trainer");
-    TestProbe<ResourceState> stream = resources.stream(NAME);
-    proc.agent.tell(new ResourceMessage.StopAll("a test"));
-
-    proc.timePasses(TestProc.SETTINGS.stopActorTimeout());
-
-    assertThat(
-            TestResources.statuses(
-                stream, new Status.Timeout(TestProc.SETTINGS.stopActorTimeout())))
-        .containsSubsequence(new Status.Running(), new Status.Stopping());
-  }
-
-  @Test
-  @DisplayName("PA-24: a terminated subscriber is removed, and the others stay subscribed")
-  void anEndedSubscriberIsRemoved() {
-    // It stops first, so that the agent's watch reports the termination before the next request.
-    ActorRef<ResourceState> gone = kit.spawn(Behaviors.empty());
-    kit.stop(gone);
-    TestProbe<ResourceState> stays = resources.stream(NAME);
-    assertThat(stays.receiveMessage().generation()).isZero();
-    proc.agent.tell(new ResourceMessage.StreamState(NAME, gone));
-    proc.awaitForgotten();
-    var deadLetters = kit.createDeadLetterProbe();
-
-    resources.create(NAME, "worker");
-
-    assertThat(stays.receiveMessage().generation()).isEqualTo(1);
-    deadLetters.expectNoMessage(Duration.ZERO);
   }
 }

@@ -160,13 +160,6 @@ final class TestProc implements AutoCloseable {
         .resolveActorRef(agent.path().child(name).toSerializationFormat());
   }
 
-  /** Waits until the agent has handled all earlier ends of actors. */
-  void awaitForgotten() {
-    ActorRef<Worker.Order> last = worker("last");
-    last.tell(new Worker.Leave());
-    awaitActors();
-  }
-
   /** Like {@link #wedgedWorker}, but the worker ignores interrupts. */
   ActorRef<Worker.Order> stubbornWorker(String name) {
     ActorRef<Worker.Order> worker = worker(name);

@@ -4,21 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.rankmesh.actor.Status;
-import io.rankmesh.protocol.proc.RankStatus;
 import io.rankmesh.protocol.proc.ResourceMessage;
 import io.rankmesh.protocol.proc.ResourceMessage.ActorSpec;
 import io.rankmesh.protocol.proc.ResourceMessage.CreateOrUpdate;
 import io.rankmesh.protocol.proc.ResourceMessage.GetState;
 import io.rankmesh.protocol.proc.ResourceMessage.KeepaliveGetState;
-import io.rankmesh.protocol.proc.ResourceMessage.StreamState;
-import io.rankmesh.protocol.proc.ResourceMessage.WaitRankStatus;
 import io.rankmesh.protocol.proc.ResourceName;
 import io.rankmesh.protocol.proc.ResourceState;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Rank;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /** Creates, queries and stops the resources of a proc through messages. */
@@ -57,28 +52,8 @@ final class TestResources {
     return caller.receiveMessage();
   }
 
-  TestProbe<RankStatus> await(ResourceName name, Status atLeast) {
-    TestProbe<RankStatus> caller = proc.probe(RankStatus.class);
-    proc.agent.tell(new WaitRankStatus(name, atLeast, caller.getRef()));
-    return caller;
-  }
-
-  TestProbe<ResourceState> stream(ResourceName name) {
-    TestProbe<ResourceState> caller = proc.probe(ResourceState.class);
-    proc.agent.tell(new StreamState(name, caller.getRef()));
-    return caller;
-  }
-
   void awaitStatus(ResourceName name, Status status) {
     Waiting.untilAsserted(() -> assertThat(state(name).status()).isEqualTo(status));
-  }
-
-  static List<Status> statuses(TestProbe<ResourceState> stream, Status last) {
-    List<Status> statuses = new ArrayList<>();
-    do {
-      statuses.add(stream.receiveMessage().status());
-    } while (!statuses.get(statuses.size() - 1).equals(last));
-    return statuses;
   }
 
   void fail(String name) {

@@ -41,7 +41,6 @@ record ActorRequests(
     ActorLeases leases,
     SupervisionEvents events,
     ActorLifecycle actors,
-    ResourceWatchers watchers,
     PayloadCodec codec) {
 
   /** Starts an actor, and replies when the actor has started or has failed to start. */
@@ -115,15 +114,11 @@ record ActorRequests(
       stop(actor(stop.name()), stop.reason());
     } else if (message instanceof ResourceMessage.GetRankStatus get) {
       get.replyTo().tell(ledger.rankStatus(get.name()));
-    } else if (message instanceof ResourceMessage.WaitRankStatus wait) {
-      watchers.await(wait);
     } else if (message instanceof ResourceMessage.GetState get) {
       get.replyTo().tell(ledger.state(get.name(), setup.now()));
     } else if (message instanceof ResourceMessage.KeepaliveGetState keep) {
       leases.lease(actor(keep.name()), keep.expiresAfter(), setup.awakeTime());
       keep.replyTo().tell(ledger.state(keep.name(), setup.now()));
-    } else if (message instanceof ResourceMessage.StreamState stream) {
-      watchers.subscribe(stream, ledger.state(stream.name(), setup.now()));
     }
   }
 
@@ -162,7 +157,7 @@ record ActorRequests(
   }
 
   private ResourceState refused(ResourceName name, String why) {
-    return new ResourceState(name, new Status.Failed(why), Optional.empty(), 0, setup.now());
+    return new ResourceState(name, new Status.Failed(why), Optional.empty(), setup.now());
   }
 
   /** Stops an actor without waiting for it. A failed one counts as stopped afterwards. */

@@ -75,7 +75,6 @@ public final class ProcAgent {
   private final ActorLedger ledger;
   private final ActorLifecycle actors;
   private final ActorRequests requests;
-  private final ResourceWatchers watchers;
   private final SupervisionEvents events = new SupervisionEvents();
   private final Introspection introspection;
   private final Supervisor supervisor;
@@ -104,7 +103,6 @@ public final class ProcAgent {
     messaging = new ProcMessaging(context.getSystem(), setup, self, context.getSelf(), leases);
     ledger = new ActorLedger(setup.proc(), retention, events);
     actors = new ActorLifecycle(context, timers, setup, ledger, leases, messaging, mayRun);
-    watchers = new ResourceWatchers(context, ledger);
     requests =
         new ActorRequests(
             setup,
@@ -113,7 +111,6 @@ public final class ProcAgent {
             leases,
             events,
             actors,
-            watchers,
             new PayloadCodec(context.getSystem()));
     introspection =
         new Introspection(
@@ -373,7 +370,6 @@ public final class ProcAgent {
 
   private Behavior<Command> onActorTerminated(Terminated signal) {
     restartable.onTerminated(signal.getRef().path().name());
-    watchers.forget(signal.getRef());
     return actors.onActorTerminated(signal, this::supervise)
         ? stop.terminateIfStopped()
         : stop.end(1);

@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * The actors of one proc: the state of each running actor, and the last state of each terminated
@@ -46,7 +45,6 @@ public final class ActorLedger {
   private final SortedMap<ActorId, Entry> running = new TreeMap<>();
   private final SortedMap<ActorId, Entry> clients = new TreeMap<>();
   private final Map<ActorId, Entry> ended = new LinkedHashMap<>(); // oldest first
-  private Consumer<ResourceState> listener = state -> {};
   private int clientsMade;
   private boolean stopping;
   private final TreeSet<ActorId> stopped = new TreeSet<>(); // since the stop of the proc began
@@ -82,7 +80,6 @@ public final class ActorLedger {
     boolean hasBegun;
     Optional<String> failure = Optional.empty();
     String stopReason = "stopped by itself";
-    long generation;
     Instant changedAt;
 
     Entry(ActorId actor, Origin origin, Instant now) {
@@ -107,11 +104,6 @@ public final class ActorLedger {
     this.proc = proc;
     this.retention = retention;
     this.events = events;
-  }
-
-  /** Sets the listener that receives each new state of an actor. */
-  public void onChange(Consumer<ResourceState> newListener) {
-    listener = newListener;
   }
 
   /** Adds a starting actor, or returns the reason why no actor can be started. */
@@ -141,11 +133,10 @@ public final class ActorLedger {
     }
   }
 
-  /** Replaces the previous actor of this name, and continues its generations. */
+  /** Replaces the previous actor of this name. */
   private Entry successor(String name, Origin origin, Instant now) {
     Entry entry = new Entry(actor(name), origin, now);
-    Entry previous = ended.remove(entry.actor);
-    entry.generation = previous == null ? 0 : previous.generation;
+    ended.remove(entry.actor);
     return entry;
   }
 
@@ -313,7 +304,7 @@ public final class ActorLedger {
   public ResourceState state(ResourceName name, Instant now) {
     Entry entry = find(name.value());
     return entry == null
-        ? new ResourceState(name, new Status.NotExist(), Optional.empty(), 0, now)
+        ? new ResourceState(name, new Status.NotExist(), Optional.empty(), now)
         : state(entry);
   }
 
@@ -324,7 +315,7 @@ public final class ActorLedger {
             ? Optional.of(new ActorState(entry.actor, entry.origin.rank(), eventsOf(entry)))
             : Optional.empty();
     ResourceName name = new ResourceName(entry.actor.name());
-    return new ResourceState(name, entry.status, actor, entry.generation, entry.changedAt);
+    return new ResourceState(name, entry.status, actor, entry.changedAt);
   }
 
   /** Returns the status on this rank, or an empty overlay if the actor is unknown. */
@@ -334,13 +325,6 @@ public final class ActorLedger {
         entry == null
             ? ValueOverlay.empty()
             : ValueOverlay.of(entry.origin.rank().value(), entry.status));
-  }
-
-  /** Returns true if an actor has reached the status {@code wanted}; never for Unknown. */
-  public boolean hasReached(ResourceName name, Status wanted) {
-    Entry entry = find(name.value());
-    Status status = entry == null ? new Status.NotExist() : entry.status;
-    return !(wanted instanceof Status.Unknown) && status.isAtLeast(wanted);
   }
 
   private Status failed(Entry entry) {
@@ -384,9 +368,7 @@ public final class ActorLedger {
 
   private void change(Entry entry, Status next, Instant now) {
     entry.status = next;
-    entry.generation++;
     entry.changedAt = now;
-    listener.accept(state(entry));
   }
 
   private Entry find(String name) {

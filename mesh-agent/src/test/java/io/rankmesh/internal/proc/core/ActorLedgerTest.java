@@ -15,11 +15,9 @@ import io.rankmesh.topology.Rank;
 import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -36,12 +34,6 @@ class ActorLedgerTest {
 
   private final SupervisionEvents events = new SupervisionEvents();
   private final ActorLedger ledger = new ActorLedger(ProcId.parse("train[3]"), 2, events);
-  private final List<ResourceState> changes = new ArrayList<>();
-
-  @BeforeEach
-  void listen() {
-    ledger.onChange(changes::add);
-  }
 
   @Test
   @DisplayName("PA-3: a name is in use until its actor has ended")
@@ -86,28 +78,33 @@ class ActorLedgerTest {
   }
 
   @Test
-  @DisplayName("PA-24: each change has the next generation, including changes of a later actor")
-  void eachChangeHasTheNextGeneration() {
+  void anActorThatDoesNotStopInTimeIsTimeoutUntilItHasTerminated() {
     running("a", ACTOR);
-    ledger.stop(A, "a test", T0);
-    ledger.stop(A, "again", T0);
-    ledger.interrupted(A, FIVE, T0);
-    ledger.interrupted(A, FIVE, T0);
-    ledger.terminated(A, false, "stopped", T0);
-    ledger.start("a", ACTOR, T0);
+    assertThat(status()).isEqualTo(new Status.Running());
 
-    assertThat(changes)
-        .extracting(ResourceState::generation)
-        .containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
-    assertThat(changes)
-        .extracting(ResourceState::status)
-        .containsExactly(
-            new Status.Initializing(),
-            new Status.Running(),
-            new Status.Stopping(),
-            new Status.Timeout(FIVE),
-            new Status.Stopped(),
-            new Status.Initializing());
+    ledger.stop(A, "a test", T0);
+    assertThat(status()).isEqualTo(new Status.Stopping());
+
+    ledger.interrupted(A, FIVE, T0);
+    ledger.stop(A, "again", T0);
+    assertThat(status()).isEqualTo(new Status.Timeout(FIVE));
+
+    ledger.terminated(A, false, "stopped", T0);
+    assertThat(status()).isEqualTo(new Status.Stopped());
+
+    ledger.start("a", ACTOR, T0);
+    assertThat(status()).isEqualTo(new Status.Initializing());
+  }
+
+  @Test
+  void anActorThatDoesNotStopWithItsProcIsTimeout() {
+    running("a", RESOURCE);
+
+    ledger.stopAll("a test", T0);
+    assertThat(status()).isEqualTo(new Status.Stopping());
+
+    ledger.abortAll(FIVE, T0);
+    assertThat(status()).isEqualTo(new Status.Timeout(FIVE));
   }
 
   @Test
@@ -117,7 +114,7 @@ class ActorLedgerTest {
 
     Status failed = new Status.Failed("no such type");
     assertThat(ledger.state(NAME, T0.plusSeconds(9)))
-        .isEqualTo(new ResourceState(NAME, failed, Optional.empty(), 1, T0));
+        .isEqualTo(new ResourceState(NAME, failed, Optional.empty(), T0));
     assertThat(ledger.rankStatus(NAME).overlay()).isEqualTo(ValueOverlay.of(7, failed));
 
     ledger.stop(A, "a test", T0);
@@ -161,7 +158,7 @@ class ActorLedgerTest {
     assertThat(ledger.state(NAME, T0))
         .isEqualTo(
             new ResourceState(
-                NAME, failed, Optional.of(new ActorState(A, RANK, List.of(event))), 3, T0));
+                NAME, failed, Optional.of(new ActorState(A, RANK, List.of(event))), T0));
     assertThat(ledger.rankStatus(NAME).overlay()).isEqualTo(ValueOverlay.of(7, failed));
   }
 
@@ -170,21 +167,6 @@ class ActorLedgerTest {
   void anUnknownNameIsNotExist() {
     assertThat(status()).isEqualTo(new Status.NotExist());
     assertThat(ledger.rankStatus(NAME).overlay().isEmpty()).isTrue();
-  }
-
-  @Test
-  @DisplayName(
-      "PA-15: a wait ends when its status is reached or passed; a wait for Unknown never ends")
-  void aWaitEndsWhenItsStatusIsReached() {
-    assertThat(ledger.hasReached(NAME, new Status.NotExist())).isTrue();
-    assertThat(ledger.hasReached(NAME, new Status.Initializing())).isFalse();
-
-    running("a", ACTOR);
-
-    assertThat(ledger.hasReached(NAME, new Status.Initializing())).isTrue();
-    assertThat(ledger.hasReached(NAME, new Status.Running())).isTrue();
-    assertThat(ledger.hasReached(NAME, new Status.Stopping())).isFalse();
-    assertThat(ledger.hasReached(NAME, new Status.Unknown())).isFalse();
   }
 
   @Test
