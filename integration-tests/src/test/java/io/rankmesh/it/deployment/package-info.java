@@ -1,5 +1,2 @@
-/**
- * The ways to deploy a mesh: as a dependency, embedded, with discovery, on Kubernetes, and by a
- * rolling upgrade.
- */
+/** The ways to deploy a mesh: as a dependency, embedded, with discovery, and on Kubernetes. */
 package io.rankmesh.it.deployment;

@@ -56,12 +56,7 @@ public final class Distribution {
 
   /** Returns the command {@code mesh} without arguments. */
   static List<String> mesh() {
-    return java(directory(), archiveOptions());
-  }
-
-  /** Returns the command {@code mesh} of the distribution in a directory. */
-  static List<String> mesh(Path directory) {
-    return directory.equals(directory()) ? mesh() : java(directory, List.of());
+    return java(archiveOptions());
   }
 
   /** Creating the archive takes longer than it saves, unless the tests start many JVMs. */
@@ -83,9 +78,9 @@ public final class Distribution {
         .toList();
   }
 
-  /** Like {@link #mesh(Path)}, with the test classes added to the class path. */
-  static List<String> meshWithTestClasses(Path directory) {
-    List<String> command = mesh(directory);
+  /** Like {@link #mesh}, with the test classes added to the class path. */
+  static List<String> meshWithTestClasses() {
+    List<String> command = mesh();
     int classPath = command.indexOf("-cp") + 1;
     command.set(
         classPath, command.get(classPath) + File.pathSeparator + property("mesh.testClasses"));
@@ -121,8 +116,8 @@ public final class Distribution {
     return command;
   }
 
-  private static List<String> java(Path directory, List<String> options) {
-    Path jar = directory.resolve("mesh.jar");
+  private static List<String> java(List<String> options) {
+    Path jar = directory().resolve("mesh.jar");
     if (!Files.isReadable(jar)) {
       throw new AssertionError(jar + " is not there; run `mvn package` first");
     }
@@ -181,7 +176,7 @@ public final class Distribution {
     private static void make(Path archive, Path log) throws IOException {
       Path part = archive.resolveSibling("part.jsa");
       Files.deleteIfExists(part);
-      List<String> command = java(directory(), List.of("-XX:ArchiveClassesAtExit=" + part));
+      List<String> command = java(List.of("-XX:ArchiveClassesAtExit=" + part));
       command.add("warm-up");
       Process process =
           new ProcessBuilder(command)

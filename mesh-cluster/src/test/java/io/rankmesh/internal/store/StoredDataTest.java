@@ -70,24 +70,6 @@ class StoredDataTest {
   }
 
   @Test
-  @DisplayName("SY-2, SA-19: worlds that an earlier version has stored are kept")
-  void missingListsAreEmpty() throws IOException {
-    WorldRecord.Created stored = Records.world("train", 2);
-    ObjectNode tree = tree(bucket(stored));
-    ((ObjectNode) tree.at("/worlds/0")).remove(List.of("changes", "deaths", "failures"));
-
-    WorldRecord.Created read = (WorldRecord.Created) read(tree).worlds().get(0);
-
-    assertThat(read)
-        .usingRecursiveComparison()
-        .ignoringFields("changes", "deaths", "failures")
-        .isEqualTo(stored);
-    assertThat(read.changes()).isEmpty();
-    assertThat(read.deaths()).isEmpty();
-    assertThat(read.failures()).isEmpty();
-  }
-
-  @Test
   @DisplayName(
       "SA-19: the buckets of 1,000 worlds, or of one world with 2,000 hosts, fit into Artery's "
           + "frames")

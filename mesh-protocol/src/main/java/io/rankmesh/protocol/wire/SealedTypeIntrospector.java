@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
-import io.rankmesh.protocol.system.WorldRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +20,7 @@ import java.util.Set;
 /**
  * Describes the mesh's own messages to Jackson.
  *
- * <p>Rejects null or missing components, unless they are Optional, and nulls in collections. A
- * missing list of a {@link WorldRecord} is empty, because earlier versions stored records without
- * it.
+ * <p>Rejects null or missing components, unless they are Optional, and nulls in collections.
  *
  * <p>Adds a {@code "type"} property with the simple name of the record to fields whose type is a
  * sealed interface. The subtypes come from {@link Class#getPermittedSubclasses()}, so no list of
@@ -74,10 +71,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
         || annotated.getRawType() == Optional.class) {
       return JsonSetter.Value.empty();
     }
-    boolean isStoredList =
-        annotated.getRawType() == List.class
-            && member.getDeclaringClass().getEnclosingClass() == WorldRecord.class;
-    return JsonSetter.Value.construct(isStoredList ? Nulls.AS_EMPTY : Nulls.FAIL, Nulls.FAIL);
+    return JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL);
   }
 
   private static boolean isUnion(Class<?> type) {

@@ -10,7 +10,6 @@ import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.ProcSnapshot;
 import io.rankmesh.protocol.proc.IntrospectReply;
 import io.rankmesh.protocol.system.SystemMessage;
-import io.rankmesh.protocol.system.WorldRecord;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcId;
@@ -124,8 +123,6 @@ class OtherVersionsTest {
     Class<?> type = component.getDeclaringRecord();
     if (component.getType() == Optional.class) {
       assertThat(wire.read(tree, type)).extracting(component.getName()).isEqualTo(Optional.empty());
-    } else if (component.getType() == List.class && WorldRecord.class.isAssignableFrom(type)) {
-      assertThat(wire.read(tree, type)).extracting(component.getName()).isEqualTo(List.of());
     } else {
       assertThatThrownBy(() -> wire.read(tree, type))
           .hasCauseInstanceOf(JsonMappingException.class)
