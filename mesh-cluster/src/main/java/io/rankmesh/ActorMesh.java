@@ -11,6 +11,7 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableException;
 import io.rankmesh.internal.ask.ActorCalls;
 import io.rankmesh.internal.ask.AskMessages;
+import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.Recipients;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
@@ -20,7 +21,6 @@ import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.supervision.MemberSpawner;
 import io.rankmesh.internal.supervision.SupervisorHandle;
-import io.rankmesh.protocol.Timeouts;
 import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.Slice;
@@ -242,7 +242,7 @@ public final class ActorMesh<M> {
 
   /**
    * Returns a flow that asks every member for each element, and emits the replies in the order of
-   * the elements. Each ask has the timeout {@code mesh.client.ask-timeout}.
+   * the elements. Each ask has the {@linkplain Ask#within default timeout}.
    *
    * <p>The stream fails with {@link MeshException} if a member does not reply. With a resuming
    * supervision strategy, the element is dropped instead.
@@ -255,7 +255,7 @@ public final class ActorMesh<M> {
    */
   public <I, R> Flow<I, ValueMesh<R>, NotUsed> flow(
       int parallelism, Class<R> replies, BiFunction<I, ActorRef<R>, M> message) {
-    return flow(parallelism, world.settings().askTimeout(), replies, message);
+    return askEachElement(parallelism, defaultTimeout(), replies, message);
   }
 
   /**
@@ -266,7 +266,14 @@ public final class ActorMesh<M> {
    */
   public <I, R> Flow<I, ValueMesh<R>, NotUsed> flow(
       int parallelism, Duration timeout, Class<R> replies, BiFunction<I, ActorRef<R>, M> message) {
-    Timeouts.checkPositive(timeout);
+    return askEachElement(parallelism, AskTimeout.fixed(timeout), replies, message);
+  }
+
+  private <I, R> Flow<I, ValueMesh<R>, NotUsed> askEachElement(
+      int parallelism,
+      AskTimeout timeout,
+      Class<R> replies,
+      BiFunction<I, ActorRef<R>, M> message) {
     return window()
         .atMost(parallelism)
         .flow(
@@ -277,10 +284,15 @@ public final class ActorMesh<M> {
   }
 
   private <R> StreamWindow.Sent<ValueMesh<R>> askAsElement(
-      AskMessages<M, R> request, Duration timeout) {
+      AskMessages<M, R> request, AskTimeout timeout) {
     AtomicLong sizeBytes = new AtomicLong();
     CompletableFuture<Gathered<R>> replies =
-        newAsk(new AskMessages.Measured<>(request, sizeBytes::set)).within(timeout).gather();
+        new Ask<>(
+                this,
+                new AskMessages.Measured<>(request, sizeBytes::set),
+                timeout,
+                Optional.empty())
+            .gather();
     return new StreamWindow.Sent<>(sizeBytes.get(), replies.thenApply(Gathered::valuesOrThrow));
   }
 
@@ -326,8 +338,11 @@ public final class ActorMesh<M> {
   }
 
   private <R> Ask<R> newAsk(AskMessages<M, R> messages) {
-    Duration timeout = world.settings().askTimeout();
-    return new Ask<>(this, messages, timeout, timeout);
+    return new Ask<>(this, messages, defaultTimeout(), Optional.empty());
+  }
+
+  private AskTimeout defaultTimeout() {
+    return new AskTimeout(world.settings().askTimeout(), world.settings().timeoutPerMib());
   }
 
   Recipients recipients() {

@@ -1,13 +1,11 @@
 package io.rankmesh;
 
 import akka.Done;
-import io.rankmesh.actor.Reducer;
 import io.rankmesh.internal.ask.AskMessages;
+import io.rankmesh.internal.ask.AskTimeout;
 import io.rankmesh.internal.ask.Gather;
 import io.rankmesh.internal.ask.ReplySink;
 import io.rankmesh.internal.proc.lifecycle.LocalProcs;
-import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.routing.Payload;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,20 +20,22 @@ import java.util.function.BinaryOperator;
  * members do not fail a {@link Gathered} or {@link Reduced} result: it contains the reason for each
  * of them, starting with the root cause.
  *
- * <p>Timeouts measure a lack of progress. A member's timeout starts again while its request or
- * reply is being transferred, or is queued behind a large message to the same actor mesh.
+ * <p>The timeout starts when the request is sent, and includes the transfer of the request and of
+ * the replies.
  *
  * @param <R> type of the replies
  */
 public final class Ask<R> {
   private final ActorMesh<?> mesh;
   private final AskMessages<?, R> messages;
-  private final Duration timeout;
-  private final Duration idleTimeout;
+  private final AskTimeout timeout;
+  private final Optional<AskTimeout> idleTimeout;
 
-  Ask(ActorMesh<?> mesh, AskMessages<?, R> messages, Duration timeout, Duration idleTimeout) {
-    Timeouts.checkPositive(timeout);
-    Timeouts.checkPositive(idleTimeout);
+  Ask(
+      ActorMesh<?> mesh,
+      AskMessages<?, R> messages,
+      AskTimeout timeout,
+      Optional<AskTimeout> idleTimeout) {
     this.mesh = mesh;
     this.messages = messages;
     this.timeout = timeout;
@@ -44,13 +44,12 @@ public final class Ask<R> {
 
   /**
    * Returns a copy with this timeout for the reply of each member. The default is {@code
-   * mesh.client.ask-timeout}.
+   * mesh.client.ask-timeout}, and grows with the size of the request.
    *
    * @param total positive, at most 10 days
    */
   public Ask<R> within(Duration total) {
-    boolean hasIdleTimeout = idleTimeout.compareTo(timeout) < 0;
-    return new Ask<>(mesh, messages, total, hasIdleTimeout ? idleTimeout : total);
+    return new Ask<>(mesh, messages, AskTimeout.fixed(total), idleTimeout);
   }
 
   /**
@@ -59,7 +58,7 @@ public final class Ask<R> {
    * @param idle must be positive
    */
   public Ask<R> idle(Duration idle) {
-    return new Ask<>(mesh, messages, timeout, idle);
+    return new Ask<>(mesh, messages, timeout, Optional.of(AskTimeout.fixed(idle)));
   }
 
   /**
@@ -80,7 +79,7 @@ public final class Ask<R> {
 
   /** Collects the reply or failure of every member. */
   public CompletableFuture<Gathered<R>> gather() {
-    return ask(ReplySink.gather(mesh.size()), Optional.empty());
+    return ask(ReplySink.gather(mesh.size()));
   }
 
   /**
@@ -91,47 +90,23 @@ public final class Ask<R> {
    * @return fails with any exception that the consumer throws
    */
   public CompletableFuture<Done> stream(ReplyConsumer<R> consumer) {
-    return ask(ReplySink.stream(consumer), Optional.empty());
+    return ask(ReplySink.stream(consumer));
   }
 
   /**
-   * Combines the replies in rank order, with the grouping that {@link Reducer} describes. Each node
-   * combines the replies of adjacent members first, so that it sends few values.
+   * Combines the replies in rank order, on this node.
    *
-   * @return the combined value; fails with IllegalArgumentException if the reducer cannot be
-   *     serialized, and with the reducer's exception if it cannot combine two replies
-   */
-  public CompletableFuture<Reduced<R>> reduce(Reducer<R> reducer) {
-    Payload payload;
-    try {
-      payload = mesh.world().controlPlaneClient().codec().encode(reducer);
-    } catch (IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-    return ask(ReplySink.reduce(reducer), Optional.of(payload));
-  }
-
-  /**
-   * Combines the replies in rank order on this node, with the same grouping as {@link
-   * #reduce(Reducer)}. Every reply crosses the network.
+   * <p>The grouping depends only on the ranks: {@code ((0 1) (2 3)) ((4 5) (6 7))} and so on,
+   * without the ranks that have failed. The same floating-point replies therefore give the same
+   * bits, regardless of timing and placement.
    *
    * @param identity result if no member replies
-   * @param op associative; called on an actor's thread, must not block
+   * @param op associative, but need not be commutative; its left argument comes from the lower
+   *     ranks. Called on an actor's thread; must not block.
+   * @return fails with any exception that {@code op} throws
    */
   public CompletableFuture<Reduced<R>> reduce(R identity, BinaryOperator<R> op) {
-    Reducer<R> local = // never leaves this node, so it need not be serializable
-        new Reducer<>() {
-          @Override
-          public R identity() {
-            return identity;
-          }
-
-          @Override
-          public R combine(R left, R right) {
-            return op.apply(left, right);
-          }
-        };
-    return ask(ReplySink.reduce(local), Optional.empty());
+    return ask(ReplySink.reduce(identity, op));
   }
 
   /**
@@ -149,15 +124,14 @@ public final class Ask<R> {
             });
   }
 
-  private <T> CompletableFuture<T> ask(ReplySink<R, T> sink, Optional<Payload> reducer) {
+  private <T> CompletableFuture<T> ask(ReplySink<R, T> sink) {
     return Gather.ask(
         mesh.world(),
         new Gather.Request<>(
             mesh.recipients(),
             messages,
             timeout,
-            idleTimeout,
-            reducer,
+            idleTimeout.orElse(timeout),
             LocalProcs.currentActor(),
             sink));
   }

@@ -5,7 +5,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.SpawnContext;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,19 +22,6 @@ final class Counter {
   record Total(ActorRef<Long> replyTo) implements Message {}
 
   record Where(ActorRef<String> replyTo) implements Message {}
-
-  /** A custom reducer is a record, because it is sent to the nodes of the members. */
-  record Largest() implements Reducer<Long> {
-    @Override
-    public Long identity() {
-      return Long.MIN_VALUE;
-    }
-
-    @Override
-    public Long combine(Long left, Long right) {
-      return Math.max(left, right);
-    }
-  }
 
   static Behavior<Message> create(SpawnContext where, Params params) {
     AtomicLong total = new AtomicLong();

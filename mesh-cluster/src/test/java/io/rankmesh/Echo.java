@@ -6,7 +6,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.ActorTypeProvider;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.SpawnContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,18 +45,11 @@ final class Echo {
   /** Writes to the standard error of the actor's process. */
   record Complain(String text) implements Command {}
 
-  record Heard(int rank, List<String> texts) implements MeshSerializable {}
+  record Heard(int rank, List<String> texts) implements MeshSerializable {
+    static final Heard NOTHING = new Heard(-1, List.of());
 
-  /** Combines all texts in rank order. */
-  record Joined() implements Reducer<Heard> {
-    @Override
-    public Heard identity() {
-      return new Heard(-1, List.of());
-    }
-
-    @Override
-    public Heard combine(Heard left, Heard right) {
-      return new Heard(-1, Stream.concat(left.texts().stream(), right.texts().stream()).toList());
+    Heard followedBy(Heard other) {
+      return new Heard(-1, Stream.concat(texts.stream(), other.texts.stream()).toList());
     }
   }
 

@@ -14,7 +14,6 @@ import io.rankmesh.Diary.Ignore;
 import io.rankmesh.Diary.NestedQuery;
 import io.rankmesh.Diary.Query;
 import io.rankmesh.Diary.Write;
-import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
@@ -40,7 +39,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Messages to members that restart on request, on three hosts that relay casts in a chain. */
+/** Messages to members that restart on request, on three hosts . */
 class HeldMessagesTest {
   private static final String INIT = "init";
   private static final AtomicInteger WORLDS = new AtomicInteger();
@@ -61,21 +60,9 @@ class HeldMessagesTest {
     }
   }
 
-  record Concat() implements Reducer<String> {
-    @Override
-    public String identity() {
-      return "";
-    }
-
-    @Override
-    public String combine(String left, String right) {
-      return left + right;
-    }
-  }
-
   @BeforeAll
   static void start() {
-    String settings = Nodes.QUICK_RETRY + "mesh.client.advanced.cast-width = 1";
+    String settings = Nodes.QUICK_RETRY;
     local =
         LocalMesh.start(
             3,
@@ -125,7 +112,7 @@ class HeldMessagesTest {
     mesh.scatter(rank -> new Write("scatter " + rank));
     var delivered = mesh.deliver(new Write("deliver"));
     var gathered = mesh.ask(String.class, to -> new Query("gather", to)).gather();
-    var reduced = mesh.ask(String.class, to -> new Query("reduce", to)).reduce(new Concat());
+    var reduced = mesh.ask(String.class, to -> new Query("reduce", to)).reduce("", String::concat);
     var each =
         mesh.slice("host", 1).askEach(String.class, (i, to) -> new Query("each " + i, to)).gather();
     var flowed =
@@ -142,7 +129,7 @@ class HeldMessagesTest {
     assertThat(get(reduced).valueOrThrow()).isEqualTo("0123");
     assertThat(get(each).valuesOrThrow().values()).containsExactly("2", "3");
     assertThat(get(flowed).values()).hasSize(4);
-    assertThat(diary(3)) // relayed casts are not ordered with scatters
+    assertThat(diary(3))
         .hasSize(10)
         .startsWith(START, START, INIT)
         .containsSubsequence("cast", "deliver", "gather", "reduce", "flow")
@@ -174,7 +161,7 @@ class HeldMessagesTest {
     assertThat(get(nested).valuesOrThrow().values()).containsExactly("0", "1", "2", "3");
     assertThatThrownBy(() -> get(impatient)).hasMessageContaining("did not reply");
     get(mesh.at(3).ask(String.class, to -> new Query("last", to)).one());
-    assertThat(diary(3)) // a request that is not copied takes no relay, and may overtake
+    assertThat(diary(3))
         .containsOnlyOnce("nested")
         .filteredOn(text -> !text.equals("nested"))
         .containsExactly(START, START, START, INIT, "held", "late", "last");

@@ -42,7 +42,7 @@ class KilledProcessesTest {
     mesh.scatter(rank -> new Echo.Complain("out of luck on " + rank));
     get(mesh.ask(Heard.class, Echo.Recall::new).gather());
     CompletionStage<Reduced<Heard>> running =
-        mesh.ask(Heard.class, Echo.StaySilent::new).reduce(new Echo.Joined());
+        mesh.ask(Heard.class, Echo.StaySilent::new).reduce(Heard.NOTHING, Heard::followedBy);
 
     kill(world, 1);
     kill(world, 2);

@@ -43,7 +43,7 @@ class LostRanksTest {
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
     mesh.scatter(rank -> new Echo.Remember("" + rank));
     CompletionStage<Reduced<Heard>> running =
-        mesh.ask(Heard.class, Echo.StaySilent::new).reduce(new Echo.Joined());
+        mesh.ask(Heard.class, Echo.StaySilent::new).reduce(Heard.NOTHING, Heard::followedBy);
 
     for (int rank : List.of(1, 2)) {
       LostProcs.end(local.system(), world.procs().get(rank));
@@ -69,7 +69,7 @@ class LostRanksTest {
     ActorMesh<Command> mesh = spawn(world, Ownership.continueOnFailure());
     mesh.scatter(rank -> new Echo.Remember("" + rank));
     CompletionStage<Reduced<Heard>> running =
-        mesh.ask(Heard.class, Echo.StaySilent::new).reduce(new Echo.Joined());
+        mesh.ask(Heard.class, Echo.StaySilent::new).reduce(Heard.NOTHING, Heard::followedBy);
 
     mesh.at(0).cast(new Echo.Throw());
     mesh.at(77).cast(new Echo.Throw());

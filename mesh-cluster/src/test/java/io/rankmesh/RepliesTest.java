@@ -12,8 +12,6 @@ import com.typesafe.config.ConfigFactory;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.Reducer;
-import io.rankmesh.actor.Reducers;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.testing.Waiting;
 import java.time.Duration;
@@ -25,6 +23,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -93,19 +92,6 @@ class RepliesTest {
     @JsonCreator
     static Unreadable read(int number) {
       throw new IllegalStateException("not to be read");
-    }
-  }
-
-  /** Accepts replies of any type. */
-  record Last() implements Reducer<Object> {
-    @Override
-    public Object identity() {
-      return "";
-    }
-
-    @Override
-    public Object combine(Object left, Object right) {
-      return right;
     }
   }
 
@@ -180,6 +166,13 @@ class RepliesTest {
     }
   }
 
+  private static double[] add(double[] left, double[] right) {
+    if (left.length != right.length) {
+      throw new IllegalArgumentException("cannot add arrays of different lengths");
+    }
+    return IntStream.range(0, left.length).mapToDouble(i -> left[i] + right[i]).toArray();
+  }
+
   @BeforeAll
   static void start() {
     local = LocalMesh.start(1, ConfigFactory.defaultApplication(), TYPE);
@@ -197,7 +190,7 @@ class RepliesTest {
     Ask<double[]> ask = caller.ask(double[].class, Answer.DATA, data);
 
     List<double[]> each = get(ask.gather()).valuesOrThrow().values();
-    double[] sum = get(ask.reduce(Reducers.doubleArraySum())).valueOrThrow();
+    double[] sum = get(ask.reduce(new double[0], RepliesTest::add)).valueOrThrow();
 
     assertThat(each).hasSize(RANKS).allMatch(reply -> Arrays.equals(reply, data));
     assertThat(Arrays.mismatch(sum, Arrays.stream(data).map(x -> RANKS * x).toArray()))
@@ -208,20 +201,19 @@ class RepliesTest {
   @MethodSource("callers")
   @DisplayName("AM-21: a reply that cannot be serialized or deserialized fails with the reason")
   void anInvalidReplyFailsImmediately(Caller caller) {
-    verifyFails(caller.ask(Object.class, Answer.UNSERIALIZABLE), new Last(), "Unserializable");
-    verifyFails(caller.ask(Object.class, Answer.UNREADABLE), new Last(), "not to be read");
-    verifyFails(caller.ask(Long.class, Answer.TEXT), Reducers.longSum(), "java.lang.String");
+    verifyFails(caller.ask(Object.class, Answer.UNSERIALIZABLE), "Unserializable");
+    verifyFails(caller.ask(Object.class, Answer.UNREADABLE), "not to be read");
+    verifyFails(caller.ask(Long.class, Answer.TEXT), "java.lang.String");
   }
 
-  private static <R> void verifyFails(Ask<R> ask, Reducer<R> reducer, String reason) {
+  private static <R> void verifyFails(Ask<R> ask, String reason) {
     Queue<Reply<R>> streamed = new ConcurrentLinkedQueue<>();
     get(ask.stream((rank, reply) -> streamed.add(reply)));
     List<Collection<? extends Reply<R>>> results =
         List.of(
             streamed,
             get(ask.gather()).replies().values(),
-            get(ask.reduce(reducer)).failed().values(),
-            get(ask.reduce(reducer.identity(), reducer::combine)).failed().values());
+            get(ask.reduce(null, (left, right) -> right)).failed().values());
     for (Collection<? extends Reply<R>> replies : results) {
       assertThat(replies).hasSize(RANKS);
       for (Reply<R> reply : replies) {
@@ -234,22 +226,21 @@ class RepliesTest {
 
   @ParameterizedTest
   @EnumSource
-  @DisplayName("AM-20: both kinds of reduction group doubles as a binary tree over the ranks")
+  @DisplayName("AM-20: a reduction groups doubles as a binary tree over the ranks")
   void doublesAreGroupedByRank(Node node) {
     Ask<Double> ask = new Caller(node, Form.RECORD).ask(Double.class, Answer.TERM);
     double expected = ((TERMS[0] + TERMS[1]) + (TERMS[2] + TERMS[3])) + TERMS[4];
 
-    assertThat(get(ask.reduce(Reducers.doubleSum())).valueOrThrow()).isEqualTo(expected);
     assertThat(get(ask.reduce(0.0, Double::sum)).valueOrThrow()).isEqualTo(expected);
   }
 
   @Test
-  @DisplayName("AM-20: replies that cannot be combined fail the ask with the reducer's exception")
+  @DisplayName("AM-20: replies that cannot be combined fail the ask with the function's exception")
   void incompatibleRepliesFailTheAsk() {
     Ask<double[]> ask =
         new Caller(Node.OTHER, Form.RECORD).ask(double[].class, Answer.RANK_AS_LENGTH);
 
-    assertThatThrownBy(ask.reduce(Reducers.doubleArraySum())::join)
+    assertThatThrownBy(ask.reduce(new double[0], RepliesTest::add)::join)
         .rootCause()
         .hasMessageContaining("cannot add arrays");
   }
@@ -260,7 +251,8 @@ class RepliesTest {
     Ask<double[]> ask =
         new Caller(Node.OTHER, Form.RECORD).ask(double[].class, Answer.REUSED_BUFFER, 1);
 
-    assertThat(get(ask.reduce(Reducers.doubleArraySum())).valueOrThrow()).containsExactly(RANKS);
+    assertThat(get(ask.reduce(new double[0], RepliesTest::add)).valueOrThrow())
+        .containsExactly(RANKS);
   }
 
   @Test
@@ -292,6 +284,19 @@ class RepliesTest {
         });
 
     assertThat(get(silent).failures()).hasSize(RANKS).allMatch(cause -> cause.endsWith("300 ms"));
+  }
+
+  @Test
+  void anIdleTimeoutIsKeptIfALongerTimeoutFollows() {
+    Ask<Object> silent =
+        Node.SAME
+            .spawn()
+            .ask(Object.class, replyTo -> new Question(Answer.NONE, new double[0], replyTo));
+
+    Gathered<Object> replies =
+        get(silent.idle(Duration.ofMillis(50)).within(Duration.ofHours(1)).gather());
+
+    assertThat(replies.failures()).hasSize(RANKS).allMatch(cause -> cause.endsWith("for 50 ms"));
   }
 
   @Test

@@ -21,8 +21,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A world on two hosts. The hosts, the control plane and the clients run on separate nodes. */
 class SeveralNodesTest {
@@ -86,20 +84,18 @@ class SeveralNodesTest {
     String padding = "x".repeat(60_000);
     echo.scatter(rank -> new Echo.Remember(rank + padding));
 
-    Reduced<Heard> joined = get(echo.ask(Heard.class, Echo.Recall::new).reduce(new Echo.Joined()));
+    Reduced<Heard> joined =
+        get(echo.ask(Heard.class, Echo.Recall::new).reduce(Heard.NOTHING, Heard::followedBy));
 
     assertThat(joined.valueOrThrow().texts())
         .isEqualTo(IntStream.range(0, RANKS).mapToObj(rank -> rank + padding).toList());
   }
 
-  @ParameterizedTest(name = "[{index}] straight to {0} nodes")
+  @Test
   @Tag("faults")
-  @ValueSource(ints = {1, 16})
   @DisplayName("AM-3: 10,000 casts across nodes reach each member once and in order")
-  void tenThousandCastsInOrder(int width) {
-    Mesh caster = Mesh.get(NODES.client("mesh.client.advanced.cast-width = " + width));
-    ActorMesh<Command> echo =
-        get(get(caster.world(world.id())).spawn("echo" + width, Echo.TYPE, new Echo.Params(-1)));
+  void tenThousandCastsInOrder() {
+    ActorMesh<Command> echo = get(world.spawn("echo", Echo.TYPE, new Echo.Params(-1)));
     ActorMesh<Command> even = echo.slice("gpu", Selection.range(0, 8, 2));
     Queue<String> returned = new ConcurrentLinkedQueue<>();
     echo.onReturned(back -> returned.add(back.toString()));
@@ -109,7 +105,6 @@ class SeveralNodesTest {
     }
 
     ValueMesh<Heard> heard = get(echo.ask(Heard.class, Echo.Recall::new).gather()).valuesOrThrow();
-    get(echo.stop()); // its relayed keepalives would count as messages between the hosts
     assertThat(returned).isEmpty();
     for (int rank = 0; rank < RANKS; rank++) {
       int step = even.slice().contains(rank) ? 1 : 2;

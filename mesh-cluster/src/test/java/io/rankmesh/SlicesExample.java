@@ -3,11 +3,9 @@ package io.rankmesh;
 import static io.rankmesh.testing.Waiting.get;
 
 import io.rankmesh.Counter.Add;
-import io.rankmesh.Counter.Largest;
 import io.rankmesh.Counter.Message;
 import io.rankmesh.Counter.Total;
 import io.rankmesh.Counter.Where;
-import io.rankmesh.actor.Reducers;
 import io.rankmesh.topology.Selection;
 import java.time.Duration;
 import java.util.List;
@@ -35,11 +33,11 @@ final class SlicesExample {
 
     Ask<Long> totals =
         all.ask(Long.class, Total::new)
-            .within(Duration.ofMinutes(5)) // timeout for each member, not counting transfers
+            .within(Duration.ofMinutes(5)) // timeout for each member
             .idle(Duration.ofMinutes(1)); // timeout between two replies
     Gathered<Long> each = get(totals.gather()); // a value or a failure for every rank
-    Reduced<Long> sum = get(totals.reduce(Reducers.longSum())); // combined on the members' nodes
-    Reduced<Long> largest = get(totals.reduce(new Largest()));
+    Reduced<Long> sum = get(totals.reduce(0L, Long::sum)); // combined in rank order
+    Reduced<Long> largest = get(totals.reduce(Long.MIN_VALUE, Math::max));
     get(totals.stream((rank, total) -> log.add(rank + ": " + total))); // in order of arrival
     get(totals.barrier()); // completes when all have replied
 

@@ -1,5 +1,5 @@
 /**
- * The API for actors that run on ranks: actor types, the actor's position in its world, messages by
- * name, and reducers of replies.
+ * The API for actors that run on ranks: actor types, the actor's position in its world, and
+ * messages by name.
  */
 package io.rankmesh.actor;

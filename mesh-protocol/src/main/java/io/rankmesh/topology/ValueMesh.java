@@ -2,7 +2,6 @@ package io.rankmesh.topology;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.rankmesh.actor.Reducer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -88,11 +87,6 @@ public record ValueMesh<T>(@JsonValue List<Run<T>> runs) {
       result = op.apply(result, value);
     }
     return result;
-  }
-
-  /** Combines all values in rank order. */
-  public T reduce(Reducer<T> reducer) {
-    return reduce(reducer.identity(), reducer::combine);
   }
 
   /**

@@ -3,7 +3,6 @@ package io.rankmesh.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rankmesh.actor.Reducers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -82,11 +81,5 @@ class ValueMeshOfPartsTest {
     assertThatThrownBy(() -> ValueMesh.filled(3, "a").slice(slice))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("d0=4[d0=0..2] is not a slice of a mesh of 3 ranks");
-  }
-
-  @Test
-  void aReducerCombinesInRankOrder() {
-    assertThat(ValueMesh.of(4, Integer::toString).reduce(Reducers.concat())).isEqualTo("0123");
-    assertThat(ValueMesh.filled(MILLION, 2L).reduce(Reducers.longSum())).isEqualTo(2L * MILLION);
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.Reducers;
 import io.rankmesh.actor.ValueCodec;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
@@ -92,16 +91,14 @@ class PayloadCodecTest {
   }
 
   @ParameterizedTest
-  @MethodSource("answersOfReducers")
-  @DisplayName(
-      "AM-4: results of the mesh's reducers can be serialized without a message around them")
+  @MethodSource("plainAnswers")
+  @DisplayName("AM-4: plain values can be serialized without a message around them")
   void plainAnswersAreUnchanged(Object answer) {
     assertThat(codec.decode(codec.encode(answer), answer.getClass())).isEqualTo(answer);
   }
 
-  static List<Object> answersOfReducers() {
-    return List.of(
-        Reducers.longSum().identity(), Reducers.doubleSum().combine(1e-300, 2.5), "text", 1, true);
+  static List<Object> plainAnswers() {
+    return List.of(0L, 2.5, "text", 1, true);
   }
 
   @Test

@@ -7,7 +7,6 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.Reduced;
-import io.rankmesh.actor.Reducers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,7 @@ import java.util.stream.IntStream;
 
 /** A method to send a message to all members and to add up their counts. */
 enum Fanout {
-  /** A cast of the mesh. Each node combines the replies of its members. */
+  /** A cast of the mesh. The caller reduces the replies. */
   CAST {
     @Override
     void tick(Targets targets, long number) {
@@ -28,7 +27,7 @@ enum Fanout {
           .mesh()
           .ask(Long.class, Member.Count::new)
           .within(PATIENCE)
-          .reduce(Reducers.longSum())
+          .reduce(0L, Long::sum)
           .thenApply(Reduced::valueOrThrow)
           .toCompletableFuture();
     }

@@ -3,7 +3,6 @@ package io.rankmesh.benchmarks.usage;
 import io.rankmesh.ActorMesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
-import io.rankmesh.actor.Reducers;
 import io.rankmesh.benchmarks.casts.Member;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
@@ -48,7 +47,7 @@ enum BusyJob {
         for (int tick = 0; tick < 10; tick++) {
           members.cast(new Member.Tick(tick));
         }
-        members.ask(Long.class, Member.Count::new).reduce(Reducers.longSum()).join().valueOrThrow();
+        members.ask(Long.class, Member.Count::new).reduce(0L, Long::sum).join().valueOrThrow();
       }
     }
   },

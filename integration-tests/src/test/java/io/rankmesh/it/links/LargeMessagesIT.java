@@ -13,7 +13,6 @@ import io.rankmesh.chaos.workload.Blob;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.it.Client;
 import io.rankmesh.it.RunningMesh;
-import io.rankmesh.it.links.Store.Concat;
 import io.rankmesh.it.links.Store.Echo;
 import io.rankmesh.it.links.Store.Forward;
 import io.rankmesh.it.links.Store.GetChecksums;
@@ -93,14 +92,14 @@ class LargeMessagesIT {
   void asksAndReduces() {
     ActorMesh<Message> stores = spawn(EMPTY);
     List<Blob> own = List.of(Blob.random(25 * MB), Blob.random(3 * MB));
-    Blob both = new Concat().combine(own.get(0), own.get(1));
+    Blob both = Store.concat(own.get(0), own.get(1));
     Ask<Blob> echo =
         stores.askEach(Blob.class, (rank, replyTo) -> new Echo(own.get(rank), replyTo));
 
     List<Blob> replies = get(echo.gather()).valuesOrThrow().values();
     assertSameContent(replies.get(0), own.get(0));
     assertSameContent(replies.get(1), own.get(1));
-    assertSameContent(get(echo.reduce(new Concat())).valueOrThrow(), both);
+    assertSameContent(get(echo.reduce(EMPTY, Store::concat)).valueOrThrow(), both);
   }
 
   @Test

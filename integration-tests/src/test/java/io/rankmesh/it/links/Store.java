@@ -6,7 +6,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.ActorType;
 import io.rankmesh.actor.ActorTypeProvider;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.SpawnContext;
 import io.rankmesh.chaos.workload.Blob;
 import java.time.Duration;
@@ -40,19 +39,10 @@ public final class Store {
   /** Requests the checksums of all blobs so far. */
   record GetChecksums(ActorRef<long[]> replyTo) implements Message {}
 
-  /** Concatenates blobs. */
-  record Concat() implements Reducer<Blob> {
-    @Override
-    public Blob identity() {
-      return Blob.of(new byte[0]);
-    }
-
-    @Override
-    public Blob combine(Blob left, Blob right) {
-      byte[] both = Arrays.copyOf(left.bytes(), left.bytes().length + right.bytes().length);
-      System.arraycopy(right.bytes(), 0, both, left.bytes().length, right.bytes().length);
-      return Blob.of(both);
-    }
+  static Blob concat(Blob left, Blob right) {
+    byte[] both = Arrays.copyOf(left.bytes(), left.bytes().length + right.bytes().length);
+    System.arraycopy(right.bytes(), 0, both, left.bytes().length, right.bytes().length);
+    return Blob.of(both);
   }
 
   /** Registers the actor type. */

@@ -20,7 +20,6 @@ import io.rankmesh.internal.link.core.Holds.Return;
 import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.link.core.Holds.Step;
 import io.rankmesh.protocol.Ack;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.cast.CastId;
@@ -110,19 +109,19 @@ public final class CastHolds {
   }
 
   /** Returns the ranks that are on hold. */
-  private BitSet hold(SentCast cast, Branch to, Map<Integer, UndeliverableReason> refused) {
+  private BitSet hold(SentCast cast, NodeMembers to, Map<Integer, UndeliverableReason> refused) {
     BitSet held = new BitSet();
-    Part.forEachMember(
-        to,
-        (incarnation, rank) -> {
-          Member member = Member.of(cast.group, rank);
-          if (holds.contains(member)) {
-            held.set(rank);
-            holds
-                .add(member, cast.number, cast, cast.sizeBytes(rank))
-                .ifPresentOrElse(why -> refused.put(rank, why), () -> cast.onHeld(rank));
-          }
-        });
+    to.members()
+        .forEach(
+            (incarnation, rank) -> {
+              Member member = Member.of(cast.group, rank);
+              if (holds.contains(member)) {
+                held.set(rank);
+                holds
+                    .add(member, cast.number, cast, cast.sizeBytes(rank))
+                    .ifPresentOrElse(why -> refused.put(rank, why), () -> cast.onHeld(rank));
+              }
+            });
     return held;
   }
 
@@ -143,18 +142,21 @@ public final class CastHolds {
 
   /** Visits the members for which an envelope has no outcome, with the incarnation addressed. */
   private void forEachInFlight(FlightVisitor action) {
-    Set<Branch> visited = Collections.newSetFromMap(new IdentityHashMap<>()); // casts share them
+    Set<NodeMembers> visited =
+        Collections.newSetFromMap(new IdentityHashMap<>()); // casts share them
     for (CastHop.Source source : casts.sent.values()) {
       if (source instanceof Flight flight
           && flight.cast.group.tracking().isPresent()
           && (!flight.returned.isEmpty() || visited.add(flight.to))) {
-        Part.forEachMember(
-            flight.to,
-            (incarnation, rank) -> {
-              if (!flight.returned.get(rank)) {
-                action.visit(flight, Member.of(flight.cast.group, rank), incarnation);
-              }
-            });
+        flight
+            .to
+            .members()
+            .forEach(
+                (incarnation, rank) -> {
+                  if (!flight.returned.get(rank)) {
+                    action.visit(flight, Member.of(flight.cast.group, rank), incarnation);
+                  }
+                });
       }
     }
   }
@@ -410,7 +412,7 @@ public final class CastHolds {
     }
 
     void send() {
-      Branch to = Part.branchTo(probe.at(), member.rank());
+      NodeMembers to = Part.branchTo(probe.at(), member.rank());
       CastEnvelope envelope =
           new CastEnvelope(
               id,
@@ -420,8 +422,6 @@ public final class CastHolds {
               to.members(),
               Optional.empty(),
               List.of(casts.codec.encode(new Ack())),
-              List.of(),
-              Optional.empty(),
               /* awaited= */ true,
               Purpose.PROBE,
               Optional.empty());

@@ -1,10 +1,8 @@
 package io.rankmesh.internal.cast;
 
-import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.internal.cast.LocalFanout.DeliveryRoute;
-import io.rankmesh.internal.cast.Transfers.Transfer;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Inbox;
 import io.rankmesh.protocol.cast.CastEnvelope;
@@ -24,10 +22,9 @@ final class CastPort implements InboundPort, DeliveryRoute {
   private final Casts casts;
 
   /**
-   * The casts that some members have not begun to handle, in the order of arrival. Empty for a cast
-   * that arrived again by another route after all members had begun. Guarded by this.
+   * The casts that some members have not begun to handle, in the order of arrival. Guarded by this.
    */
-  private final Queue<Optional<LocalFanout>> waiting = new ArrayDeque<>();
+  private final Queue<LocalFanout> waiting = new ArrayDeque<>();
 
   private int waitingLoad; // guarded by this
 
@@ -35,7 +32,7 @@ final class CastPort implements InboundPort, DeliveryRoute {
    * The casts that no longer wait for any member, but whose caster may have to be notified first.
    * Guarded by this.
    */
-  private final Queue<Optional<LocalFanout>> done = new ArrayDeque<>();
+  private final Queue<LocalFanout> done = new ArrayDeque<>();
 
   private volatile Inbox inbox;
 
@@ -47,7 +44,7 @@ final class CastPort implements InboundPort, DeliveryRoute {
     this.casts = casts;
   }
 
-  /** A cast that was returned now would take another route, and overtake those being relayed. */
+  /** Returns true while the links close, so that the casts that have arrived can finish. */
   @Override
   public boolean isPaused() {
     return casts.links.isClosing();
@@ -56,38 +53,27 @@ final class CastPort implements InboundPort, DeliveryRoute {
   @Override
   public Arrival read(Payload payload) {
     CastEnvelope envelope = casts.codec.decode(payload, CastEnvelope.class);
-    Optional<Transfer> transfer = casts.asks.startTransfer(envelope);
-    try {
-      List<Object> messages =
-          envelope.messages().stream().map(one -> casts.codec.decode(one, Object.class)).toList();
-      Optional<Reducer<?>> reducer = casts.asks.readReducer(envelope);
-      return (from, headers) -> deliver(envelope, messages, reducer, from);
-    } finally {
-      transfer.ifPresent(Transfer::end);
-    }
+    List<Object> messages =
+        envelope.messages().stream().map(one -> casts.codec.decode(one, Object.class)).toList();
+    return (from, headers) -> deliver(envelope, messages, from);
   }
 
   private Optional<UndeliverableReason> deliver(
-      CastEnvelope envelope, List<?> messages, Optional<Reducer<?>> reducer, Inbox from) {
+      CastEnvelope envelope, List<?> messages, Inbox from) {
     LocalFanout fanout;
     try {
-      if (envelope.relay().isPresent() && casts.open.wasDone(envelope.id())) {
-        add(Optional.empty(), from);
-        advance();
-        return Optional.empty();
-      }
+
       if (casts.open.hasExpired(envelope.id())) { // the link reports this as unknown
         return Optional.of(new CannotDeserialize("it arrived again too late"));
       }
       fanout = casts.open.find(envelope.id()); // some members have begun in an earlier epoch
       if (fanout == null) {
-        fanout = new LocalFanout(casts, envelope, messages, reducer);
+        fanout = new LocalFanout(casts, envelope, messages);
       }
     } catch (IllegalArgumentException e) {
       return Optional.of(new CannotDeserialize(e.getMessage()));
     }
-    fanout.cameFrom(envelope.relay().orElse(envelope.origin()));
-    add(Optional.of(fanout), from);
+    add(fanout, from);
     oldestIfBlocked().ifPresent(oldest -> unblock(oldest, AwakeClock.nanos()));
     fanout.handOut(this);
     return Optional.empty();
@@ -108,7 +94,7 @@ final class CastPort implements InboundPort, DeliveryRoute {
     LocalFanout oldest = cast;
     for (LocalFanout before = null; oldest != null && oldest != before; ) {
       oldest.giveUp();
-      before = oldest; // stays the oldest while it waits for other nodes
+      before = oldest; // stays the oldest while a member is about to begin
       oldest = oldestIfBlocked().orElse(null);
     }
   }
@@ -118,7 +104,7 @@ final class CastPort implements InboundPort, DeliveryRoute {
    * the others first wait for the delivery timeout, except for a member that is known to lag.
    */
   private synchronized boolean holdsCreditTooLong(LocalFanout cast, long now) {
-    if (waiting.isEmpty() || waiting.element().orElse(null) != cast) {
+    if (waiting.isEmpty() || waiting.element() != cast) {
       return false;
     }
     if (!inbox.blocksSender() || !cast.holdsUpOthers()) {
@@ -134,13 +120,13 @@ final class CastPort implements InboundPort, DeliveryRoute {
 
   private synchronized Optional<LocalFanout> oldestIfBlocked() {
     boolean isBlocked = waitingLoad > casts.links.settings().maxCastLoad();
-    return isBlocked ? waiting.element() : Optional.empty();
+    return isBlocked ? Optional.of(waiting.element()) : Optional.empty();
   }
 
-  private synchronized void add(Optional<LocalFanout> arrived, Inbox from) {
+  private synchronized void add(LocalFanout arrived, Inbox from) {
     inbox = from;
     waiting.add(arrived);
-    waitingLoad += arrived.map(fanout -> fanout.load).orElse(0);
+    waitingLoad += arrived.load;
   }
 
   @Override
@@ -159,14 +145,12 @@ final class CastPort implements InboundPort, DeliveryRoute {
    */
   @Override
   public synchronized void advance() {
-    while (!waiting.isEmpty() && waiting.peek().map(LocalFanout::isDone).orElse(true)) {
-      waitingLoad -= waiting.peek().map(fanout -> fanout.load).orElse(0);
+    while (!waiting.isEmpty() && waiting.peek().isDone()) {
+      waitingLoad -= waiting.peek().load;
       done.add(waiting.remove());
     }
-    while (!done.isEmpty()
-        && done.peek().map(LocalFanout::isReported).orElse(true)
-        && inbox.begin(System.nanoTime())) {
-      done.remove().ifPresent(casts.open::remove);
+    while (!done.isEmpty() && done.peek().isReported() && inbox.begin(System.nanoTime())) {
+      casts.open.remove(done.remove());
     }
   }
 }

@@ -11,8 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Notifies the sender of one cast of the members that cannot receive it. The sender takes every
  * other member for delivered once the cast is acknowledged, so that must wait until all reports
- * have arrived. A report that does not reach the sender's node follows the route of the cast
- * backwards. Thread-safe.
+ * have arrived. Thread-safe.
  */
 final class CastReports {
   private final Casts casts;
@@ -32,14 +31,14 @@ final class CastReports {
       casts.onReturned(failures);
     } else {
       pending.incrementAndGet();
-      new Report(failures).post(cast.origin());
+      new Report(failures).post();
     }
   }
 
-  /** Sends the reports that were returned to the node from which the cast came. */
-  void resendTo(String upstream) {
+  /** Sends the reports that were returned again. */
+  void resend() {
     for (int left = returned.size(); left > 0; left--) {
-      returned.remove().post(upstream);
+      returned.remove().post();
     }
   }
 
@@ -67,8 +66,8 @@ final class CastReports {
       this.failures = failures;
     }
 
-    void post(String node) {
-      casts.post(node, Casts.NOTICES_TARGET, failures, this);
+    void post() {
+      casts.post(cast.origin(), Casts.NOTICES_TARGET, failures, this);
     }
 
     @Override

@@ -12,9 +12,8 @@ import java.util.concurrent.CompletionStage;
  * Finishes the casts and asks that have reached a node before it exits. A cast that the node does
  * not acknowledge has an unknown outcome for its members here.
  *
- * <p>Members that have not begun are reported by the usual checks. A relayed cast may wait for a
- * busy member on another node indefinitely, so it is handed back after a short time. The node's own
- * messages may still come back from a restarting actor, and wait for its successor.
+ * <p>Members that have not begun are reported by the usual checks. The node's own messages may
+ * still come back from a restarting actor, and wait for its successor.
  *
  * @param sent completes when the messages that were in flight at the start have had time to return
  */
@@ -44,13 +43,10 @@ record CastShutdown(
     LinkSettings limits = casts.links.settings();
     long waited = AwakeClock.nanos() - start;
     if (isFinished() || waited >= limits.linger()) {
-      casts.hops.abandon();
       done.complete(Done.getInstance());
       return;
     }
-    if (waited >= limits.patience()) {
-      casts.hops.relayed().forEach(CastHop::handBack);
-    }
+
     system
         .scheduler()
         .scheduleOnce(Duration.ofNanos(limits.ackDelay()), this::check, system.executionContext());

@@ -2,7 +2,6 @@ package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.internal.cast.SentCast.Content;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.Payload;
@@ -20,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
+import java.util.function.LongFunction;
 
 /**
  * Sends casts from this node. Thread-safe; no method blocks. Casts and messages that one thread
@@ -53,9 +52,10 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
   /**
    * Sends the same request to every member of the group.
    *
+   * @param ask creates the ask from the {@link SentCast#transferBytes}
    * @throws IllegalArgumentException as {@link #cast}, or if the message has no such slot
    */
-  public SentCast ask(Group group, Object message, CastAsk ask) {
+  public SentCast ask(Group group, Object message, LongFunction<CastAsk> ask) {
     return cast(group, message, Optional.of(ask), /* isAwaited= */ false);
   }
 
@@ -73,7 +73,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
   }
 
   /** Sends every member its own request. Throws like {@link #ask}. */
-  public SentCast askEach(Group group, IntFunction<?> messageOf, CastAsk ask) {
+  public SentCast askEach(Group group, IntFunction<?> messageOf, LongFunction<CastAsk> ask) {
     return scatter(group, messageOf, Optional.empty(), Optional.of(ask), /* isAwaited= */ false);
   }
 
@@ -83,22 +83,28 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
    * @param onNode creates the request from the rank and the node; called again, on another thread,
    *     if the request is held for a successor
    */
-  public SentCast askEach(Group group, BiFunction<Integer, String, ?> onNode, CastAsk ask) {
+  public SentCast askEach(
+      Group group, BiFunction<Integer, String, ?> onNode, LongFunction<CastAsk> ask) {
     Map<Integer, String> nodes = new HashMap<>();
     group.nodes().forEach(at -> at.members().ranks().forEach(rank -> nodes.put(rank, at.node())));
     IntFunction<?> messageOf = rank -> onNode.apply(rank, nodes.get(rank));
     return scatter(group, messageOf, Optional.of(onNode), Optional.of(ask), /* isAwaited= */ false);
   }
 
-  private SentCast cast(Group group, Object message, Optional<CastAsk> ask, boolean isAwaited) {
+  private SentCast cast(
+      Group group, Object message, Optional<LongFunction<CastAsk>> askOfSize, boolean isAwaited) {
     Payload payload = casts.codec.encode(message);
+    long transferBytes = payload.size() * group.nodes().size();
+    Optional<CastAsk> ask = askOfSize.map(create -> create.apply(transferBytes));
     ask.ifPresent(asked -> Template.check(message, asked));
     List<Part> parts = new ArrayList<>();
-    for (Branch branch : group.firstHops(casts.self())) {
-      parts.add(new Part(branch, List.of(message), List.of(payload)));
+    for (NodeMembers node : group.nodes()) {
+      parts.add(new Part(node, List.of(message), List.of(payload)));
     }
     MessageBody body = body(message, payload);
-    Content content = new Content(rank -> body, rank -> {}, payload.size(), true, Optional.empty());
+    Content content =
+        new Content(
+            rank -> body, rank -> {}, payload.size(), transferBytes, true, Optional.empty());
     return new SentCast(this, group, content, ask, isAwaited).send(parts);
   }
 
@@ -107,14 +113,14 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       Group group,
       IntFunction<?> messageOf,
       Optional<BiFunction<Integer, String, ?>> onNode,
-      Optional<CastAsk> ask,
+      Optional<LongFunction<CastAsk>> askOfSize,
       boolean isAwaited) {
     Map<Integer, MessageBody> bodies = new ConcurrentHashMap<>();
     List<Part> parts = new ArrayList<>();
     long size = 0;
     Optional<Payload> previous = Optional.empty();
-    for (Branch node : group.nodes()) {
-      List<Addressed> all = address(node, messageOf, ask, previous);
+    for (NodeMembers node : group.nodes()) {
+      List<Addressed> all = address(node, messageOf, previous);
       previous = lastPayload(all);
       for (Addressed one : all) {
         bodies.put(one.member().start(), body(one.message(), one.payload()));
@@ -122,7 +128,12 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
       }
       batches(all).forEach(batch -> parts.add(part(node.node(), batch)));
     }
-    Content content = new Content(bodies::get, bodies::remove, size, false, onNode);
+    long transferBytes = size;
+    Optional<CastAsk> ask = askOfSize.map(create -> create.apply(transferBytes));
+    for (Part part : parts) {
+      ask.ifPresent(asked -> part.messages().forEach(message -> Template.check(message, asked)));
+    }
+    Content content = new Content(bodies::get, bodies::remove, size, transferBytes, false, onNode);
     return new SentCast(this, group, content, ask, isAwaited).send(parts);
   }
 
@@ -135,13 +146,12 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
    * once.
    */
   private List<Addressed> address(
-      Branch node, IntFunction<?> messageOf, Optional<CastAsk> ask, Optional<Payload> previous) {
+      NodeMembers node, IntFunction<?> messageOf, Optional<Payload> previous) {
     List<Addressed> all = new ArrayList<>();
     node.members()
         .forEach(
             (incarnation, rank) -> {
               Object message = messageOf.apply(rank);
-              ask.ifPresent(asked -> Template.check(message, asked));
               Run<Long> member = new Run<>(rank, rank + 1, incarnation);
               Payload own = casts.codec.encode(message);
               Payload payload =
@@ -178,7 +188,7 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
   private static Part part(String node, List<Addressed> batch) {
     ValueOverlay<Long> members = new ValueOverlay<>(batch.stream().map(Addressed::member).toList());
     return new Part(
-        new Branch(node, members, List.of()),
+        new NodeMembers(node, members),
         batch.stream().map(Addressed::message).toList(),
         batch.stream().map(Addressed::payload).toList());
   }
@@ -219,18 +229,14 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
    *
    * @param actor name of the actors on each rank
    * @param slice the part of the world; empty if the ranks do not form a slice
-   * @param nodes the members on each node, with nothing below
-   * @param tree the branches by which casts are forwarded to these nodes; empty if casts are sent
-   *     directly to each node. The route to a node is the same for all slices, so that casts stay
-   *     in order
+   * @param nodes the members on each node
    * @param tracking empty if messages are meant for these incarnations only
    */
   public record Group(
       WorldId world,
       String actor,
       Optional<Slice> slice,
-      List<Branch> nodes,
-      List<Branch> tree,
+      List<NodeMembers> nodes,
       Optional<Tracking> tracking) {
 
     /**
@@ -240,13 +246,12 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
     public static final long NO_PROC = Long.MIN_VALUE;
 
     /** Creates a group whose messages are never held. */
-    public Group(
-        WorldId world, String actor, Optional<Slice> slice, List<Branch> nodes, List<Branch> tree) {
-      this(world, actor, slice, nodes, tree, Optional.empty());
+    public Group(WorldId world, String actor, Optional<Slice> slice, List<NodeMembers> nodes) {
+      this(world, actor, slice, nodes, Optional.empty());
     }
 
     public Group with(Tracking newTracking) {
-      return new Group(world, actor, slice, nodes, tree, Optional.of(newTracking));
+      return new Group(world, actor, slice, nodes, Optional.of(newTracking));
     }
 
     boolean contains(ActorId member) {
@@ -262,15 +267,6 @@ public record Caster(Casts casts, ActorId id, Consumer<Undeliverable> onReturned
     /** Returns the member on a rank. */
     public ActorId member(int rank) {
       return world.proc(rank).actor(actor, 0);
-    }
-
-    /** Returns the nodes to which a node sends a cast itself. */
-    List<Branch> firstHops(String sender) {
-      if (tree.isEmpty()) {
-        return nodes;
-      }
-      Stream<Branch> own = nodes.stream().filter(branch -> branch.node().equals(sender));
-      return Stream.concat(own, tree.stream()).toList();
     }
   }
 }

@@ -16,11 +16,8 @@ import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastHandedBack;
 import io.rankmesh.protocol.cast.CastId;
-import io.rankmesh.protocol.cast.CastNotice;
 import io.rankmesh.protocol.cast.CastReturned;
-import io.rankmesh.protocol.cast.NodeLost;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.time.AwakeClock;
@@ -69,7 +66,6 @@ public final class Casts implements Extension, LinkedProc {
   final OpenCasts open;
   final Members.Cache members;
   final CastHolds holds;
-  final TreeHops hops = new TreeHops();
 
   /** The casts of this node without a complete outcome, by the id of each of their envelopes. */
   final Map<CastId, CastHop.Source> sent = new ConcurrentHashMap<>();
@@ -82,7 +78,7 @@ public final class Casts implements Extension, LinkedProc {
   private Casts(ActorSystem<?> system) {
     this.links = Links.get(system);
     this.codec = new PayloadCodec(system);
-    this.asks = new OpenAsks(system, this::wake);
+    this.asks = new OpenAsks(system);
     this.holds = new CastHolds(this);
     this.open =
         new OpenCasts(asks, holds, links.rejected(), 2 * links.settings().delivery() + LATE);
@@ -162,16 +158,6 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /**
-   * Returns the casts to a lost node, now and later, here and on the nodes that relay them.
-   *
-   * @param relays addresses of the nodes through which casts from this node reach it
-   */
-  public void nodeLost(NodeLost lost, List<String> relays) {
-    links.procLost(lost);
-    relays.forEach(relay -> post(relay, NOTICES_TARGET, lost, (returned, why) -> {}));
-  }
-
-  /**
    * Returns the port at which nodes receive the casts to a mesh. Casts to different meshes do not
    * wait for each other, unless their port numbers are equal.
    */
@@ -202,35 +188,29 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   /**
-   * Sends an envelope of this node to its first node.
+   * Sends an envelope of this node to the node of its members.
    *
    * @param messages its deserialized messages, if that is this node
    */
   void send(String node, CastEnvelope envelope, List<?> messages, CastHop.Source source) {
     if (node.equals(self())) {
-      new LocalFanout(this, envelope, messages, asks.readReducer(envelope)).handOutHere(source);
+      new LocalFanout(this, envelope, messages).handOutHere(source);
     } else {
       CastHop.send(this, node, envelope, source);
     }
   }
 
   /** Sends a cast, or a notification about one, to another node. */
-  Outgoing post(String node, Target target, Object message, Outgoing.Listener listener) {
-    Outgoing outgoing = new Outgoing(target, codec.encode(message), listener);
-    links.to(node).post(outgoing);
-    return outgoing;
+  void post(String node, Target target, Object message, Outgoing.Listener listener) {
+    links.to(node).post(new Outgoing(target, codec.encode(message), listener));
   }
 
   /**
-   * Handles a notification about a cast that this node has sent or forwarded. If the cast is no
-   * longer known, all its members already have an outcome.
+   * Handles a notification about a cast that this node has sent. If the cast is no longer known,
+   * all its members already have an outcome.
    */
   void onReturned(CastReturned returned) {
     Optional.ofNullable(sent.get(returned.cast()))
-        .or(
-            () ->
-                Optional.ofNullable(open.find(returned.cast()))
-                    .filter(forwarded -> !forwarded.envelope.origin().equals(self())))
         .ifPresent(source -> source.report(returned.reasons()));
   }
 
@@ -258,26 +238,13 @@ public final class Casts implements Extension, LinkedProc {
   }
 
   private InboundPort.Arrival readNotice(Payload payload) {
-    CastNotice notice = codec.decode(payload, CastNotice.class);
+    CastReturned returned = codec.decode(payload, CastReturned.class);
     return (inbox, headers) -> {
-      if (notice instanceof CastHandedBack back) {
-        return hops.takeOver(back, () -> inbox.begin(System.nanoTime()))
-            ? Optional.empty()
-            : Optional.of(new NoSuchName(CASTS));
-      }
       if (inbox.begin(System.nanoTime())) {
-        onNotice(notice);
+        onReturned(returned);
       }
       return Optional.empty();
     };
-  }
-
-  private void onNotice(CastNotice notice) {
-    if (notice instanceof CastReturned returned) {
-      onReturned(returned);
-    } else if (notice instanceof NodeLost lost) {
-      links.procLost(lost);
-    }
   }
 
   /** Casts have no sender on a proc, so nothing is expected here. */

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.BitSet;
@@ -12,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Flight implements CastHop.Source {
   final SentCast cast;
   final CastId id;
-  final Branch to;
+  final NodeMembers to;
   final Optional<Initialization> initialization;
 
   /**
@@ -24,7 +23,7 @@ final class Flight implements CastHop.Source {
   private final AtomicInteger openHops = new AtomicInteger(1); // and one while it is being sent
 
   /** Creates a flight, and registers it for the reports of other nodes. */
-  Flight(Casts casts, SentCast cast, Branch to, Optional<Initialization> initialization) {
+  Flight(Casts casts, SentCast cast, NodeMembers to, Optional<Initialization> initialization) {
     this.casts = casts;
     this.cast = cast;
     this.id = casts.nextId();

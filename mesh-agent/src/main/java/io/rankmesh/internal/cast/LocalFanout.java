@@ -1,7 +1,6 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.actor.CastPoint;
-import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.NodeRemoved;
 import io.rankmesh.actor.UndeliverableReason.Overflow;
@@ -10,8 +9,6 @@ import io.rankmesh.internal.link.Delivery;
 import io.rankmesh.internal.link.LinkedProc.LocalReceiver;
 import io.rankmesh.internal.link.RejectedSenders;
 import io.rankmesh.internal.link.core.LinkSettings;
-import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
 import io.rankmesh.protocol.cast.CastReturned;
@@ -34,7 +31,7 @@ import java.util.stream.IntStream;
  * One cast to the members on this node. Tracks which members have begun to handle it and which
  * cannot receive it. Thread-safe.
  */
-final class LocalFanout implements CastHop.Source {
+final class LocalFanout {
   private static final UndeliverableReason TOO_MANY =
       new Overflow(
           "the actor does not keep up with its casts; wait for their outcomes, or use ActorMesh.sink");
@@ -50,18 +47,14 @@ final class LocalFanout implements CastHop.Source {
   private final CastReports reports;
   private final long since = AwakeClock.nanos();
   private final Queue<DeliveryRoute> routes = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean isForwarded = new AtomicBoolean();
-  private volatile String upstream; // the node from which the cast came last
-  private volatile boolean hasSeveralUpstreams;
   private long overSince; // only used by the node's actor for casts; 0 while isOver is false
 
   /**
    * Creates the fanout of a cast.
    *
    * @param messages the deserialized messages of the envelope
-   * @param reducer its deserialized reducer
    */
-  LocalFanout(Casts casts, CastEnvelope envelope, List<?> messages, Optional<Reducer<?>> reducer) {
+  LocalFanout(Casts casts, CastEnvelope envelope, List<?> messages) {
     this.casts = casts;
     this.envelope = envelope;
     this.messages = messages;
@@ -71,11 +64,10 @@ final class LocalFanout implements CastHop.Source {
             .links
             .settings()
             .castLoad(envelope.messages().stream().mapToLong(Payload::size).sum());
-    this.replies = casts.asks.collect(envelope, members, messages, reducer);
+    this.replies = casts.asks.collect(envelope, members, messages);
     this.settled = new AtomicIntegerArray((members.ranks().length + 31) / 32);
-    this.left = new AtomicInteger(members.ranks().length + 1); // and one until it is forwarded
+    this.left = new AtomicInteger(members.ranks().length);
     this.reports = new CastReports(casts, envelope, this::advanceIfDone);
-    this.upstream = envelope.origin();
   }
 
   /** Returns the time since the cast arrived, in nanoseconds. */
@@ -96,17 +88,6 @@ final class LocalFanout implements CastHop.Source {
     return now - overSince;
   }
 
-  /** Records the node from which the cast has arrived. */
-  void cameFrom(String node) {
-    hasSeveralUpstreams |= !routes.isEmpty() && !node.equals(upstream);
-    upstream = node;
-  }
-
-  /** Returns the node that waits for this cast, unless it has come from several. */
-  Optional<String> soleUpstream() {
-    return hasSeveralUpstreams ? Optional.empty() : Optional.of(upstream);
-  }
-
   /** Delivers a cast of this node to its members on this node. */
   void handOutHere(CastHop.Source source) {
     source.hopStarted();
@@ -118,10 +99,7 @@ final class LocalFanout implements CastHop.Source {
     routes.add(from);
     casts.open.add(this);
     casts.wake();
-    if (isForwarded.compareAndSet(false, true)) {
-      envelope.branches().forEach(this::relay);
-      settled(1);
-    }
+
     fail(i -> offer(i, from));
   }
 
@@ -151,11 +129,6 @@ final class LocalFanout implements CastHop.Source {
     return new RejectedSenders.Key(envelope.id().origin(), members.id(index), incarnation);
   }
 
-  private void relay(Branch branch) {
-    Optional<CastAsk> ask = replies.map(ReplyCollector::forwarded).or(envelope::ask);
-    CastHop.send(casts, branch.node(), envelope.to(branch, ask, casts.self()), this);
-  }
-
   /**
    * A member with too many waiting casts does not receive this one, so that it does not delay the
    * others.
@@ -176,12 +149,9 @@ final class LocalFanout implements CastHop.Source {
     return envelope.messages().get(messages.size() == 1 ? 0 : index).size();
   }
 
-  /**
-   * Returns true if other actors may be waiting for the casts behind this one: on this node, or in
-   * other branches of the tree.
-   */
+  /** Returns true if other actors on this node may be waiting for the casts behind this one. */
   boolean holdsUpOthers() {
-    return envelope.relay().isPresent() || !envelope.branches().isEmpty() || members.isAnyIdle();
+    return members.isAnyIdle();
   }
 
   /** Returns true if a member that is known to lag has not begun to handle the cast. */
@@ -203,16 +173,6 @@ final class LocalFanout implements CastHop.Source {
         });
   }
 
-  @Override
-  public void hopStarted() {
-    left.incrementAndGet();
-  }
-
-  @Override
-  public void hopDone() {
-    settled(1);
-  }
-
   /**
    * Reports the members whose actor has terminated with the cast in its mailbox, and repeats
    * reports that were returned, as long as the sender is heard from.
@@ -222,7 +182,7 @@ final class LocalFanout implements CastHop.Source {
         casts.links.isClosing() ? Optional.of(new NodeRemoved(casts.self())) : Optional.empty();
     fail(i -> members.isGone(i) ? Optional.of(members.whyGone(i)) : exit);
     if (reports.wereReturned() && routes.stream().anyMatch(DeliveryRoute::isOpen)) {
-      reports.resendTo(upstream);
+      reports.resend();
     }
     routes.forEach(route -> route.unblock(this, now));
   }
@@ -286,8 +246,7 @@ final class LocalFanout implements CastHop.Source {
    * members count as settled: if this node exited between the report that the cast has begun and
    * the notification, the caster would never be notified.
    */
-  @Override
-  public void report(ValueOverlay<UndeliverableReason> reasons) {
+  private void report(ValueOverlay<UndeliverableReason> reasons) {
     reports.send(new CastReturned(envelope.id(), reasons));
   }
 

@@ -10,7 +10,7 @@ import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.InboundPort;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
-import io.rankmesh.protocol.cast.CastReply.Failure;
+import io.rankmesh.protocol.cast.Replies.Failure;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.PortId;
 import io.rankmesh.topology.ProcId;

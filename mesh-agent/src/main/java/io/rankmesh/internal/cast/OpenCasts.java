@@ -25,10 +25,8 @@ final class OpenCasts {
 
   private static final Duration TICK = Duration.ofMillis(50);
 
-  /**
-   * Exceeds the number of casts that can be in transit to a node and arrive again by another route.
-   */
-  private static final int DONE_KEPT = 131_072;
+  /** Exceeds the number of casts that can be in transit to a node. */
+  private static final int EXPIRED_KEPT = 131_072;
 
   private final RejectedSenders rejected;
   private final OpenAsks asks;
@@ -36,7 +34,6 @@ final class OpenCasts {
   private final long forgetAfter;
   private final Map<CastId, LocalFanout> fanouts = new ConcurrentHashMap<>();
   private final AtomicBoolean isChecking = new AtomicBoolean();
-  private final Set<CastId> done = new LinkedHashSet<>(); // guarded by itself
   private final Set<CastId> expired = new LinkedHashSet<>(); // guarded by itself
 
   /** A cast is open, so that periodic checks are necessary. */
@@ -111,16 +108,14 @@ final class OpenCasts {
    * an expired cast.
    */
   void remove(LocalFanout fanout) {
-    if (fanout.envelope.relay().isPresent() && fanout.isDone()) {
-      remember(done, fanout.envelope.id());
-    }
+
     fanouts.remove(fanout.envelope.id(), fanout);
   }
 
-  private static void remember(Set<CastId> ids, CastId id) {
-    synchronized (ids) {
-      if (ids.add(id) && ids.size() > DONE_KEPT) {
-        ids.remove(ids.iterator().next());
+  private void markExpired(CastId id) {
+    synchronized (expired) {
+      if (expired.add(id) && expired.size() > EXPIRED_KEPT) {
+        expired.remove(expired.iterator().next());
       }
     }
   }
@@ -129,13 +124,6 @@ final class OpenCasts {
   boolean hasExpired(CastId id) {
     synchronized (expired) {
       return expired.contains(id);
-    }
-  }
-
-  /** Returns whether all members have begun to handle a forwarded cast. */
-  boolean wasDone(CastId id) {
-    synchronized (done) {
-      return done.contains(id);
     }
   }
 
@@ -164,7 +152,7 @@ final class OpenCasts {
     long now = AwakeClock.nanos();
     for (LocalFanout fanout : fanouts.values()) {
       if (fanout.overFor(now) > forgetAfter) {
-        remember(expired, fanout.envelope.id());
+        markExpired(fanout.envelope.id());
         remove(fanout);
         fanout.abandonReports();
       } else if (!fanout.isOver() && fanout.age(now) > SWEEP_AFTER) {

@@ -1,7 +1,6 @@
 package io.rankmesh.internal.cast;
 
 import io.rankmesh.internal.link.core.Holds.Running;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ValueOverlay;
 import java.util.BitSet;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -18,16 +16,10 @@ import java.util.stream.IntStream;
  * @param messages one for all members, or one for each
  * @param payloads the serialized messages
  */
-record Part(Branch to, List<?> messages, List<Payload> payloads) {
-  /** Returns the direct route to the member on one rank. */
-  static Branch branchTo(Running proc, int rank) {
-    return new Branch(proc.node(), ValueOverlay.of(rank, proc.incarnation()), List.of());
-  }
-
-  /** Visits the incarnation and the rank of each member on a node and below it. */
-  static void forEachMember(Branch node, ObjIntConsumer<Long> action) {
-    node.members().forEach(action);
-    node.below().forEach(below -> forEachMember(below, action));
+record Part(NodeMembers to, List<?> messages, List<Payload> payloads) {
+  /** Returns the member on one rank. */
+  static NodeMembers branchTo(Running proc, int rank) {
+    return new NodeMembers(proc.node(), ValueOverlay.of(rank, proc.incarnation()));
   }
 
   /** Returns the part for all other members, if there are any. */
@@ -50,13 +42,12 @@ record Part(Branch to, List<?> messages, List<Payload> payloads) {
         .toList();
   }
 
-  private static Optional<Branch> without(Branch node, BitSet ranks) {
+  private static Optional<NodeMembers> without(NodeMembers node, BitSet ranks) {
     SortedMap<Integer, Long> members = new TreeMap<>();
     node.members().forEach((incarnation, rank) -> members.put(rank, incarnation));
     members.keySet().removeIf(ranks::get);
-    List<Branch> below = node.below().stream().flatMap(b -> without(b, ranks).stream()).toList();
-    return members.isEmpty() && below.isEmpty()
+    return members.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Branch(node.node(), ValueOverlay.of(members), below));
+        : Optional.of(new NodeMembers(node.node(), ValueOverlay.of(members)));
   }
 }

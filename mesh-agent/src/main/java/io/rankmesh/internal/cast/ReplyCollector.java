@@ -1,15 +1,10 @@
 package io.rankmesh.internal.cast;
 
-import akka.actor.typed.ActorRef;
-import io.rankmesh.actor.Reducer;
 import io.rankmesh.actor.UndeliverableReason;
-import io.rankmesh.internal.cast.Transfers.Transfer;
-import io.rankmesh.protocol.cast.BranchMessage;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
-import io.rankmesh.protocol.cast.CastReply.Failure;
-import io.rankmesh.protocol.cast.CastReply.Replies;
+import io.rankmesh.protocol.cast.Replies.Failure;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.ActorId;
@@ -17,18 +12,16 @@ import io.rankmesh.topology.RankSet;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Collects the replies of this node's members to one ask, and those of downstream nodes if replies
- * are combined. Sends them in batches: when all have arrived, when a batch is full, and
- * periodically, so that a slow member delays no others. Thread-safe. Keeps no part of the request.
+ * Collects the replies of this node's members to one ask. Sends them in batches: when all have
+ * arrived, when a batch is full, and periodically, so that a slow member delays no others.
+ * Thread-safe. Keeps no part of the request.
  *
- * <p>A reply is serialized on the thread that replies, which may then modify it. Replies are
- * combined on the serialization dispatcher.
+ * <p>A reply is serialized on the thread that replies, which may then modify it.
  */
 final class ReplyCollector {
   /**
@@ -37,62 +30,43 @@ final class ReplyCollector {
    */
   private static final long LATE = Duration.ofSeconds(1).toNanos();
 
-  private static final long FIRST_FLUSH = Duration.ofMillis(50).toNanos();
-  private static final long LONGEST_WAIT = Duration.ofMillis(400).toNanos();
+  private static final long FLUSH_INTERVAL = Duration.ofMillis(50).toNanos();
 
   private final OpenAsks asks;
   private final CastId id;
   private final CastAsk ask;
   private final Members members;
   private final Class<?> requestType;
-  private final Optional<Reducer<?>> reducer;
-  private final String name;
-  private final ReplySender sender;
   private final int[] positions; // of the members on this node, by the caller's rank
   private final boolean[] hasBegun; // visible to whoever sees that the member has terminated
   private final BitSet gone = new BitSet(); // only used by tick
   private final long arrived = AwakeClock.nanos();
-  private volatile long movedAt = arrived; // last progress of a downstream node
 
-  /**
-   * The positions that have not replied: of members on this node and, if replies are combined, on
-   * downstream nodes. This field and those below are guarded by this.
-   */
+  /** The positions that have not replied. This field and those below are guarded by this. */
   private final BitSet awaited = new BitSet();
 
   private final BitSet left = new BitSet(0); // the members whose request has gone back
   private ReplyBatch batch = new ReplyBatch();
   private int serializing; // replies that are neither awaited nor in a batch
-  private int sending; // batches that the sender does not have yet
+  private int sending; // batches that the link does not have yet
   private int replied; // number of members on this node that have replied
   private long medianTime;
-  private long wait = FIRST_FLUSH;
-  private long flushAt = arrived + FIRST_FLUSH;
+  private long flushAt = arrived + FLUSH_INTERVAL;
 
   /** Creates a collector that receives nothing until it is {@linkplain #open opened}. */
-  ReplyCollector(
-      OpenAsks asks,
-      CastEnvelope envelope,
-      Members members,
-      Class<?> requestType,
-      Optional<Reducer<?>> reducer) {
+  ReplyCollector(OpenAsks asks, CastEnvelope envelope, Members members, Class<?> requestType) {
     this.asks = asks;
     this.id = envelope.id();
     this.ask = envelope.ask().orElseThrow();
     this.members = members;
     this.requestType = requestType;
-    this.reducer = reducer;
-    this.name = asks.refs.newName();
-    this.sender = new ReplySender(asks, ask, self(), arrived);
     this.positions = envelope.positions().toArray();
     this.hasBegun = new boolean[positions.length];
-    (reducer.isPresent() ? envelope.subtreePositions() : IntStream.of(positions))
-        .forEach(awaited::set);
+    IntStream.of(positions).forEach(awaited::set);
   }
 
   /** Starts to receive replies. */
   void open() {
-    asks.refs.open(name, this::onBranchMessage);
     for (int i = 0; i < positions.length; i++) {
       int index = i;
       asks.refs.open(replyName(index), reply -> onReply(index, reply));
@@ -100,7 +74,6 @@ final class ReplyCollector {
   }
 
   private void close() {
-    asks.refs.close(name);
     for (int i = 0; i < positions.length; i++) {
       if (!left.get(i)) {
         asks.refs.close(replyName(i));
@@ -109,17 +82,8 @@ final class ReplyCollector {
     asks.remove(id, this);
   }
 
-  private ActorRef<BranchMessage> self() {
-    return asks.refs.ref(name);
-  }
-
   private String replyName(int index) {
     return ReplyRefs.nameOf(ask.id(), members.ranks()[index]);
-  }
-
-  /** Returns the ask for downstream nodes. */
-  CastAsk forwarded() {
-    return reducer.isPresent() ? ask.forwardedBy(self()) : ask;
   }
 
   /** Returns the request for a member, with the member's own reply reference. */
@@ -164,14 +128,11 @@ final class ReplyCollector {
 
   /** Returns the action that adds the serialized reply, or its failure, to a batch. */
   private Consumer<ReplyBatch> serialize(int position, Object reply) {
-    Transfer transfer = sender.startTransfer(() -> IntStream.of(position), List.of());
     try {
       Payload payload = asks.codec.encode(reply);
       return to -> to.addReply(position, payload);
     } catch (RuntimeException | Error e) { // such as an OutOfMemoryError
       return to -> to.addFailure(position, Failure.invalidReply(e));
-    } finally {
-      transfer.end();
     }
   }
 
@@ -179,10 +140,7 @@ final class ReplyCollector {
   private synchronized Optional<ReplyBatch> endSerializing(Consumer<ReplyBatch> add) {
     serializing--;
     add.accept(batch);
-    if (reducer.isPresent()) {
-      flushIfComplete();
-      return Optional.empty();
-    }
+
     return isComplete() || batch.isFull() ? Optional.of(takeBatch()) : Optional.empty();
   }
 
@@ -226,48 +184,16 @@ final class ReplyCollector {
         ask.caller());
   }
 
-  private void onBranchMessage(Object message) {
-    if (message instanceof BranchMessage.Replied downstream) {
-      onReplied(downstream);
-    } else if (message instanceof BranchMessage.Replying) {
-      extend();
-    } else if (message instanceof BranchMessage.Forwarding forwarding) {
-      sender.onForwarding(forwarding.number());
-    } else if (message instanceof BranchMessage.Confirmed confirmed) {
-      sender.onConfirmed(confirmed.number());
-      closeIfDone();
-    }
-  }
-
-  private synchronized void onReplied(BranchMessage.Replied downstream) {
-    downstream.replies().ranks().forEach(awaited::clear);
-    batch.addReceived(downstream);
-    flushIfComplete();
-  }
-
-  /** Starts the timeout again, because a transfer to or from a downstream node has advanced. */
-  void extend() {
-    movedAt = AwakeClock.nanos();
-  }
-
-  /** Stops waiting for members on a downstream node. The caller has been notified. */
-  synchronized void stopWaitingFor(IntStream unreachable) {
-    unreachable.forEach(awaited::clear);
-    flushIfComplete();
-  }
-
   /** Sends the replies that are due, and stops waiting for the others after the timeout. */
   void tick(long now) {
-    sender.tick(now);
     findGone();
     synchronized (this) {
-      if (now - movedAt > ask.timeout().toNanos() + LATE) {
+      if (now - arrived > ask.timeout().toNanos() + LATE) {
         progress().ifPresent(asks::keep);
         awaited.clear();
       }
       if (!batch.isEmpty() && (isComplete() || now - flushAt >= 0)) {
-        wait = reducer.isPresent() ? Math.min(LONGEST_WAIT, 2 * wait) : FIRST_FLUSH;
-        flushAt = now + wait;
+        flushAt = now + FLUSH_INTERVAL;
         flush();
       }
       closeIfDone();
@@ -312,7 +238,6 @@ final class ReplyCollector {
     return batch.isEmpty()
         && serializing == 0
         && sending == 0
-        && sender.isIdle()
         && IntStream.range(0, positions.length)
             .noneMatch(i -> awaited.get(positions[i]) && members.isGone(i));
   }
@@ -341,7 +266,7 @@ final class ReplyCollector {
 
   private void send(ReplyBatch taken) {
     try {
-      sender.send(reducer.isPresent() ? combine(taken) : taken.separate(), taken.received());
+      taken.messages().forEach(replies -> asks.send(ask, replies));
     } finally {
       synchronized (this) {
         sending--;
@@ -350,17 +275,8 @@ final class ReplyCollector {
     }
   }
 
-  private List<Replies> combine(ReplyBatch taken) {
-    Transfer transfer = sender.startTransfer(taken::ranksToCombine, taken.received());
-    try {
-      return taken.combined(asks.codec, reducer.orElseThrow());
-    } finally {
-      transfer.end();
-    }
-  }
-
   private synchronized void closeIfDone() {
-    if (isComplete() && batch.isEmpty() && sending == 0 && sender.isIdle()) {
+    if (isComplete() && batch.isEmpty() && sending == 0) {
       close();
     }
   }

@@ -5,14 +5,12 @@ import io.rankmesh.actor.Undeliverable;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
 import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.link.core.Holds.Running;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastEnvelope.Purpose;
-import io.rankmesh.protocol.cast.CastReply.Failure;
-import io.rankmesh.protocol.cast.CastReply.Replies;
+import io.rankmesh.protocol.cast.Replies;
+import io.rankmesh.protocol.cast.Replies.Failure;
 import io.rankmesh.protocol.routing.MessageBody;
 import io.rankmesh.protocol.routing.MessageEnvelope;
 import io.rankmesh.protocol.routing.ReturnedMessage;
@@ -55,13 +53,15 @@ public final class SentCast implements Held {
    * The messages of a cast.
    *
    * @param discard frees the message of a rank, whose body is then null
-   * @param isShared whether all members receive the same message, which takes the cast tree
+   * @param transferBytes size of the messages to all nodes together
+   * @param isShared whether all members receive the same message
    * @param onNode creates the message for a rank on a node, if it depends on the node
    */
   record Content(
       IntFunction<MessageBody> bodyOfRank,
       IntConsumer discard,
       long sizeBytes,
+      long transferBytes,
       boolean isShared,
       Optional<BiFunction<Integer, String, ?>> onNode) {}
 
@@ -80,6 +80,11 @@ public final class SentCast implements Held {
   /** Returns the total size of the serialized messages. */
   public long sizeBytes() {
     return content.sizeBytes();
+  }
+
+  /** Returns the size of the messages to all nodes together. */
+  public long transferBytes() {
+    return content.transferBytes();
   }
 
   /** Returns the size of the serialized message that is kept for one member. */
@@ -126,7 +131,7 @@ public final class SentCast implements Held {
   }
 
   private void initialize(Initialization initialization) {
-    Branch to = Part.branchTo(initialization.proc, initialization.rank());
+    NodeMembers to = Part.branchTo(initialization.proc, initialization.rank());
     sendTo(initialization.rank(), to, to.node(), Optional.of(initialization));
   }
 
@@ -136,21 +141,12 @@ public final class SentCast implements Held {
     asked.ifPresent(its -> its.status().onHeld(rank));
   }
 
-  /** Sends a held message by the route that later ones will take, so that they can't overtake. */
+  /** Sends a held message . */
   @Override
   public void resend(int rank, Running proc) {
-    Branch direct = Part.branchTo(proc, rank);
-    Branch route =
-        group
-            .tracking()
-            .filter(tracking -> content.isShared())
-            .map(Tracking::locator)
-            .map(locator -> locator.member(group.actor(), rank))
-            .filter(member -> member.nodes().equals(List.of(direct)))
-            .map(member -> member.firstHops(casts.self()).get(0))
-            .orElse(direct);
+
     asked.ifPresent(its -> its.status().onResent(rank, proc.incarnation(), AwakeClock.nanos()));
-    sendTo(rank, route, proc.node(), Optional.empty());
+    sendTo(rank, Part.branchTo(proc, rank), proc.node(), Optional.empty());
     release();
   }
 
@@ -160,7 +156,7 @@ public final class SentCast implements Held {
     release();
   }
 
-  private void sendTo(int rank, Branch route, String node, Optional<Initialization> first) {
+  private void sendTo(int rank, NodeMembers route, String node, Optional<Initialization> first) {
     Flight flight = new Flight(casts, this, route, first);
     try {
       MessageBody body =
@@ -195,8 +191,6 @@ public final class SentCast implements Held {
             part.to().members(),
             group.slice(),
             part.payloads(),
-            part.to().below(),
-            Optional.empty(),
             outcome.isPresent() || flight.initialization.isPresent(),
             flight.initialization.isPresent() ? Purpose.INITIALIZE : Purpose.DELIVER,
             asked.map(Asked::ask));

@@ -28,7 +28,6 @@ import io.rankmesh.internal.link.core.LinkSettings;
 import io.rankmesh.internal.link.core.Outgoing;
 import io.rankmesh.internal.link.core.SendMemory;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.protocol.cast.NodeLost;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.routing.ReturnedMessage;
 import io.rankmesh.protocol.settings.Settings;
@@ -42,7 +41,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,7 +63,7 @@ public final class Links implements Extension {
   static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("akka.remote.default-remote-dispatcher");
 
-  /** Serializes, deserializes and combines large values. */
+  /** Serializes and deserializes large values. */
   public static final DispatcherSelector SERIALIZATION_DISPATCHER =
       DispatcherSelector.fromConfig("mesh.serialization-dispatcher");
 
@@ -264,29 +262,21 @@ public final class Links implements Extension {
    *
    * @param message serialized during this call, unless the recipient is on this node
    * @param lane replies to one node keep their order within a lane
-   * @return the message, for its progress; empty if the recipient is on this node
    * @throws IllegalArgumentException if the message cannot be serialized
    */
-  public <T> Optional<Outgoing> tell(
-      ActorRef<T> recipient, T message, String lane, Outgoing.Listener listener) {
+  public <T> void tell(ActorRef<T> recipient, T message, String lane, Outgoing.Listener listener) {
     if (recipient.path().address().hasLocalScope()) {
       recipient.tell(message);
       listener.onBegun();
-      return Optional.empty();
+    } else {
+      tellRemote(recipient, replies.codec().encode(message), lane, listener);
     }
-    return Optional.of(tellRemote(recipient, replies.codec().encode(message), lane, listener));
   }
 
-  /**
-   * Sends a serialized reply to an actor on another node, like {@link #tell}.
-   *
-   * @return the message, for its progress
-   */
-  public Outgoing tellRemote(
-      ActorRef<?> recipient, Payload message, String lane, Outgoing.Listener listener) {
-    Outgoing outgoing = replies.address(recipient, message, lane, listener);
-    use(recipient.path().address().toString()).post(outgoing);
-    return outgoing;
+  /** Sends a serialized reply to an actor on another node, like {@link #tell}. */
+  void tellRemote(ActorRef<?> recipient, Payload message, String lane, Outgoing.Listener listener) {
+    use(recipient.path().address().toString())
+        .post(replies.address(recipient, message, lane, listener));
   }
 
   /**

@@ -12,7 +12,6 @@ import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.link.core.Holds.Gone;
 import io.rankmesh.internal.link.core.Holds.Running;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.testing.TestKits;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.ActorId;
@@ -114,15 +113,10 @@ class CastHoldsTest implements Locator {
     start(1).refusal = Optional.of(new Restarting(MEMBER));
     TestRank other = new TestRank(MEMBER.world().proc(1), MEMBER.name());
     casts.links.add(other);
-    Branch both = new Branch(casts.self(), ValueOverlay.filled(IntStream.of(0, 1), 1L), List.of());
+    NodeMembers both = new NodeMembers(casts.self(), ValueOverlay.filled(IntStream.of(0, 1), 1L));
     Group group =
         new Group(
-            MEMBER.world(),
-            MEMBER.name(),
-            Optional.empty(),
-            List.of(both),
-            List.of(),
-            tracked().tracking());
+            MEMBER.world(), MEMBER.name(), Optional.empty(), List.of(both), tracked().tracking());
 
     SentCast scatter = caster.deliverEach(group, rank -> "for " + rank);
     other.handleAll();
@@ -175,7 +169,6 @@ class CastHoldsTest implements Locator {
 
   @Override
   public Group member(String actor, int rank) {
-    return new Group(
-        MEMBER.world(), actor, Optional.empty(), List.of(Part.branchTo(proc, rank)), List.of());
+    return new Group(MEMBER.world(), actor, Optional.empty(), List.of(Part.branchTo(proc, rank)));
   }
 }

@@ -10,7 +10,6 @@ import io.rankmesh.actor.UndeliverableReason.Overflow;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.RejectedSenders;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastEnvelope;
 import io.rankmesh.protocol.cast.CastId;
 import io.rankmesh.protocol.routing.Payload;
@@ -364,8 +363,7 @@ class LocalFanoutTest {
         world,
         ACTOR,
         Optional.empty(),
-        List.of(new Branch(casts.self(), incarnations(ranks), List.of())),
-        List.of());
+        List.of(new NodeMembers(casts.self(), incarnations(ranks))));
   }
 
   private static ValueOverlay<Long> incarnations(int... ranks) {
@@ -389,8 +387,6 @@ class LocalFanoutTest {
             incarnations(ranks),
             slice,
             List.of(casts.codec.encode(message)),
-            List.of(),
-            Optional.empty(),
             false,
             CastEnvelope.Purpose.DELIVER,
             Optional.empty()));

@@ -9,15 +9,12 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.actor.MeshSerializable;
-import io.rankmesh.actor.Reducer;
-import io.rankmesh.actor.Reducers;
 import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.cast.Template;
 import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.cast.CastAsk;
-import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.CastReply.Failure;
-import io.rankmesh.protocol.cast.CastReply.Replies;
+import io.rankmesh.protocol.cast.Replies;
+import io.rankmesh.protocol.cast.Replies.Failure;
 import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.testing.Waiting;
@@ -25,10 +22,8 @@ import io.rankmesh.topology.Selection;
 import io.rankmesh.topology.Slice;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -47,31 +42,12 @@ class CastAsksTest {
   private static TestNode there;
 
   private CastWorld world;
-  private TestProbe<CastReply> replies;
+  private TestProbe<Replies> replies;
   private TestProbe<Object> asked;
   private PayloadCodec codec;
 
   /** Requests the text with the member's rank. */
   record Question(String text, ActorRef<String> replyTo) implements MeshSerializable {}
-
-  /** Concatenates texts, and notes the threads that create copies of it. */
-  record Padded(byte[] padding) implements Reducer<String> {
-    static final Queue<String> THREADS = new ConcurrentLinkedQueue<>();
-
-    Padded {
-      THREADS.add(Thread.currentThread().getName());
-    }
-
-    @Override
-    public String identity() {
-      return "";
-    }
-
-    @Override
-    public String combine(String left, String right) {
-      return left + right;
-    }
-  }
 
   @BeforeAll
   static void startNodes() {
@@ -88,7 +64,7 @@ class CastAsksTest {
   @BeforeEach
   void startProcs() {
     world = new CastWorld(here, there);
-    replies = here.probe(CastReply.class);
+    replies = here.probe(Replies.class);
     asked = here.probe(Object.class);
     codec = new PayloadCodec(here.kit.system());
   }
@@ -105,33 +81,12 @@ class CastAsksTest {
   void eachMembersAnswerArrivesOnce() {
     world.procs.forEach(this::answer);
 
-    world.caster.ask(world.of(REVERSED), question("who?"), single());
+    world.caster.ask(world.of(REVERSED), question("who?"), this::ask);
 
     SortedMap<Integer, Object> answers = awaitAnswers(4);
     for (int rank = 0; rank < 4; rank++) {
       assertThat(text(answers.get(REVERSED.rankOf(rank)))).isEqualTo("<who? " + rank + ">");
     }
-  }
-
-  @Test
-  @DisplayName("AM-4: answers are combined in rank order of the slice")
-  void answersAreCombinedInRankOrder() {
-    world.procs.forEach(this::answer);
-    Slice slice = Slice.all(CastWorld.SHAPE).select("gpu", Selection.list(3, 1, 0, 2));
-
-    world.caster.ask(world.of(slice), question(""), combined());
-
-    SortedMap<Integer, String> pieces = new TreeMap<>();
-    for (int covered = 0; covered < 4; ) {
-      Replies part = (Replies) replies.receiveMessage();
-      assertThat(part.failures().isEmpty()).isTrue();
-      for (CastReply.Piece piece : part.pieces()) {
-        assertThat(pieces.put(piece.start(), text(piece.value()))).isNull();
-        covered += piece.end() - piece.start();
-      }
-    }
-    assertThat(String.join("", pieces.values())).isEqualTo("< 3>< 1>< 0>< 2>");
-    assertThat(pieces).hasSizeLessThanOrEqualTo(4);
   }
 
   @Test
@@ -145,7 +100,7 @@ class CastAsksTest {
           throw new IllegalStateException("broken");
         });
 
-    world.caster.ask(world.all(), question(""), single());
+    world.caster.ask(world.all(), question(""), this::ask);
 
     SortedMap<Integer, Object> answers = awaitAnswers(4);
     assertThat(text(answers.get(0))).isEqualTo("< 0>");
@@ -179,7 +134,7 @@ class CastAsksTest {
                   }));
     }
 
-    world.caster.ask(world.all(), question(""), single());
+    world.caster.ask(world.all(), question(""), this::ask);
     released.countDown();
 
     assertThat(awaitAnswers(4).values()).allSatisfy(one -> assertThat(text(one)).isEqualTo("mine"));
@@ -190,7 +145,7 @@ class CastAsksTest {
   void eachMemberCanReceiveADifferentQuestion() {
     world.procs.forEach(this::answer);
 
-    world.caster.askEach(world.all(), rank -> question("q" + rank), single());
+    world.caster.askEach(world.all(), rank -> question("q" + rank), this::ask);
 
     awaitAnswers(4)
         .forEach((rank, one) -> assertThat(text(one)).isEqualTo("<q" + rank + " " + rank + ">"));
@@ -200,47 +155,22 @@ class CastAsksTest {
   @DisplayName("AM-4: a question without a reply reference is refused")
   void aQuestionWithoutReplyReferenceIsRefused() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> world.caster.ask(world.all(), "who?", single()))
+        .isThrownBy(() -> world.caster.ask(world.all(), "who?", this::ask))
         .withMessageContaining("String");
-  }
-
-  @Test
-  @DisplayName("RT-8: a large reducer is not deserialized on the thread of the link")
-  void aLargeReducerDoesNotOccupyTheLink() {
-    answer(world.procs.get(1));
-    Payload reducer = codec.encode(new Padded(new byte[1_000_000]));
-    Padded.THREADS.clear();
-    Slice remote = Slice.all(CastWorld.SHAPE).select("gpu", Selection.list(1));
-
-    world.caster.ask(world.of(remote), question(""), question(Optional.of(reducer)));
-
-    assertThat(replies.expectMessageClass(Replies.class).pieces()).hasSize(1);
-    assertThat(Padded.THREADS).singleElement().asString().contains("serialization-dispatcher");
   }
 
   private Question question(String text) {
     return new Question(text, asked.getRef().narrow());
   }
 
-  private CastAsk single() {
-    return question(Optional.empty());
-  }
-
-  private CastAsk combined() {
-    return question(Optional.of(codec.encode(Reducers.concat())));
-  }
-
-  private CastAsk question(Optional<Payload> reducer) {
+  private CastAsk ask(long transferBytes) {
     int slot = Template.slot(question(""), asked.getRef()).orElseThrow();
     return new CastAsk(
         ReplyRefs.get(here.kit.system()).newName(),
         Target.lane(world.id, CastWorld.ACTOR),
         slot,
         Duration.ofHours(1),
-        Duration.ofHours(1),
-        reducer,
         replies.getRef(),
-        Optional.empty(),
         Optional.empty());
   }
 
@@ -268,10 +198,9 @@ class CastAsksTest {
     ObjIntConsumer<Object> add =
         (answer, rank) -> assertThat(answers.put(rank, answer)).as("rank %s, once", rank).isNull();
     while (answers.size() < count) {
-      if (replies.receiveMessage() instanceof Replies some) {
-        some.pieces().forEach(piece -> piece.ranks().forEach(i -> add.accept(piece.value(), i)));
-        some.failures().forEach(add);
-      }
+      Replies some = replies.receiveMessage();
+      some.pieces().forEach(piece -> piece.ranks().forEach(i -> add.accept(piece.value(), i)));
+      some.failures().forEach(add);
     }
     return answers;
   }

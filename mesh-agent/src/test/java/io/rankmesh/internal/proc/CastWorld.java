@@ -13,7 +13,7 @@ import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.CastsAtRest;
-import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Shape;
@@ -92,15 +92,15 @@ final class CastWorld {
   Group of(Slice slice) {
     List<Run<Long>> lives =
         slice.baseRanks().sorted().mapToObj(rank -> new Run<>(rank, rank + 1, 1L)).toList();
-    return new Group(id, ACTOR, Optional.of(slice), nodes(lives), List.of());
+    return new Group(id, ACTOR, Optional.of(slice), nodes(lives));
   }
 
   /** Returns the members with these incarnations by rank, without a slice. */
   Group of(List<Run<Long>> lives) {
-    return new Group(id, ACTOR, Optional.empty(), nodes(lives), List.of());
+    return new Group(id, ACTOR, Optional.empty(), nodes(lives));
   }
 
-  private List<Branch> nodes(List<Run<Long>> lives) {
+  private List<NodeMembers> nodes(List<Run<Long>> lives) {
     Map<String, List<Run<Long>>> byNode = new TreeMap<>();
     for (Run<Long> run : lives) {
       for (int rank = run.start(); rank < run.end(); rank++) {
@@ -110,7 +110,7 @@ final class CastWorld {
       }
     }
     return byNode.entrySet().stream()
-        .map(node -> new Branch(node.getKey(), new ValueOverlay<>(node.getValue()), List.of()))
+        .map(node -> new NodeMembers(node.getKey(), new ValueOverlay<>(node.getValue())))
         .toList();
   }
 

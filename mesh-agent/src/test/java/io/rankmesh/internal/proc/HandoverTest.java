@@ -16,15 +16,15 @@ import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Caster.Tracking;
 import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.cast.Locator;
+import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.link.Links;
 import io.rankmesh.internal.link.core.Holds.Absent;
 import io.rankmesh.internal.link.core.Holds.Location;
 import io.rankmesh.internal.link.core.Holds.Running;
 import io.rankmesh.internal.link.core.Target;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
-import io.rankmesh.protocol.cast.CastReply;
+import io.rankmesh.protocol.cast.Replies;
 import io.rankmesh.protocol.proc.ProcMessage.HandOver;
 import io.rankmesh.protocol.proc.ResourceMessage.StopAll;
 import io.rankmesh.testing.Waiting;
@@ -130,7 +130,7 @@ class HandoverTest {
     try (TestNode own = new TestNode(PATIENT)) {
       startBusyActor(own.soleProc(world.proc(0).toString()));
       released.countDown();
-      TestProbe<CastReply> replies = ask();
+      TestProbe<Replies> replies = ask();
       Question question = (Question) heard.receiveSeveralMessages(3).get(2);
       handOver(LONG);
       send(3);
@@ -139,7 +139,7 @@ class HandoverTest {
 
       question.replyTo().tell("late");
 
-      assertThat(replies.expectMessageClass(CastReply.Replies.class).replied()).containsExactly(0);
+      assertThat(replies.expectMessageClass(Replies.class).replied()).containsExactly(0);
       awaitExit();
     }
     caster.cast(group(), 5);
@@ -182,8 +182,7 @@ class HandoverTest {
     @Override
     public Group member(String actor, int rank) {
       Tracking tracking = new Tracking(this, 1, Optional.empty());
-      return new Group(
-          world, actor, Optional.empty(), group().nodes(), List.of(), Optional.of(tracking));
+      return new Group(world, actor, Optional.empty(), group().nodes(), Optional.of(tracking));
     }
   }
 
@@ -213,30 +212,22 @@ class HandoverTest {
     sender.hears(proc); // a returned message may have removed the route
   }
 
-  private TestProbe<CastReply> ask() {
-    TestProbe<CastReply> replies = here.probe(CastReply.class);
+  private TestProbe<Replies> ask() {
+    TestProbe<Replies> replies = here.probe(Replies.class);
     String id = ReplyRefs.get(here.kit.system()).newName();
     String lane = Target.lane(world, "worker");
     caster.ask(
         group(),
         new Question(here.probe(String.class).getRef()),
-        new CastAsk(
-            id,
-            lane,
-            0,
-            Duration.ofMinutes(5),
-            LONG,
-            Optional.empty(),
-            replies.getRef(),
-            Optional.empty(),
-            Optional.empty()));
+        size ->
+            new CastAsk(id, lane, 0, Duration.ofMinutes(5), replies.getRef(), Optional.empty()));
     here.awaitOutcomes();
     return replies;
   }
 
   private Group group() {
-    Branch node = new Branch(proc.node.address(), ValueOverlay.of(0, 1L), List.of());
-    return new Group(world, "worker", Optional.empty(), List.of(node), List.of());
+    NodeMembers node = new NodeMembers(proc.node.address(), ValueOverlay.of(0, 1L));
+    return new Group(world, "worker", Optional.empty(), List.of(node));
   }
 
   private void handOver(Duration gracePeriod) {

@@ -255,14 +255,16 @@ public record ActorCalls(WorldClient world, String name, Optional<String> spawnI
 
   private <R> CompletableFuture<Gathered<R>> ask(
       Recipients agents, AskMessages<ProcMessage, R> messages, Duration idleTimeout) {
+    Duration perMib = world.settings().timeoutPerMib();
     return Gather.askOnly(
         world,
         new Gather.Request<>(
             agents,
             messages,
-            Timeouts.limited(idleTimeout.multipliedBy(ClientSettings.TOTAL_TO_IDLE_TIMEOUT)),
-            Timeouts.limited(idleTimeout),
-            Optional.empty(),
+            new AskTimeout(
+                Timeouts.limited(idleTimeout.multipliedBy(ClientSettings.TOTAL_TO_IDLE_TIMEOUT)),
+                perMib),
+            new AskTimeout(Timeouts.limited(idleTimeout), perMib),
             Optional.empty(),
             ReplySink.gather(agents.size())));
   }

@@ -2,7 +2,6 @@ package io.rankmesh.internal.ask;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import io.rankmesh.internal.cast.AskStatus;
 import io.rankmesh.internal.cast.Caster;
 import io.rankmesh.internal.cast.Caster.Group;
 import io.rankmesh.internal.cast.Casts;
@@ -10,12 +9,12 @@ import io.rankmesh.internal.cast.ReplyRefs;
 import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.cast.Template;
 import io.rankmesh.protocol.cast.CastAsk;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 
 /**
  * A request to many recipients: one message for all, or a separate message for each.
@@ -85,7 +84,7 @@ public sealed interface AskMessages<M, R> {
    * @param id identifies the request; the name under which this node receives the replies
    */
   record Sender<R>(
-      ActorSystem<?> system, Gather.Request<R, ?> request, String id, Consumer<AskStatus> onSent) {
+      ActorSystem<?> system, Gather.Request<R, ?> request, String id, Consumer<SentCast> onSent) {
     Caster caster() {
       return Casts.get(system).caster();
     }
@@ -120,7 +119,7 @@ public sealed interface AskMessages<M, R> {
     }
 
     private long sent(SentCast requests) {
-      onSent.accept(requests.status());
+      onSent.accept(requests);
       return requests.sizeBytes();
     }
 
@@ -129,17 +128,15 @@ public sealed interface AskMessages<M, R> {
     }
 
     /** Returns the information that nodes need to collect the replies. */
-    CastAsk castAsk(int slot) {
-      return new CastAsk(
-          id,
-          request.recipients().lane(),
-          slot,
-          request.timeout(),
-          request.idleTimeout(),
-          request.reducer(),
-          replyTo(),
-          Optional.empty(),
-          request.caller());
+    LongFunction<CastAsk> castAsk(int slot) {
+      return transferBytes ->
+          new CastAsk(
+              id,
+              request.recipients().lane(),
+              slot,
+              request.timeout().forSize(transferBytes),
+              replyTo(),
+              request.caller());
     }
   }
 }

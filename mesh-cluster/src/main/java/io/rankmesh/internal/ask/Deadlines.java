@@ -6,9 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * When the recipients of a request time out. The timeout of a recipient starts again whenever the
- * transfer of its request or reply advances. The idle timeout is shared, and starts again with any
- * reply or progress. Times are in nanoseconds, of a monotonic clock. Not thread-safe.
+ * When the recipients of a request time out. The idle timeout is shared, and starts again with any
+ * reply. Times are in nanoseconds, of a monotonic clock. Not thread-safe.
  */
 final class Deadlines {
   private final Duration timeout;

@@ -7,14 +7,13 @@ import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.internal.cast.AskStatus;
 import io.rankmesh.internal.cast.ReplyRefs;
+import io.rankmesh.internal.cast.SentCast;
 import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.routing.Payload;
+import io.rankmesh.protocol.cast.Replies;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
@@ -52,30 +51,23 @@ public final class Gather<R> implements Losses.Listener {
   private CompletableFuture<Void> lastTask = started; // guarded by this
   private Deadlines deadlines; // set before the first task
   private AskStatus status; // likewise, if a request is sent
+  private long transferBytes; // likewise
   private boolean isAwaitingCauses;
 
   /**
    * A request and its recipients.
    *
-   * @param timeout maximum time for a reply, not counting transfers; at most {@link
-   *     Timeouts#LONGEST}
-   * @param idleTimeout maximum time between two replies, not counting transfers
-   * @param reducer the serialized reducer, if replies are combined in the cast tree
+   * @param timeout maximum time for a reply
+   * @param idleTimeout maximum time between two replies
    * @param caller the actor that asks; empty if the caller is not an actor on a proc
    */
   public record Request<R, T>(
       Recipients recipients,
       AskMessages<?, R> messages,
-      Duration timeout,
-      Duration idleTimeout,
-      Optional<Payload> reducer,
+      AskTimeout timeout,
+      AskTimeout idleTimeout,
       Optional<ActorId> caller,
-      ReplySink<R, T> sink) {
-    public Request {
-      Timeouts.checkPositive(timeout);
-      Timeouts.checkPositive(idleTimeout);
-    }
-  }
+      ReplySink<R, T> sink) {}
 
   /**
    * How a gather measures time.
@@ -152,29 +144,37 @@ public final class Gather<R> implements Losses.Listener {
           losses.remove(this);
           timers.forEach(Cancellable::cancel);
         });
-    request.messages().send(new AskMessages.Sender<>(system, request, id, sent -> status = sent));
+    request.messages().send(new AskMessages.Sender<>(system, request, id, this::onSent));
     long now = timing.clock().getAsLong();
-    deadlines = new Deadlines(request.timeout(), request.idleTimeout(), now);
+    deadlines =
+        new Deadlines(
+            request.timeout().forSize(transferBytes),
+            request.idleTimeout().forSize(transferBytes),
+            now);
     checkDeadlinesAfter(deadlines.remaining(0, now));
   }
 
+  private void onSent(SentCast requests) {
+    status = requests.status();
+    transferBytes = requests.transferBytes();
+  }
+
   private void onMessage(Object message) {
-    if (message instanceof CastReply.Replies replies) {
+    if (message instanceof Replies replies) {
       enqueue(() -> onReplies(replies), executorFor(replies));
-    } else if (message instanceof CastReply.Progress progress) {
-      enqueue(() -> onProgress(progress));
+
     } else {
       system.log().debug("ignored a reply from an unknown sender: {}", message.getClass());
     }
   }
 
-  private Executor executorFor(CastReply.Replies replies) {
+  private Executor executorFor(Replies replies) {
     return replies.sizeBytes() < LARGE_BYTES
         ? system.executionContext()
         : system.dispatchers().lookup(Links.SERIALIZATION_DISPATCHER);
   }
 
-  private void onReplies(CastReply.Replies replies) {
+  private void onReplies(Replies replies) {
     state.onReplies(replies);
     deadlines.onReply(timing.clock().getAsLong());
     if (state.hasHeldBack() && !isAwaitingCauses) {
@@ -187,11 +187,6 @@ public final class Gather<R> implements Losses.Listener {
   private void onCausesOverdue() {
     isAwaitingCauses = false;
     state.releaseHeldBack();
-  }
-
-  private void onProgress(CastReply.Progress progress) {
-    long now = timing.clock().getAsLong();
-    state.positionsOf(progress.ranks().stream()).forEach(i -> deadlines.onProgress(i, now));
   }
 
   @Override

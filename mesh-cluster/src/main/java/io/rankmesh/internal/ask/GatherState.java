@@ -3,11 +3,11 @@ package io.rankmesh.internal.ask;
 import io.rankmesh.Reply;
 import io.rankmesh.actor.FailureKind;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.internal.client.TerminationCause;
-import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.protocol.cast.CastReply;
-import io.rankmesh.protocol.cast.CastReply.Failure;
-import io.rankmesh.protocol.cast.CastReply.Piece;
+import io.rankmesh.protocol.cast.Replies;
+import io.rankmesh.protocol.cast.Replies.Failure;
+import io.rankmesh.protocol.cast.Replies.Piece;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.ProcId;
@@ -21,12 +21,11 @@ import java.util.stream.IntStream;
 
 /**
  * Tracks which recipients have replied and which have failed. The first result for each recipient
- * wins, except that a combined reply replaces the failures of the ranks that it includes.
+ * wins.
  */
 final class GatherState<R> {
   private final Recipients recipients;
   private final Class<R> type;
-  private final boolean areCombined;
   private final PayloadCodec codec;
   private final ReplySink<R, ?> sink;
   private final BitSet replied = new BitSet();
@@ -38,7 +37,6 @@ final class GatherState<R> {
   GatherState(Gather.Request<R, ?> request, PayloadCodec codec) {
     this.recipients = request.recipients();
     this.type = request.messages().replies();
-    this.areCombined = request.reducer().isPresent();
     this.codec = codec;
     this.sink = request.sink();
     this.missing = recipients.size();
@@ -62,7 +60,7 @@ final class GatherState<R> {
   /** Fails the recipients whose rank had no proc when the placement was read. */
   void failAbsent() {
     BitSet there = new BitSet();
-    for (Branch node : recipients.group().nodes()) {
+    for (NodeMembers node : recipients.group().nodes()) {
       node.members().ranks().map(recipients.positions()).forEach(there::set);
     }
     for (int i = there.nextClearBit(0); i < recipients.size(); i = there.nextClearBit(i + 1)) {
@@ -71,25 +69,15 @@ final class GatherState<R> {
   }
 
   /** Records the replies that a node reports. */
-  void onReplies(CastReply.Replies replies) {
-    replies.pieces().forEach(areCombined ? this::onCombined : this::onSeparate);
+  void onReplies(Replies replies) {
+    replies.pieces().forEach(this::onPiece);
     replies.failures().forEach((failure, rank) -> fail(recipients.positionOf(rank), failure));
   }
 
   /** Deserializes the reply for each recipient, so that they share no mutable value. */
-  private void onSeparate(Piece piece) {
+  private void onPiece(Piece piece) {
     for (int position : positionsOf(piece.ranks()).filter(this::isNew).toArray()) {
       decode(piece).ifPresent(value -> settle(position, new Reply.Value<>(value)));
-    }
-  }
-
-  private void onCombined(Piece piece) {
-    Optional<R> value = decode(piece);
-    if (value.isPresent()) {
-      missing -= (int) piece.ranks().filter(this::isNew).count();
-      replied.set(piece.start(), piece.end());
-      unexplained.subMap(piece.start(), piece.end()).clear();
-      sink.onCombined(piece.start(), piece.end(), value.get());
     }
   }
 
@@ -104,7 +92,7 @@ final class GatherState<R> {
   }
 
   /** Converts the ranks in a message from a node to positions. */
-  IntStream positionsOf(IntStream ranks) {
+  private IntStream positionsOf(IntStream ranks) {
     return ranks.map(recipients::positionOf);
   }
 

@@ -5,16 +5,15 @@ import io.rankmesh.Gathered;
 import io.rankmesh.Reduced;
 import io.rankmesh.Reply;
 import io.rankmesh.ReplyConsumer;
-import io.rankmesh.actor.Reducer;
-import io.rankmesh.internal.cast.ReductionTree;
 import io.rankmesh.topology.ValueMesh;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
- * Processes the replies to a request. Receives exactly one reply per position, separately or as
- * part of a combined one. Called by one thread at a time.
+ * Processes the replies to a request. Receives exactly one reply per position. Called by one thread
+ * at a time.
  *
  * @param <R> type of the replies
  * @param <T> type of the result
@@ -22,14 +21,6 @@ import java.util.TreeMap;
 public interface ReplySink<R, T> {
   /** Processes the reply of the recipient at this position. */
   void onReply(int position, Reply<R> reply);
-
-  /**
-   * Processes the combined reply of the positions {@code start} to {@code end - 1}. It may repeat
-   * earlier replies, and replaces earlier failures. Called only if the request has a reducer.
-   */
-  default void onCombined(int start, int end, R value) {
-    throw new IllegalStateException("replies were combined without a reducer");
-  }
 
   /**
    * Returns the result when all recipients have replied or failed.
@@ -72,13 +63,14 @@ public interface ReplySink<R, T> {
   }
 
   /** Combines the replies in rank order, with the grouping of the {@link ReductionTree}. */
-  static <R> ReplySink<R, Reduced<R>> reduce(Reducer<R> reducer) {
+  static <R> ReplySink<R, Reduced<R>> reduce(R identity, BinaryOperator<R> op) {
     return new ReplySink<>() {
       private final ReductionTree<R> tree = new ReductionTree<>(this::combine);
       private final TreeMap<Integer, Reply.Failure<R>> failed = new TreeMap<>();
 
       private R combine(R left, R right) {
-        return Objects.requireNonNull(reducer.combine(left, right), "the reducer returned null");
+        return Objects.requireNonNull(
+            op.apply(left, right), "the function of reduce returned null");
       }
 
       @Override
@@ -86,20 +78,14 @@ public interface ReplySink<R, T> {
         if (reply instanceof Reply.Failure<R> failure) {
           failed.put(position, failure);
         } else {
-          tree.add(position, position + 1, ((Reply.Value<R>) reply).value());
+          tree.add(position, ((Reply.Value<R>) reply).value());
         }
-      }
-
-      @Override
-      public void onCombined(int start, int end, R value) {
-        failed.subMap(start, end).clear(); // they replied after all
-        tree.add(start, end, value);
       }
 
       @Override
       public Reduced<R> result(Map<Integer, Reply.Failure<R>> explained) {
         failed.putAll(explained);
-        return new Reduced<>(tree.result().orElseGet(reducer::identity), failed);
+        return new Reduced<>(tree.result().orElse(identity), failed);
       }
     };
   }

@@ -17,8 +17,7 @@ import java.util.Map;
  *
  * @param createWorldTimeout how long a world may take to become LIVE
  * @param askTimeout how long to wait for replies from actors
- * @param castWidth maximum number of nodes that a cast contacts directly, and to which each of
- *     these forwards it
+ * @param timeoutPerMib time by which the default timeouts of asks and spawns grow per MiB
  * @param spawnTimeout how long a spawn may take on any rank
  * @param gracePeriod how long the procs of a world may take to stop
  * @param stopTimeout how long the members of an actor mesh may take to stop
@@ -42,7 +41,7 @@ import java.util.Map;
 public record ClientSettings(
     Duration createWorldTimeout,
     Duration askTimeout,
-    int castWidth,
+    Duration timeoutPerMib,
     Duration spawnTimeout,
     Duration gracePeriod,
     Duration stopTimeout,
@@ -90,7 +89,7 @@ public record ClientSettings(
     return new ClientSettings(
         in.positiveDurationOrAuto("create-world-timeout", derivedCreateWorldTimeout(root)),
         in.positiveDuration("ask-timeout"),
-        in.integer("advanced.cast-width", 1, 10_000),
+        in.duration("advanced.timeout-per-mib"),
         in.positiveDurationOrAuto("advanced.spawn-timeout", derivedSpawnTimeout(root)),
         in.duration("grace-period"),
         in.duration("stop-timeout"),

@@ -5,7 +5,7 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.Slice;
@@ -18,51 +18,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The node and incarnation of each rank of a world at one point in time. Immutable. */
 public final class Placement {
-  /**
-   * Maximum number of ranks for a cast tree. Up to this size, the ranks in one node's subtree fit
-   * into one message for any slice.
-   */
-  private static final int TREE_RANKS = 10_000;
 
   private final WorldId world;
   private final ProcInfo[] procs; // by rank; null for a rank without a proc
-  private final List<String> others; // all nodes except this one, each at its position in the tree
   private final String self;
-  private final int width;
   private final long version;
 
   /**
    * Creates the placement from a snapshot of the world.
    *
    * @param self address of this node
-   * @param width maximum number of nodes that a cast contacts directly; further nodes are reached
-   *     through those
    */
-  Placement(WorldSnapshot snapshot, String self, int width) {
+  Placement(WorldSnapshot snapshot, String self) {
     this.world = snapshot.world();
     this.self = self;
-    this.width = width;
     int ranks = snapshot.procs().stream().mapToInt(Placement::rank).max().orElse(-1) + 1;
     this.procs = new ProcInfo[ranks];
     snapshot.procs().forEach(proc -> procs[rank(proc)] = proc);
-    this.others = nodes().filter(node -> !node.equals(self)).distinct().toList();
     this.version = sumOfStarts();
   }
 
   private Placement(Placement before, ProcInfo newer) {
     this.world = before.world;
     this.self = before.self;
-    this.width = before.width;
     this.procs = Arrays.copyOf(before.procs, Math.max(before.procs.length, rank(newer) + 1));
     this.procs[rank(newer)] = newer;
-    this.others = placed(before.others);
     this.version = sumOfStarts();
   }
 
@@ -96,34 +80,6 @@ public final class Placement {
             new ProcHealth.Alive(),
             Optional.empty(),
             List.of()));
-  }
-
-  /**
-   * Keeps each node at its position, so that messages to a node keep their route. A new node takes
-   * the position of a node that has neither ranks nor children, or is appended.
-   */
-  private List<String> placed(List<String> before) {
-    Set<String> used = nodes().collect(Collectors.toSet());
-    List<String> places = new ArrayList<>(before);
-    used.stream()
-        .filter(node -> !node.equals(self) && !before.contains(node))
-        .sorted()
-        .forEach(node -> place(node, places, used));
-    return List.copyOf(places);
-  }
-
-  private void place(String node, List<String> places, Set<String> used) {
-    for (int i = 0; i < places.size(); i++) {
-      if (!used.contains(places.get(i)) && (i + 1) * width >= places.size()) {
-        places.set(i, node);
-        return;
-      }
-    }
-    places.add(node);
-  }
-
-  private Stream<String> nodes() {
-    return Arrays.stream(procs).filter(Objects::nonNull).map(ProcInfo::node);
   }
 
   /** Returns the existing procs in rank order. */
@@ -184,44 +140,9 @@ public final class Placement {
         append(runs.computeIfAbsent(self, node -> new ArrayList<>()), rank, Group.NO_PROC);
       }
     }
-    List<Branch> members = new ArrayList<>();
-    runs.forEach(
-        (node, lived) -> members.add(new Branch(node, new ValueOverlay<>(lived), List.of())));
-    return new Group(world, actor, slice, members, tree(runs));
-  }
-
-  /**
-   * Node i forwards to the nodes starting at (i + 1) * width. Branches without members are omitted.
-   */
-  private List<Branch> tree(Map<String, List<Run<Long>>> runs) {
-    return isTree() ? branches(0, runs) : List.of();
-  }
-
-  private boolean isTree() {
-    return others.size() > width && procs.length <= TREE_RANKS;
-  }
-
-  /** Returns the nodes through which casts reach a node, the nearest to it first. */
-  List<String> relaysTo(String node) {
-    List<String> relays = new ArrayList<>();
-    if (isTree()) {
-      for (int i = others.indexOf(node) / width - 1; i >= 0; i = i / width - 1) {
-        relays.add(others.get(i));
-      }
-    }
-    return relays;
-  }
-
-  private List<Branch> branches(int first, Map<String, List<Run<Long>>> runs) {
-    List<Branch> branches = new ArrayList<>();
-    for (int i = first; i < Math.min(first + width, others.size()); i++) {
-      List<Run<Long>> members = runs.getOrDefault(others.get(i), List.of());
-      List<Branch> below = branches((i + 1) * width, runs);
-      if (!members.isEmpty() || !below.isEmpty()) {
-        branches.add(new Branch(others.get(i), new ValueOverlay<>(members), below));
-      }
-    }
-    return branches;
+    List<NodeMembers> members = new ArrayList<>();
+    runs.forEach((node, lived) -> members.add(new NodeMembers(node, new ValueOverlay<>(lived))));
+    return new Group(world, actor, slice, members);
   }
 
   private static void append(List<Run<Long>> runs, int rank, long incarnation) {

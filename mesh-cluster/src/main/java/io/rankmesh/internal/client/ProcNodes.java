@@ -5,14 +5,11 @@ import io.rankmesh.actor.UndeliverableReason.ProcLost;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldEvent.ProcJoined;
-import io.rankmesh.internal.cast.Casts;
 import io.rankmesh.internal.link.Links;
-import io.rankmesh.protocol.cast.NodeLost;
+import io.rankmesh.internal.link.NodeLost;
 import io.rankmesh.topology.ProcId;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * The running procs of a world that have a node to themselves. Closes the link to such a node when
@@ -24,19 +21,10 @@ import java.util.function.Function;
  */
 final class ProcNodes {
   private final Links links;
-  private final Casts casts;
-  private final Function<String, List<String>> relays;
   private final Map<ProcId, ProcJoined> running = new HashMap<>();
 
-  /**
-   * Creates the state of a world without procs.
-   *
-   * @param relays returns the nodes through which casts reach a node
-   */
-  ProcNodes(ActorSystem<?> system, Function<String, List<String>> relays) {
+  ProcNodes(ActorSystem<?> system) {
     this.links = Links.get(system);
-    this.casts = Casts.get(system);
-    this.relays = relays;
   }
 
   /** Applies the next change of the world. */
@@ -46,16 +34,12 @@ final class ProcNodes {
     } else if (change instanceof WorldEvent.ProcLost lost && isFinal(lost.health())) {
       ProcJoined last = running.remove(lost.proc());
       if (last != null) {
-        NodeLost node = nodeLost(last, lost.health().loss(last.proc()), lost.health().hasExited());
-        casts.nodeLost(node, relays.apply(last.node()));
+        links.procLost(nodeLost(last, lost.health().loss(last.proc()), lost.health().hasExited()));
       }
     }
   }
 
-  /**
-   * Closes the links to the remaining procs, whose processes may still be exiting. Their relays are
-   * among them.
-   */
+  /** Closes the links to the remaining procs, whose processes may still be exiting. */
   void onTerminated(TerminationCause cause) {
     running.values().forEach(last -> links.procLost(nodeLost(last, cause.ofItsProcs(), false)));
     running.clear();
@@ -65,8 +49,7 @@ final class ProcNodes {
     long node = joined.incarnation().nodeUid();
     ProcJoined before = running.put(joined.proc(), joined);
     if (before != null && before.incarnation().nodeUid() != node) {
-      NodeLost former = nodeLost(before, "was replaced by a newer incarnation", false);
-      casts.nodeLost(former, relays.apply(before.node()));
+      links.procLost(nodeLost(before, "was replaced by a newer incarnation", false));
     }
     links.known(joined.node(), node);
   }

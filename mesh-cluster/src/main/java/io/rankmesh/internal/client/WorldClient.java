@@ -38,7 +38,7 @@ public final class WorldClient {
     this.shape = snapshot.shape();
     this.restartsLostRanks = snapshot.restartsLostRanks();
     String self = controlPlane.system().address().toString();
-    this.placement = new Placement(snapshot, self, controlPlane.settings().castWidth());
+    this.placement = new Placement(snapshot, self);
   }
 
   public ControlPlaneClient controlPlaneClient() {

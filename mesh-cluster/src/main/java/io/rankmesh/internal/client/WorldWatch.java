@@ -115,7 +115,7 @@ public final class WorldWatch {
     this.timers = timers;
     this.world = world;
     this.handle = handle;
-    this.nodes = new ProcNodes(context.getSystem(), node -> world.placement().relaysTo(node));
+    this.nodes = new ProcNodes(context.getSystem());
     this.holds = Casts.get(context.getSystem()).holds();
     this.subscription =
         new WorldSubscription<>(

@@ -14,15 +14,13 @@ import io.rankmesh.actor.MeshSerializable;
 import io.rankmesh.admin.WorldEvent.ProcLost;
 import io.rankmesh.internal.SynchronousKits;
 import io.rankmesh.internal.cast.Caster.Group;
+import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.internal.client.Events;
 import io.rankmesh.internal.client.Losses;
 import io.rankmesh.internal.client.TerminationCause;
 import io.rankmesh.internal.client.WorldWatch;
 import io.rankmesh.internal.proc.core.ActorLedger;
-import io.rankmesh.protocol.cast.Branch;
-import io.rankmesh.protocol.cast.CastReply;
 import io.rankmesh.testing.Waiting;
-import io.rankmesh.topology.RankSet;
 import io.rankmesh.topology.Run;
 import io.rankmesh.topology.ValueOverlay;
 import java.time.Duration;
@@ -72,12 +70,11 @@ class GatherTest {
   private TestProbe<WorldWatch.Command> watch;
   private final Losses losses = new Losses();
   private final AtomicLong clock = new AtomicLong();
+  private AskTimeout timeout = AskTimeout.fixed(HOUR);
+  private byte[] data = new byte[0];
   private Duration lateReports = Duration.ofSeconds(1);
 
-  /** The reference that nodes reply to, which a request contains until a node copies it. */
-  private ActorRef<Object> caller;
-
-  record Ask(ActorRef<String> replyTo) implements MeshSerializable {}
+  record Ask(byte[] data, ActorRef<String> replyTo) implements MeshSerializable {}
 
   @BeforeEach
   void startWatch() {
@@ -240,43 +237,39 @@ class GatherTest {
   }
 
   @Test
-  @DisplayName("AM-22: a transfer restarts the timeout of its member, and of no other")
-  void aTransferRestartsTheTimeoutOfItsMember() {
-    gather();
-    for (int i = 0; i < 5; i++) {
-      pass(HOUR.dividedBy(2));
-      caller.tell(new CastReply.Progress(RankSet.range(1, 2)));
-    }
-    Waiting.until("the timeout of rank 0", () -> replied.contains(0));
-    answer(1);
+  @DisplayName("AM-22: a timeout grows with each full MiB of the request")
+  void aTimeoutGrowsWithTheRequest() {
+    timeout = new AskTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2));
+    data = new byte[3 << 20];
 
-    assertThat(failures()).containsExactly("train[0].echo[0]: did not reply within 3600000 ms");
+    gather();
+
+    assertThat(failures()).hasSize(2).allMatch(cause -> cause.endsWith("within 7000 ms"));
   }
 
   @Test
-  @DisplayName("AM-22: members time out when their transfer has stalled")
-  void aStalledTransferTimesOut() {
+  @DisplayName("AM-22: a member may reply in the time that the size of its request has added")
+  void aMemberMayUseTheAddedTime() {
+    timeout = new AskTimeout(Duration.ofSeconds(1), Duration.ofMinutes(10));
+    data = new byte[1 << 20];
     gather();
-    pass(HOUR.dividedBy(2));
-    caller.tell(new CastReply.Progress(RankSet.range(0, 2)));
-    pass(HOUR.minusSeconds(1));
-    assertThat(replied).isEmpty();
 
-    assertThat(failures()).hasSize(2);
-  }
-
-  @Test
-  @DisplayName("AM-22: a transfer restarts the idle timeout")
-  void aTransferRestartsTheIdleTimeout() {
-    start("echo", Ask.class, Duration.ofMinutes(10));
-    for (int i = 0; i < 5; i++) {
-      pass(Duration.ofMinutes(6));
-      caller.tell(new CastReply.Progress(RankSet.range(1, 2)));
-    }
+    pass(Duration.ofMinutes(9));
     answer(0);
     answer(1);
 
     assertThat(values()).containsExactly("0", "1");
+  }
+
+  @Test
+  @DisplayName("AM-22: an explicit timeout does not grow")
+  void anExplicitTimeoutDoesNotGrow() {
+    timeout = AskTimeout.fixed(Duration.ofSeconds(1));
+    data = new byte[3 << 20];
+
+    gather();
+
+    assertThat(failures()).hasSize(2).allMatch(cause -> cause.endsWith("within 1000 ms"));
   }
 
   @Test
@@ -315,28 +308,18 @@ class GatherTest {
     ValueOverlay<Long> lives = new ValueOverlay<>(List.of(new Run<>(first, 2, ProbeProc.LIFE)));
     String here = KIT.system().address().toString();
     return new Group(
-        rank(0).world(),
-        actor,
-        Optional.empty(),
-        List.of(new Branch(here, lives, List.of())),
-        List.of());
+        rank(0).world(), actor, Optional.empty(), List.of(new NodeMembers(here, lives)));
   }
 
   private void ask(Group group, Duration idleTimeout) {
     AskMessages<Ask, String> inquiry =
-        new AskMessages.OfAll<>(
-            String.class,
-            replyTo -> {
-              caller = replyTo.unsafeUpcast();
-              return new Ask(replyTo);
-            });
+        new AskMessages.OfAll<>(String.class, replyTo -> new Ask(data, replyTo));
     Gather.Request<String, Gathered<String>> request =
         new Gather.Request<>(
             Recipients.of(group, IntStream.range(0, 2)),
             inquiry,
-            HOUR,
-            idleTimeout,
-            Optional.empty(),
+            timeout,
+            AskTimeout.fixed(idleTimeout),
             Optional.empty(),
             sink);
     Gather.Timing timing = new Gather.Timing(this::now, lateReports);

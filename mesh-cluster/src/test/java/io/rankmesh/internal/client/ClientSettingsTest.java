@@ -18,7 +18,7 @@ class ClientSettingsTest {
     ClientSettings settings = ClientSettings.from(with(""));
     assertThat(settings.createWorldTimeout()).isEqualTo(Duration.ofSeconds(60));
     assertThat(settings.spawnTimeout()).isEqualTo(Duration.ofSeconds(30));
-    assertThat(settings.castWidth()).isEqualTo(16);
+    assertThat(settings.timeoutPerMib()).hasSeconds(1);
     assertThat(settings.subscriptionRenewal()).hasSeconds(5);
   }
 
@@ -57,7 +57,7 @@ class ClientSettingsTest {
     "create-world-timeout, 0s, must be longer than 0",
     "advanced.spawn-timeout, 11d, must be at most 10 d",
     "stop-timeout, -1s, must be 0 or longer",
-    "advanced.cast-width, 0, must be in 1..",
+    "max-restarts, 0, must be in 1..",
     "max-restarts, 0, must be in 1..",
     "labels, red, labels"
   })

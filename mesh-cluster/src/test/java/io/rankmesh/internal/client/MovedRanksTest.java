@@ -10,7 +10,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.internal.cast.Caster.Group;
-import io.rankmesh.protocol.cast.Branch;
+import io.rankmesh.internal.cast.NodeMembers;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
@@ -19,7 +19,6 @@ import io.rankmesh.topology.Slice;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -29,14 +28,14 @@ class MovedRanksTest {
   @DisplayName(
       "SA-14: a restarted rank has its new address and incarnation; other ranks are unchanged")
   void aRestartedRankHasMoved() {
-    Placement first = placement(3, "akka://n1/system/mesh-proc#7", 16);
+    Placement first = placement(3, "akka://n1/system/mesh-proc#7");
     Group before = first.group("a", Slice.all(Shape.of(3)));
 
     Placement moved = first.after(joined(1, 9, "akka://new"));
 
     Group after = moved.group("a", Slice.all(Shape.of(3)));
     assertThat(after.nodes())
-        .extracting(Branch::node)
+        .extracting(NodeMembers::node)
         .containsExactly("akka://n0", "akka://new", "akka://n2");
     assertThat(after.nodes().get(1).members().get(1)).contains(9L);
     assertThat(after.nodes().get(0)).isEqualTo(before.nodes().get(0));
@@ -46,45 +45,9 @@ class MovedRanksTest {
   @Test
   @DisplayName("SA-21: an update with an older or equal incarnation has no effect")
   void olderIncarnationsHaveNoEffect() {
-    Placement placement = placement(2, "akka://n1/system/mesh-proc#7", 16);
+    Placement placement = placement(2, "akka://n1/system/mesh-proc#7");
     assertThat(placement.after(joined(1, 1, "akka://old"))).isSameAs(placement);
     assertThat(placement.after(joined(1, 0, "akka://old"))).isSameAs(placement);
-  }
-
-  @Test
-  @DisplayName("AM-3: forwarded casts keep their route after a rank has moved")
-  void castsKeepTheirRoute() {
-    Placement first = placement(8, "akka://n1/system/mesh-proc#7", 2);
-    assertThat(ways(first)).containsExactly("n0>", "n2>n0>", "n6>n2>n0>", "n7>n2>n0>", "n3>n0>");
-    Placement moved = first.after(joined(0, 9, "akka://inner")).after(joined(7, 9, "akka://leaf"));
-
-    assertThat(ways(moved))
-        .as("n0 is passed still; what was n7 is a leaf, whose place is taken")
-        .containsExactly("n0>", "n2>n0>", "n6>n2>n0>", "leaf>n2>n0>", "n3>n0>", "inner>n3>n0>");
-    assertThat(allNodes(moved)).contains("akka://inner", "akka://leaf");
-    assertThat(allNodes(moved)).doesNotContain("akka://n7");
-  }
-
-  private static List<String> ways(Placement placement) {
-    return tree(placement).stream().limit(1).flatMap(branch -> ways(branch, "")).toList();
-  }
-
-  private static Stream<String> ways(Branch branch, String way) {
-    String here = branch.node().replace("akka://", "") + ">" + way;
-    return Stream.concat(Stream.of(here), branch.below().stream().flatMap(b -> ways(b, here)));
-  }
-
-  private static List<String> allNodes(Placement placement) {
-    return tree(placement).stream().flatMap(MovedRanksTest::nodes).toList();
-  }
-
-  private static Stream<String> nodes(Branch branch) {
-    return Stream.concat(
-        Stream.of(branch.node()), branch.below().stream().flatMap(MovedRanksTest::nodes));
-  }
-
-  private static List<Branch> tree(Placement placement) {
-    return placement.group("a", Slice.all(Shape.of(8))).tree();
   }
 
   private static WorldEvent.ProcJoined joined(int rank, long life, String node) {
@@ -96,7 +59,7 @@ class MovedRanksTest {
         new ProcAddress(node + "/system/mesh-proc"));
   }
 
-  private static Placement placement(int size, String agent, int width) {
+  private static Placement placement(int size, String agent) {
     List<ProcInfo> procs = IntStream.range(0, size).mapToObj(rank -> proc(rank, agent)).toList();
     WorldSnapshot world =
         new WorldSnapshot(
@@ -107,7 +70,7 @@ class MovedRanksTest {
             List.of(),
             procs,
             List.of());
-    return new Placement(world, "akka://self", width);
+    return new Placement(world, "akka://self");
   }
 
   private static ProcInfo proc(int rank, String agent) {

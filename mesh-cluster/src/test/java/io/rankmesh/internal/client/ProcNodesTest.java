@@ -19,7 +19,6 @@ import io.rankmesh.internal.link.core.Target;
 import io.rankmesh.protocol.wire.PayloadCodec;
 import io.rankmesh.topology.Incarnation;
 import io.rankmesh.topology.ProcAddress;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -33,7 +32,7 @@ class ProcNodesTest {
   private final ActorTestKit kit = SynchronousKits.create();
 
   private final Links links = Links.get(kit.system());
-  private final ProcNodes nodes = new ProcNodes(kit.system(), node -> List.of());
+  private final ProcNodes nodes = new ProcNodes(kit.system());
 
   @Test
   @DisplayName("RT-5: messages to a killed proc are returned with the cause until it is replaced")

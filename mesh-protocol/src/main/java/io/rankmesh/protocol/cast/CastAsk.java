@@ -2,7 +2,6 @@ package io.rankmesh.protocol.cast;
 
 import akka.actor.typed.ActorRef;
 import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.routing.Payload;
 import io.rankmesh.topology.ActorId;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,13 +16,7 @@ import java.util.Optional;
  *     that reference.
  * @param timeout how long to wait for a reply after the request has arrived; positive and at most
  *     {@link Timeouts#LONGEST}
- * @param idleTimeout how long the caller waits for any reply or progress; limited like {@code
- *     timeout}
- * @param reducer a serialized {@link io.rankmesh.actor.Reducer} when nodes combine the replies on
- *     the way to the sender
  * @param replyTo receives the replies in several parts
- * @param parent the node that forwarded the ask and combines the replies of its subtree; empty if
- *     the replies are sent to {@code replyTo} directly
  * @param caller the actor that asked; empty if the caller is not an actor on a proc
  */
 public record CastAsk(
@@ -31,10 +24,7 @@ public record CastAsk(
     String lane,
     int slot,
     Duration timeout,
-    Duration idleTimeout,
-    Optional<Payload> reducer,
-    ActorRef<CastReply> replyTo,
-    Optional<ActorRef<BranchMessage>> parent,
+    ActorRef<Replies> replyTo,
     Optional<ActorId> caller) {
   /** Each message already contains its member's reply reference. */
   public static final int OWN_REPLY_REFS = -1;
@@ -44,12 +34,5 @@ public record CastAsk(
       throw new IllegalArgumentException("a slot is an index or -1, was " + slot);
     }
     Timeouts.checkPositive(timeout);
-    Timeouts.checkPositive(idleTimeout);
-  }
-
-  /** Returns the ask that a node forwards if it combines the replies of its subtree. */
-  public CastAsk forwardedBy(ActorRef<BranchMessage> node) {
-    return new CastAsk(
-        id, lane, slot, timeout, idleTimeout, reducer, replyTo, Optional.of(node), caller);
   }
 }

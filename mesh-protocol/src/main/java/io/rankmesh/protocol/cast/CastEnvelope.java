@@ -21,9 +21,6 @@ import java.util.stream.IntStream;
  *     incarnation
  * @param slice the slice that the sender has cast to; empty when it was not a slice
  * @param messages one message for all members, or one per member in rank order
- * @param branches nodes that this node forwards the cast to
- * @param relay address of the node that has forwarded or rerouted the cast; empty if the cast
- *     cannot have arrived by another route
  * @param awaited whether the sender waits for the outcome
  * @param ask present when the sender expects replies
  */
@@ -35,8 +32,6 @@ public record CastEnvelope(
     ValueOverlay<Long> members,
     Optional<Slice> slice,
     List<Payload> messages,
-    List<Branch> branches,
-    Optional<String> relay,
     boolean awaited,
     Purpose purpose,
     Optional<CastAsk> ask)
@@ -52,49 +47,16 @@ public record CastEnvelope(
 
   public CastEnvelope {
     messages = List.copyOf(messages);
-    branches = List.copyOf(branches);
     int count = members.size();
-    if (count == 0 && branches.isEmpty() || messages.size() != 1 && messages.size() != count) {
+    if (count == 0 || messages.size() != 1 && messages.size() != count) {
       throw new IllegalArgumentException(
           "a cast needs members, and one message or one per member, had %s for %s"
               .formatted(messages.size(), count));
     }
   }
 
-  /** Returns the envelope that forwards this cast to another node, with its own ask. */
-  public CastEnvelope to(Branch branch, Optional<CastAsk> forwarded, String thisNode) {
-    return new CastEnvelope(
-        id,
-        origin,
-        world,
-        actor,
-        branch.members(),
-        slice,
-        messages,
-        branch.below(),
-        Optional.of(thisNode),
-        awaited,
-        purpose,
-        forwarded);
-  }
-
   /** Returns the ranks of the members on this node, as the sender counts them. */
   public IntStream positions() {
-    return positions(members);
-  }
-
-  /** Returns the {@link #positions} on this node and on all nodes below it. */
-  public IntStream subtreePositions() {
-    return IntStream.concat(positions(), positionsBelow(branches));
-  }
-
-  private IntStream positionsBelow(List<Branch> nodes) {
-    return nodes.stream()
-        .flatMapToInt(
-            node -> IntStream.concat(positions(node.members()), positionsBelow(node.below())));
-  }
-
-  private IntStream positions(ValueOverlay<Long> some) {
-    return some.ranks().map(rank -> slice.map(part -> part.rankOf(rank)).orElse(rank));
+    return members.ranks().map(rank -> slice.map(part -> part.rankOf(rank)).orElse(rank));
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The messages of a cast between nodes: one envelope per node. Replies that can be combined return
- * the same way, as one reply per branch of the tree.
+ * The messages of a cast between nodes: one envelope per node, and the replies and failures that
+ * return.
  */
 package io.rankmesh.protocol.cast;

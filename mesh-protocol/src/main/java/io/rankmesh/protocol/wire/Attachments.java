@@ -27,6 +27,9 @@ final class Attachments {
   /** In bytes. Copying less than this costs less than a separate buffer does. */
   static final int SMALLEST = 64 * 1024;
 
+  /** In bytes. The envelopes of a cast to many nodes share a nested payload of this size. */
+  private static final int SMALLEST_NESTED = 1024;
+
   /** The attachments of the payload that is being read, and the arrays that have been copied. */
   private record Offer(List<byte[]> attachments, Set<byte[]> copied) {}
 
@@ -133,7 +136,13 @@ final class Attachments {
     @Override
     public void serialize(byte[] data, JsonGenerator out, SerializerProvider provider)
         throws IOException {
-      write(out, data.length, () -> data);
+      if (data.length >= SMALLEST_NESTED
+          && out.getOutputTarget() instanceof PayloadOutput payload
+          && payload.takesAttachments()) {
+        out.writeNumber(payload.attach(data.length, () -> data));
+      } else {
+        out.writeBinary(data);
+      }
     }
   }
 

@@ -7,10 +7,9 @@ import io.rankmesh.admin.Environment.Exec;
 import io.rankmesh.admin.Environment.Ready;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.protocol.Timeouts;
-import io.rankmesh.protocol.cast.Branch;
 import io.rankmesh.protocol.cast.CastAsk;
 import io.rankmesh.protocol.cast.CastEnvelope;
-import io.rankmesh.protocol.cast.CastReply.Piece;
+import io.rankmesh.protocol.cast.Replies.Piece;
 import io.rankmesh.protocol.host.HostMessage;
 import io.rankmesh.protocol.host.ProcStarts;
 import io.rankmesh.protocol.proc.ResourceName;
@@ -229,9 +228,7 @@ final class Samples {
     if (component.getDeclaringRecord() == CastEnvelope.class) {
       return ofCast(component);
     }
-    if (component.getDeclaringRecord() == Branch.class && component.getName().equals("below")) {
-      return List.of(List.of(), List.of(new Branch("n", ValueOverlay.empty(), List.of())));
-    }
+
     return of(component.getGenericType());
   }
 

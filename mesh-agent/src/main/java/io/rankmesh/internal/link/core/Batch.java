@@ -10,9 +10,6 @@ final class Batch {
   /** The messages whose last byte is in this frame. */
   final List<Outgoing> completed = new ArrayList<>();
 
-  /** The lanes that the parcels came from. */
-  final List<Lanes.Lane> lanes = new ArrayList<>(2);
-
   long payloadBytes;
   long wireBytes;
   boolean ackRequested;

@@ -41,7 +41,6 @@ final class Lanes {
     private final String name;
     private final Deque<Outgoing> queue = new ArrayDeque<>();
     private int unaccepted;
-    volatile long movedAt;
 
     /** Messages to single actors that wait for credit. All are older than those in the queue. */
     private final Map<ActorId, Deque<Outgoing>> parked = new LinkedHashMap<>();
@@ -54,9 +53,8 @@ final class Lanes {
     private int array;
     private int offset;
 
-    private Lane(String name, long now) {
+    private Lane(String name) {
       this.name = name;
-      this.movedAt = now;
     }
 
     private boolean awaitsGrant() {
@@ -92,10 +90,10 @@ final class Lanes {
     return turns.stream().flatMap(Lane::messages);
   }
 
-  void add(Outgoing message, long now) {
+  void add(Outgoing message) {
     Lane lane = byName.get(message.target().lane());
     if (lane == null) {
-      lane = new Lane(message.target().lane(), now);
+      lane = new Lane(message.target().lane());
       byName.put(lane.name, lane);
     }
     if (lane.isEmpty()) {
@@ -108,8 +106,7 @@ final class Lanes {
   }
 
   /** Records that the other node has accepted a frame. */
-  void onAccepted(Batch batch, long now) {
-    batch.lanes.forEach(lane -> lane.movedAt = now);
+  void onAccepted(Batch batch) {
     for (Outgoing message : batch.completed) {
       Lane lane = message.lane();
       message.leaveLane();
@@ -125,12 +122,11 @@ final class Lanes {
    *
    * @return true if a message was waiting for its grant
    */
-  boolean onGrants(List<Long> grants, long now) {
+  boolean onGrants(List<Long> grants) {
     boolean wasWaiting = false;
     for (Lane lane : turns) {
       if (lane.awaitsGrant()) {
         lane.isGranted = grants.contains(lane.announced.number);
-        lane.movedAt = now;
         wasWaiting = true;
       }
     }
@@ -148,9 +144,7 @@ final class Lanes {
       Lane lane = turns.element();
       int before = batch.parcels.size();
       boolean isFull = fill(batch, lane, room);
-      if (batch.parcels.size() > before) {
-        batch.lanes.add(lane);
-      } else if (isFull) {
+      if (isFull && batch.parcels.size() == before) {
         break; // this lane keeps its turn
       }
       turns.remove();

@@ -3,7 +3,6 @@ package io.rankmesh.internal.link.core;
 import io.rankmesh.actor.UndeliverableReason;
 import io.rankmesh.internal.link.core.Destinations.Destination;
 import io.rankmesh.protocol.routing.Payload;
-import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.topology.Labels;
 import java.util.Map;
 
@@ -18,8 +17,7 @@ public final class Outgoing {
   private final Listener listener;
   private final long size;
   private final long wireSize;
-  private volatile Lanes.Lane lane; // until the other node has accepted all of the message
-  private volatile long movedAt = Long.MIN_VALUE;
+  private Lanes.Lane lane; // until the other node has accepted all of the message
 
   // The state in the current epoch, which only the sender's thread uses.
   Destination destination;
@@ -80,17 +78,6 @@ public final class Outgoing {
     listener.onReturned(this, why);
   }
 
-  /**
-   * Returns the {@link AwakeClock#nanos} at which the transfer of this message, or of one ahead of
-   * it in its lane, last made progress. The time stops changing when the message has arrived, and
-   * while it waits for the receiver to handle earlier messages. It is {@link Long#MIN_VALUE} until
-   * the link has queued the message. Thread-safe.
-   */
-  public long movedAt() {
-    Lanes.Lane current = lane;
-    return current == null ? movedAt : current.movedAt;
-  }
-
   Listener listener() {
     return listener;
   }
@@ -104,7 +91,6 @@ public final class Outgoing {
   }
 
   void leaveLane() {
-    movedAt = movedAt();
     lane = null;
   }
 

@@ -62,11 +62,11 @@ final class SendBuffer {
   }
 
   /** Adds a message, or returns the limit that it would exceed. */
-  Optional<Overflow> add(Outgoing message, long now) {
+  Optional<Overflow> add(Outgoing message) {
     message.destination = destinations.find(message.target());
     Optional<Overflow> full = Optional.ofNullable(exceededLimit(message)).map(Overflow::new);
     if (full.isEmpty()) {
-      put(message, now);
+      put(message);
     }
     return full;
   }
@@ -101,17 +101,17 @@ final class SendBuffer {
   }
 
   /** Adds a message of an earlier epoch. The limits were already checked when it was posted. */
-  void requeue(Outgoing message, long now) {
+  void requeue(Outgoing message) {
     message.destination = destinations.find(message.target());
-    put(message, now);
+    put(message);
   }
 
-  private void put(Outgoing message, long now) {
+  private void put(Outgoing message) {
     message.position = posted++;
     message.number = 0;
     message.destination.post();
     memory.charge(message);
-    lanes.add(message, now);
+    lanes.add(message);
     unaccepted++;
   }
 
@@ -130,16 +130,16 @@ final class SendBuffer {
   boolean settle(LinkAck ack, long now) {
     boolean accepts = ack.accepted() > window.accepted();
     credit.setLimit(ack.credit());
-    window.onAck(ack, batch -> onAccepted(batch, now), now);
-    boolean awaitedGrant = lanes.onGrants(ack.grants(), now);
+    window.onAck(ack, this::onAccepted, now);
+    boolean awaitedGrant = lanes.onGrants(ack.grants());
     int before = waiting;
     ack.rejects().forEach(this::onReject); // first, because progress counts only the others
     ack.progress().forEach(this::onProgress);
     return accepts || awaitedGrant || waiting < before;
   }
 
-  private void onAccepted(Batch batch, long now) {
-    lanes.onAccepted(batch, now);
+  private void onAccepted(Batch batch) {
+    lanes.onAccepted(batch);
     batch.completed.forEach(message -> message.destination.waiting.add(message));
     unaccepted -= batch.completed.size();
     waiting += batch.completed.size();

@@ -106,7 +106,7 @@ public final class Sender {
     if (state == State.IDLE) {
       state = State.OPENING;
     }
-    buffer.add(message, now).ifPresent(why -> outcomes.returnToSender(message, why));
+    buffer.add(message).ifPresent(why -> outcomes.returnToSender(message, why));
   }
 
   /** Returns the next frame to send, or null if nothing is due or an ack is awaited. */
@@ -382,7 +382,7 @@ public final class Sender {
     onMoved(now);
     for (Outgoing message : all) {
       if (isKept.test(message)) {
-        buffer.requeue(message, now);
+        buffer.requeue(message);
       } else {
         outcomes.returnUnfinished(message, why);
       }
@@ -404,7 +404,7 @@ public final class Sender {
             "its transfer was interrupted %s times by pauses longer than mesh.link.advanced.lease";
         outcomes.returnUnfinished(message, new Overflow(why.formatted(message.restarts)));
       } else {
-        buffer.requeue(message, now);
+        buffer.requeue(message);
       }
     }
   }

@@ -2,7 +2,6 @@ package io.rankmesh.internal.link.core;
 
 import static io.rankmesh.internal.link.core.TestLink.FRAME;
 import static io.rankmesh.internal.link.core.TestLink.LARGEST;
-import static io.rankmesh.internal.link.core.TestLink.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.actor.UndeliverableReason.CannotDeserialize;
@@ -138,13 +137,12 @@ class LargeMessagesTest {
   @DisplayName("RT-8: no fragment is sent until the receiver has memory for the whole message")
   void waitsForReassemblyMemory() {
     ReassemblyMemory.Reservation ofAnotherLink = link.memory.reserve(LARGE, () -> {});
-    Outgoing message = link.post(1, ONE, LARGE);
+    link.post(1, ONE, LARGE);
     link.post(2, OTHER, 1);
     while (link.now < 2 * link.limits.delivery()) {
       link.exchange();
     }
     assertThat(link.sender.stats(0, 0).bytes()).isEqualTo(1);
-    assertThat(link.now - message.movedAt()).isLessThan(link.limits.lease());
 
     ofAnotherLink.release();
     link.exchange();
@@ -188,7 +186,7 @@ class LargeMessagesTest {
   @Test
   @DisplayName("RT-8: a transfer may take longer than the delivery timeout while it makes progress")
   void aSlowTransferDoesNotTimeOut() {
-    Outgoing message = link.post(1, ONE, LARGE);
+    link.post(1, ONE, LARGE);
     long start = link.now;
     while (one.messages.isEmpty() && link.returned.isEmpty()) {
       for (Frame frame : link.frames()) {
@@ -198,7 +196,6 @@ class LargeMessagesTest {
       }
       link.pass(20);
       link.hear();
-      assertThat(link.now - message.movedAt()).isLessThan(1000 * MILLI);
     }
 
     assertThat(link.returned).isEmpty();

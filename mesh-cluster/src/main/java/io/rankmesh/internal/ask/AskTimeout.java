@@ -1,0 +1,26 @@
+package io.rankmesh.internal.ask;
+
+import io.rankmesh.protocol.Timeouts;
+import java.time.Duration;
+
+/**
+ * A timeout that may grow with the size of a request.
+ *
+ * @param base positive, at most {@link Timeouts#LONGEST}
+ * @param perMib time that is added for each full MiB
+ */
+public record AskTimeout(Duration base, Duration perMib) {
+  public AskTimeout {
+    Timeouts.checkPositive(base);
+  }
+
+  /** Returns a timeout that is the same for every request. */
+  public static AskTimeout fixed(Duration timeout) {
+    return new AskTimeout(timeout, Duration.ZERO);
+  }
+
+  /** Returns the timeout for a request whose messages to all nodes have this size together. */
+  Duration forSize(long transferBytes) {
+    return Timeouts.limited(base.plus(perMib.multipliedBy(transferBytes >> 20)));
+  }
+}
