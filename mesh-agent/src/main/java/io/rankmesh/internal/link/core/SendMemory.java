@@ -1,6 +1,7 @@
 package io.rankmesh.internal.link.core;
 
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -10,7 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The message that reaches the limit may exceed it, so any size fits. Fragmented messages are
  * counted separately, so that small ones can queue behind them. Beyond the limit, each destination
  * can still use a small share, so that a slow one does not stop the others. An attachment that is
- * sent to several nodes counts once.
+ * sent to several nodes counts once, and does not keep its own message from being sent to the other
+ * nodes.
  */
 public final class SendMemory {
   private static final int SHARES = 64;
@@ -30,23 +32,38 @@ public final class SendMemory {
     void add(Outgoing message, int sign) {
       bytes.addAndGet((long) sign * message.payload().bytes().length);
       for (byte[] attachment : message.payload().attachments()) {
-        if (count(attachment, sign)) {
-          bytes.addAndGet((long) sign * attachment.length);
-        }
+        count(attachment, sign);
       }
     }
 
-    /** Returns true for the first use of an attachment, and for the end of its last. */
-    private synchronized boolean count(byte[] attachment, int sign) {
+    /** Omits the attachments of a message that another link has already counted. */
+    long bytesBesides(Outgoing message) {
+      List<byte[]> own = message.payload().attachments();
+      return own.isEmpty() ? bytes.get() : bytesBesides(own);
+    }
+
+    private synchronized long bytesBesides(List<byte[]> own) {
+      return bytes.get()
+          - own.stream()
+              .distinct()
+              .filter(attachments::containsKey)
+              .mapToLong(array -> array.length)
+              .sum();
+    }
+
+    /** Counts the bytes of an attachment from its first use until the end of its last. */
+    private synchronized void count(byte[] attachment, int sign) {
       Integer uses = attachments.merge(attachment, sign, (a, b) -> a + b == 0 ? null : a + b);
-      return uses == null || uses == sign && sign > 0;
+      if (uses == null || uses == sign && sign > 0) {
+        bytes.addAndGet((long) sign * attachment.length);
+      }
     }
   }
 
   boolean admits(Outgoing message) {
     boolean isLarge = message.isLarge(limits);
     long ofDestination = isLarge ? message.destination.largeBytes : message.destination.smallBytes;
-    return (isLarge ? large : small).bytes.get() < limits.queueBytes()
+    return (isLarge ? large : small).bytesBesides(message) < limits.queueBytes()
         || ofDestination <= limits.queueBytes() / SHARES;
   }
 
