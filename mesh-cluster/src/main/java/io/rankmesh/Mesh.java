@@ -23,7 +23,6 @@ import io.rankmesh.internal.client.WorldAcquisition;
 import io.rankmesh.internal.client.WorldClient;
 import io.rankmesh.internal.client.WorldCreation;
 import io.rankmesh.internal.client.WorldLookup;
-import io.rankmesh.internal.diagnosis.EventJournal;
 import io.rankmesh.internal.discovery.AddressSource;
 import io.rankmesh.internal.launch.MeshNode;
 import io.rankmesh.internal.launch.ProcHost;
@@ -405,7 +404,6 @@ public final class Mesh implements Extension, AutoCloseable {
       CompletableFuture<Done> ended = client.pending();
       node.whenTerminated().thenAccept(ended::complete);
       if (node.isControlPlaneNode()) {
-        EventJournal.start(client);
         Recorder.start(client);
       }
       return new Mesh(client, ended, () -> {});

@@ -30,7 +30,7 @@ class SettingNamesTest {
   private static final Pattern NAME =
       Pattern.compile(
           "(?:(?<![\\w./-])|(?<=-D))mesh\\."
-              + "(?:(?:client|system|host|proc|link|code|store|journal|discovery|http|metrics)\\.|[a-z]+-)"
+              + "(?:(?:client|system|host|proc|link|code|store|discovery|http|metrics)\\.|[a-z]+-)"
               + "[a-z]++(?:[.-][a-z]++)*+(?![\\w(])");
 
   private static final Pattern HOCON_BLOCK = Pattern.compile("```hocon\n(.*?)```", Pattern.DOTALL);

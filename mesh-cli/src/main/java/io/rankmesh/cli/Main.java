@@ -16,7 +16,6 @@ import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.cli.run.DemoCommand;
 import io.rankmesh.cli.run.RunCommand;
-import io.rankmesh.cli.top.ReplayCommand;
 import io.rankmesh.cli.top.TopCommand;
 import io.rankmesh.cli.world.ActorCommand;
 import io.rankmesh.cli.world.RankCommand;
@@ -65,7 +64,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
       StacksCommand.class,
       TopCommand.class,
       WatchCommand.class,
-      ReplayCommand.class,
       ShutdownCommand.class,
       DemoCommand.class,
       WarmUpCommand.class,
@@ -93,7 +91,6 @@ public final class Main {
               "logs",
               "snapshot",
               "watch",
-              "replay",
               "links"),
           new Group("Other commands", "completion", "version", "help"));
 

@@ -90,7 +90,7 @@ class MainTest {
     assertThat(text(out).lines().filter(line -> line.matches("  [a-z]+ +[A-Z].*")))
         .extracting(line -> line.strip().split(" ")[0])
         .containsExactlyInAnyOrder(
-            ("new run system host tls demo world rank actor shutdown top ps tree stacks snapshot watch replay"
+            ("new run system host tls demo world rank actor shutdown top ps tree stacks snapshot watch"
                     + " down logs links completion version help")
                 .split(" "));
   }

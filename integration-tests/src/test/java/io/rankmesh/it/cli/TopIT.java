@@ -2,7 +2,6 @@ package io.rankmesh.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rankmesh.cli.MainInThisJvm;
 import io.rankmesh.it.RunningMesh;
 import io.rankmesh.it.program.Program;
 import io.rankmesh.testing.ReservedPorts;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -26,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The full-screen commands in a real terminal, with a real mesh whose world train has 2 ranks. */
+/** {@code mesh top} in a real terminal, with a real mesh whose world train has 2 ranks. */
 @Tag("ecosystem")
 class TopIT {
   @TempDir private Path directory;
@@ -210,33 +208,6 @@ class TopIT {
         top.type("q");
         top.awaitRestored();
       }
-    }
-  }
-
-  @Test
-  @DisplayName("SY-6: replay steps through a journal in a terminal")
-  void stepsThroughAJournal() throws IOException {
-    Path journal = directory.resolve("journal.jsonl");
-    List<String> events =
-        List.of(
-            "{\"type\":\"Created\",\"world\":\"plane\",\"shape\":\"slot=2\"}",
-            "{\"type\":\"Stopped\",\"world\":\"plane\"}");
-    StringBuilder lines = new StringBuilder();
-    for (String event : events) {
-      lines.append("{\"time\":\"2026-12-24T14:03:11Z\",\"sequence\":0,\"event\":");
-      lines.append(event).append("}\n");
-    }
-    Files.writeString(journal, lines);
-    assertThat(MainInThisJvm.run("replay", journal.toString()).succeeds().stdout())
-        .contains("there are no worlds; 0 hosts");
-    assertThat(MainInThisJvm.run("replay", journal.toString(), "--at", "noon").exitCode())
-        .isEqualTo(2);
-    try (Terminal replay = new Terminal("replay", journal.toString())) {
-      replay.await("event 2 of 2");
-      replay.type("\u001b[D");
-      replay.await("plane  UNHEALTHY");
-      replay.type("q");
-      replay.awaitRestored();
     }
   }
 }

@@ -67,7 +67,7 @@ public final class PrivateDirectory {
   }
 
   /** Opens a file for reading and writing. If it is new, only the user has access to it. */
-  public static FileChannel open(Path file) throws IOException {
+  private static FileChannel open(Path file) throws IOException {
     return FileChannel.open(
         file,
         Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),

@@ -13,7 +13,6 @@ import io.rankmesh.cli.options.HttpOptions;
 import io.rankmesh.cli.options.NodeOptions;
 import io.rankmesh.cli.output.StandardStream;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +41,6 @@ import picocli.CommandLine.Option;
             + " cluster; hosts and procs keep running. Restart one node at a time.")
 public final class SystemCommand extends NodeCommand {
   private static final String STORE = "mesh.store.directory";
-  private static final String JOURNAL = "mesh.journal.file";
   private static final String OFF = "off";
 
   /** Placeholder for the user's state directory until the address of the node is known. */
@@ -78,14 +76,6 @@ public final class SystemCommand extends NodeCommand {
       })
   private Optional<String> store = Optional.empty();
 
-  @Option(
-      names = "--journal",
-      paramLabel = "FILE",
-      description =
-          "File that records the events of all worlds as JSON lines, or off. Default:"
-              + " journal.jsonl in the --store directory.")
-  private Optional<String> journal = Optional.empty();
-
   @Mixin private HttpOptions http;
 
   @Override
@@ -96,10 +86,8 @@ public final class SystemCommand extends NodeCommand {
       options.put("mesh.force-new-cluster", true);
     }
     store.ifPresent(directory -> options.put(STORE, directory));
-    journal.ifPresent(file -> options.put(JOURNAL, file));
     Map<String, Object> defaults = new HashMap<>(NodeOptions.defaults(Arguments.DEFAULT_PORT));
     defaults.put(STORE, DEFAULT);
-    defaults.put(JOURNAL, DEFAULT);
     return run(
         "system",
         NodeConfig.withRoles(MeshRoles.SYSTEM),
@@ -116,13 +104,7 @@ public final class SystemCommand extends NodeCommand {
   Config complete(Config config) {
     String stored = config.getString(STORE);
     String directory = stored.equals(DEFAULT) ? directory(config) : stored;
-    String file = config.getString(JOURNAL);
-    if (file.equals(DEFAULT)) {
-      file = directory.equals(OFF) ? OFF : Path.of(directory, "journal.jsonl").toString();
-    }
-    return config
-        .withValue(STORE, ConfigValueFactory.fromAnyRef(directory))
-        .withValue(JOURNAL, ConfigValueFactory.fromAnyRef(file));
+    return config.withValue(STORE, ConfigValueFactory.fromAnyRef(directory));
   }
 
   private static String directory(Config config) {

@@ -1,4 +1,2 @@
-/**
- * The full-screen commands {@code mesh top} and {@code mesh replay}. Only this package uses JLine.
- */
+/** The full-screen command {@code mesh top}. Only this package uses JLine. */
 package io.rankmesh.cli.top;

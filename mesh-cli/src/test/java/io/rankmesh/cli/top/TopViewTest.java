@@ -5,13 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.RankFailure;
+import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.Usage;
-import io.rankmesh.admin.WorldEvent;
+import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.HostInfo;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.report.OverviewReport;
-import io.rankmesh.report.SystemProjection;
 import io.rankmesh.report.UsageReport;
+import io.rankmesh.rootcause.RootCauses;
+import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Incarnation;
+import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcAddress;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
@@ -24,6 +32,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jline.utils.AttributedString;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -47,25 +58,44 @@ class TopViewTest {
   }
 
   private static OverviewReport overview(Map<WorldId, UsageReport> usage, String... worlds) {
-    SystemProjection state = new SystemProjection();
-    for (String name : worlds) {
-      WorldId world = new WorldId(name);
-      state.apply(new WorldEvent.Created(world, Shape.parse("slot=4")), NOW);
-      for (int rank = 0; rank < 4; rank++) {
-        state.apply(joined(world.proc(rank)), NOW);
-      }
-      state.apply(new WorldEvent.Live(world), NOW);
-    }
-    ProcId lost = new WorldId("train").proc(2);
-    ProcExit exit = new ProcExit(new ProcExit.Outcome.Exited(3), List.of("no license"));
-    state.apply(new WorldEvent.ProcLost(lost, new ProcHealth.Exited(exit)), NOW);
-    state.apply(new WorldEvent.Unhealthy(lost.world(), List.of()), NOW);
-    return new OverviewReport(state.snapshot(), Map.of(), usage, NOW);
+    List<WorldSnapshot> all = Stream.of(worlds).sorted().map(TopViewTest::world).toList();
+    return new OverviewReport(new SystemSnapshot(all, List.of(), "run", 1), Map.of(), usage, NOW);
   }
 
-  private static WorldEvent joined(ProcId proc) {
-    return new WorldEvent.ProcJoined(
-        proc, new Incarnation(1, 1), NODE, 7, new ProcAddress(NODE + "/system/mesh-proc#1"));
+  private static WorldSnapshot world(String name) {
+    WorldId id = new WorldId(name);
+    boolean isTrain = name.equals("train");
+    ProcHealth exited =
+        new ProcHealth.Exited(new ProcExit(new ProcExit.Outcome.Exited(3), List.of("no license")));
+    List<ProcInfo> procs =
+        IntStream.range(0, 4)
+            .mapToObj(
+                rank -> proc(id.proc(rank), isTrain && rank == 2 ? exited : new ProcHealth.Alive()))
+            .toList();
+    return new WorldSnapshot(
+        id,
+        Shape.parse("slot=4"),
+        isTrain ? new WorldStatus.Unhealthy(NOW) : new WorldStatus.Live(),
+        Labels.none(),
+        List.of(new HostInfo(HostId.of(id, 0), NODE, RankSet.range(0, 4))),
+        procs,
+        List.of(),
+        isTrain
+            ? RootCauses.of(List.of(RankFailure.ofProc(id.proc(2), exited, NOW, NODE, 7)))
+            : WorldProblems.none());
+  }
+
+  private static ProcInfo proc(ProcId proc, ProcHealth health) {
+    return new ProcInfo(
+        proc,
+        new Incarnation(1, 1),
+        NODE,
+        7,
+        new ProcAddress(NODE + "/system/mesh-proc#1"),
+        Labels.none(),
+        health,
+        Optional.empty(),
+        List.of());
   }
 
   private void press(String... keys) {
@@ -172,7 +202,7 @@ class TopViewTest {
     for (int i = 0; i < 30; i++) {
       press("down");
     }
-    assertThat(lines(ROWS, COLUMNS)).anyMatch(line -> line.startsWith("> world2"));
+    assertThat(lines(ROWS, COLUMNS)).anyMatch(line -> line.startsWith("> world30"));
     assertThat(lines(ROWS, COLUMNS)).anyMatch(line -> line.matches("  and \\d+ more worlds"));
   }
 

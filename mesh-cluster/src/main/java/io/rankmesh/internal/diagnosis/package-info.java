@@ -1,5 +1,2 @@
-/**
- * The client side of diagnosis: inspects procs and hosts, streams the output of ranks, and writes
- * the event journal.
- */
+/** The client side of diagnosis: inspects procs and hosts. */
 package io.rankmesh.internal.diagnosis;
