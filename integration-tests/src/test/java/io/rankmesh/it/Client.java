@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshRoles;
+import io.rankmesh.NamedActor;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
@@ -12,6 +13,7 @@ import io.rankmesh.admin.ShutdownReport;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.testing.Waiting;
+import io.rankmesh.topology.SliceName;
 import java.time.Duration;
 import java.util.List;
 
@@ -54,6 +56,11 @@ public final class Client implements AutoCloseable {
 
   public World world(WorldSpec spec) {
     return Waiting.get("a world that is live", mesh().createWorld(spec));
+  }
+
+  /** Returns the actor of this name on all ranks of a world. */
+  public NamedActor actor(String world, String name) {
+    return Waiting.get("world " + world, mesh().actor(SliceName.parse(world), name));
   }
 
   /** Stops the world and returns the result. Its actors have this time to stop. */

@@ -47,9 +47,20 @@ public final class RunningMesh implements AutoCloseable {
   /** Waits until the control plane knows a host, which is after it is up. Returns its address. */
   public String awaitHost(Program program) {
     String address = addressOf("host", program);
-    Waiting.untilAsserted(
-        () -> assertThat(run("tree").succeeds().stdout().toString()).contains(address));
+    Waiting.untilAsserted(() -> assertThat(nodes()).contains(address));
     return address;
+  }
+
+  /** Returns the addresses of the hosts and JVM procs that the control plane knows. */
+  public List<String> nodes() {
+    return run("links", "--json").succeeds().json().findValuesAsText("node");
+  }
+
+  /** Spawns an actor of a type that the procs know on all ranks of a world. */
+  public void spawn(String world, String name, String type, String params) {
+    try (Client client = Client.of(seed)) {
+      Waiting.get("the spawn of " + name, client.actor(world, name).spawn(type, params));
+    }
   }
 
   /** The address that a node prints when it is up. */

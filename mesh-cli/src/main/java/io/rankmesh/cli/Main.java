@@ -3,8 +3,7 @@ package io.rankmesh.cli;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.cli.inspect.LinksCommand;
 import io.rankmesh.cli.inspect.LogsCommand;
-import io.rankmesh.cli.inspect.ProcsCommand;
-import io.rankmesh.cli.inspect.SnapshotCommand;
+import io.rankmesh.cli.inspect.PsCommand;
 import io.rankmesh.cli.inspect.StacksCommand;
 import io.rankmesh.cli.inspect.WatchCommand;
 import io.rankmesh.cli.node.DownCommand;
@@ -17,7 +16,6 @@ import io.rankmesh.cli.output.StandardStream;
 import io.rankmesh.cli.run.DemoCommand;
 import io.rankmesh.cli.run.RunCommand;
 import io.rankmesh.cli.top.TopCommand;
-import io.rankmesh.cli.world.ActorCommand;
 import io.rankmesh.cli.world.RankCommand;
 import io.rankmesh.cli.world.WorldCommand;
 import io.rankmesh.internal.shell.NativeText;
@@ -55,10 +53,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       DownCommand.class,
       WorldCommand.class,
       RankCommand.class,
-      SnapshotCommand.class,
-      ProcsCommand.Ps.class,
-      ProcsCommand.Tree.class,
-      ActorCommand.class,
+      PsCommand.class,
       LogsCommand.class,
       LinksCommand.class,
       StacksCommand.class,
@@ -81,17 +76,8 @@ public final class Main {
       List.of(
           new Group("Write and run a program", "new", "run", "demo"),
           new Group("Manage nodes", "system", "host", "tls", "down"),
-          new Group("Manage worlds, ranks and actors", "world", "rank", "actor", "shutdown"),
-          new Group(
-              "Inspect a mesh",
-              "top",
-              "ps",
-              "tree",
-              "stacks",
-              "logs",
-              "snapshot",
-              "watch",
-              "links"),
+          new Group("Manage worlds and ranks", "world", "rank", "shutdown"),
+          new Group("Inspect a mesh", "top", "ps", "stacks", "logs", "watch", "links"),
           new Group("Other commands", "completion", "version", "help"));
 
   @Spec private CommandSpec spec;

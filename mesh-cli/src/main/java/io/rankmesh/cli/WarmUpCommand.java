@@ -32,8 +32,7 @@ final class WarmUpCommand implements Callable<Integer> {
           "world list --json",
           "world list",
           "world show warm",
-          "snapshot --json --label a=b",
-          "snapshot",
+          "world show warm --json",
           "watch --for 100ms",
           "watch --for 100ms --json",
           "world stop warm");

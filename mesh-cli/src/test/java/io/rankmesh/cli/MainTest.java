@@ -90,7 +90,7 @@ class MainTest {
     assertThat(text(out).lines().filter(line -> line.matches("  [a-z]+ +[A-Z].*")))
         .extracting(line -> line.strip().split(" ")[0])
         .containsExactlyInAnyOrder(
-            ("new run system host tls demo world rank actor shutdown top ps tree stacks snapshot watch"
+            ("new run system host tls demo world rank shutdown top ps stacks watch"
                     + " down logs links completion version help")
                 .split(" "));
   }
@@ -164,30 +164,15 @@ class MainTest {
         "world show a b | Unmatched argument",
         "world stop | Missing required parameter: 'NAME'",
         "world stop a --grace 25h | Invalid value for option '--grace': must be at most 24h",
-        "snapshot --world 1 | Invalid value for option '--world' (NAME)",
-        "snapshot --label =1 | Invalid value for option '--label' (KEY=VALUE): must look like",
-        "snapshot --proc-label a=1 --proc-label a=2 | Invalid value for option '--proc-label': a has"
-            + " two values",
-        "snapshot --seed x | Invalid value for option '--seed' (ADDRESS): must look like",
+        "watch --world 1 | Invalid value for option '--world' (NAME)",
+        "watch --label =1 | Invalid value for option '--label' (KEY=VALUE): must look like",
+        "watch --seed x | Invalid value for option '--seed' (ADDRESS): must look like",
         "watch --label a | Invalid value for option '--label' (KEY=VALUE): must look like key=value, was a",
         "watch --for ever | Invalid value for option '--for': must be a number with ms",
         "ps 1 | Invalid value for positional parameter at index 0 (WORLD): \"1\"",
-        "tree a b | Unmatched argument",
-        "actor | Missing required subcommand",
-        "actor spawn w a | Missing required parameter: 'TYPE'",
-        "actor spawn w 1 t | Invalid value for positional parameter at index 1 (NAME): must look"
-            + " like [A-Za-z_][A-Za-z0-9_-]*, was 1",
-        "actor spawn w a t --rank -1 | Invalid value for option '--rank' (R): must be at"
-            + " least 0, was -1",
-        "actor spawn w[host] a t | Invalid value for positional parameter at index 0 (WORLD):"
+        "ps a b | Unmatched argument",
+        "ps w[host] | Invalid value for positional parameter at index 0 (WORLD):"
             + " \"w[host]\": expected '=' and positions of host at position 6",
-        "actor stop w[host=0] a --rank 1 | w[host=0] and --rank 1: select the ranks only once",
-        "actor spawn w a t --params {]} | Invalid value for option '--params': must be JSON, such"
-            + " as {\"text\": \"hello\"}, was {]}: ",
-        "actor stop w | Missing required parameter: 'NAME'",
-        "actor stop w a --timeout 0s | Invalid value for option '--timeout': must be more",
-        "actor status w a b | Unmatched argument",
-        "actor status w 1 | must look",
         "logs w[x] | Invalid value for positional parameter at index 0 (WORLD): \"w[x]\"",
         "logs w[0-3,5] | Invalid value for positional parameter at index 0 (WORLD): must name one"
             + " rank or a slice, such as 'train[3]' or 'train[slot=0..4]', was w[0-3,5]",
@@ -211,13 +196,7 @@ class MainTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "demo, ''",
-    "system, --config",
-    "host, --config",
-    "snapshot, --config",
-    "watch, --config"
-  })
+  @CsvSource({"demo, ''", "system, --config", "host, --config", "ps, --config", "watch, --config"})
   void namesAMissingFileInOneLine(String command, String option) {
     String missing = directory.resolve("missing").toString();
     String[] arguments = (command + " " + option).strip().concat(" " + missing).split(" ");
@@ -234,14 +213,9 @@ class MainTest {
         "world list --json",
         "world show w",
         "world stop w",
-        "snapshot",
         "watch",
         "ps",
-        "tree w",
-        "tree w[host=0]",
-        "actor spawn w a t",
-        "actor stop w a",
-        "actor status w[host=0,gpu=0..8:2] a",
+        "ps w[host=0,gpu=0..8:2] --actors",
         "logs w[0]",
         "links",
         "shutdown --json"

@@ -1,14 +1,11 @@
 package io.rankmesh.http;
 
-import akka.http.javadsl.model.StatusCode;
-import akka.http.javadsl.model.StatusCodes;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
 import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.internal.feed.SharedRequest;
 import io.rankmesh.report.HostsReport;
 import io.rankmesh.report.KnownWorld;
@@ -21,12 +18,9 @@ import io.rankmesh.report.StacksReport;
 import io.rankmesh.report.TimelineReport;
 import io.rankmesh.report.UsageReport;
 import io.rankmesh.report.WorldReport;
-import io.rankmesh.report.WorldStopReport;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,7 +35,6 @@ final class ApiHandlers {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_RANKS = 1_000;
   private static final int MAX_LINES = 5_000;
-  private static final int MAX_STOP_SECONDS = 3_600;
 
   private final Mesh mesh;
   private final SharedRequest<MeshLinks> links;
@@ -168,12 +161,11 @@ final class ApiHandlers {
 
   private CompletableFuture<Report> log(ProcId proc, int lines) {
     RankLog log = new RankLog(lines);
-    return refusedWith(
-        StatusCodes.NOT_FOUND,
-        mesh.admin()
-            .output(slice(proc), lines, false, log)
-            .thenCompose(EventSubscription::whenTerminated)
-            .thenApply(done -> log.report()));
+    return mesh.admin()
+        .output(slice(proc), lines, false, log)
+        .thenCompose(EventSubscription::whenTerminated)
+        .thenApply(done -> log.report())
+        .exceptionally(ApiHandlers::notFoundIfRefused);
   }
 
   CompletableFuture<Report> stacks(String world, Parameters query) {
@@ -181,37 +173,6 @@ final class ApiHandlers {
     return find(world)
         .thenCompose(found -> mesh.admin().stacks(slice))
         .thenApply(stacks -> StacksReport.of(stacks, true));
-  }
-
-  CompletableFuture<Report> restart(String world, String rank) {
-    SliceName slice = slice(proc(world, rank));
-    return find(world).thenCompose(found -> restarted(mesh.admin().restart(slice)));
-  }
-
-  CompletableFuture<Report> move(String world, String rank, Parameters body) {
-    SliceName slice = slice(proc(world, rank));
-    return find(world).thenCompose(found -> restarted(mesh.admin().move(slice, body.text("node"))));
-  }
-
-  private static CompletableFuture<Report> restarted(CompletableFuture<List<ProcInfo>> procs) {
-    return refusedWith(StatusCodes.CONFLICT, procs).thenApply(WorldReport::restarted);
-  }
-
-  CompletableFuture<Report> stop(String world, Parameters body) {
-    Optional<Duration> gracePeriod =
-        body.integer("timeoutSeconds", 1, MAX_STOP_SECONDS).map(Duration::ofSeconds);
-    return find(world)
-        .thenCompose(
-            found ->
-                gracePeriod
-                    .map(period -> mesh.stop(List.of(found.world()), period))
-                    .orElseGet(() -> mesh.stop(found.world())))
-        .thenApply(WorldStopReport::ofWorlds);
-  }
-
-  CompletableFuture<Report> drain(String node) {
-    return refusedWith(StatusCodes.CONFLICT, mesh.admin().drain(node))
-        .thenApply(done -> WorldReport.drained(node));
   }
 
   private CompletableFuture<WorldSnapshot> find(String world) {
@@ -253,15 +214,10 @@ final class ApiHandlers {
     return new SliceName(new WorldId(world), query.text("slice").orElse(""));
   }
 
-  /** Maps a refusal by the mesh to this status. */
-  private static <T> CompletableFuture<T> refusedWith(
-      StatusCode status, CompletableFuture<T> result) {
-    return result.exceptionally(
-        failure -> {
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-          throw cause instanceof MeshException
-              ? new HttpProblem(status, cause.getMessage())
-              : new CompletionException(cause);
-        });
+  private static Report notFoundIfRefused(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    throw cause instanceof MeshException
+        ? HttpProblem.notFound(cause.getMessage())
+        : new CompletionException(cause);
   }
 }

@@ -7,7 +7,6 @@ import static akka.http.javadsl.server.Directives.onSuccess;
 import static akka.http.javadsl.server.Directives.path;
 import static akka.http.javadsl.server.Directives.pathEnd;
 import static akka.http.javadsl.server.Directives.pathPrefix;
-import static akka.http.javadsl.server.Directives.post;
 import static akka.http.javadsl.server.PathMatchers.segment;
 
 import akka.http.javadsl.model.ContentTypes;
@@ -24,12 +23,10 @@ final class ApiRoutes {
   private final HttpEntity.Strict openApi = StaticFiles.read("openapi.json");
   private final ApiHandlers api;
   private final EventStreams events;
-  private final HttpSettings settings;
 
-  ApiRoutes(ApiHandlers api, EventStreams events, HttpSettings settings) {
+  ApiRoutes(ApiHandlers api, EventStreams events) {
     this.api = api;
     this.events = events;
-    this.settings = settings;
   }
 
   Route route() {
@@ -38,9 +35,6 @@ final class ApiRoutes {
         path("worlds", () -> read(query -> api.worlds())),
         pathPrefix(segment("worlds").slash(segment()), this::world),
         path("hosts", () -> read(query -> api.hosts())),
-        path(
-            segment("hosts").slash(segment()).slash("drain"),
-            node -> change(body -> api.drain(node))),
         path("links", () -> read(query -> api.links())),
         path("events", () -> get(() -> Parameters.query(List.of("world"), events::route))),
         path(
@@ -58,32 +52,19 @@ final class ApiRoutes {
         pathPrefix(segment("ranks").slash(segment()), rank -> rank(world, rank)),
         path("stacks", () -> read(query -> api.stacks(world, query), "slice")),
         path("usage", () -> read(query -> api.usage(world, query), "slice", "id")),
-        path("timeline", () -> read(query -> api.timeline(world, query), "slice", "id")),
-        path("stop", () -> change(body -> api.stop(world, body), "timeoutSeconds")));
+        path("timeline", () -> read(query -> api.timeline(world, query), "slice", "id")));
   }
 
   private Route rank(String world, String rank) {
     return concat(
         pathEnd(() -> read(query -> api.rank(world, rank, query), "id")),
-        path("log", () -> read(query -> api.log(world, rank, query), "lines", "id")),
-        path("restart", () -> change(body -> api.restart(world, rank))),
-        path("move", () -> change(body -> api.move(world, rank, body), "node")));
+        path("log", () -> read(query -> api.log(world, rank, query), "lines", "id")));
   }
 
   /** Serves GET requests that may have these query parameters. */
   private static Route read(
       Function<Parameters, CompletableFuture<Report>> handler, String... parameters) {
     return get(() -> Parameters.query(List.of(parameters), query -> json(handler.apply(query))));
-  }
-
-  /** Serves POST requests that have no query, and whose body may have these fields. */
-  private Route change(Function<Parameters, CompletableFuture<Report>> handler, String... fields) {
-    return post(
-        () ->
-            Parameters.query(
-                List.of(),
-                none ->
-                    Parameters.body(settings, List.of(fields), body -> json(handler.apply(body)))));
   }
 
   /** Responds with the JSON document of a report. */

@@ -13,7 +13,6 @@ import akka.http.javadsl.server.ExceptionHandler;
 import akka.http.javadsl.server.MethodRejection;
 import akka.http.javadsl.server.RejectionHandler;
 import akka.http.javadsl.server.Route;
-import akka.http.scaladsl.model.EntityStreamSizeException;
 import akka.http.scaladsl.model.IllegalRequestException;
 import io.rankmesh.MeshException;
 import io.rankmesh.report.Json;
@@ -40,7 +39,6 @@ final class HttpProblem extends RuntimeException {
           .match(IllegalArgumentException.class, e -> route(StatusCodes.BAD_REQUEST, e))
           .match(IllegalStateException.class, e -> route(StatusCodes.BAD_REQUEST, e))
           .match(IllegalRequestException.class, e -> route(e.status(), e))
-          .match(EntityStreamSizeException.class, HttpProblem::tooLarge)
           .matchAny(HttpProblem::internalError)
           .build();
 
@@ -69,11 +67,6 @@ final class HttpProblem extends RuntimeException {
 
   private static Route route(StatusCode status, Exception cause) {
     return new HttpProblem(status, cause.getMessage()).route();
-  }
-
-  private static Route tooLarge(EntityStreamSizeException e) {
-    String detail = "body: larger than " + e.limit() + " bytes; see mesh.http.max-body";
-    return new HttpProblem(StatusCodes.CONTENT_TOO_LARGE, detail).route();
   }
 
   private static Route internalError(Throwable cause) {

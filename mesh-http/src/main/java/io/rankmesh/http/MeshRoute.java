@@ -50,8 +50,8 @@ import scala.jdk.javaapi.DurationConverters;
  * Route routes = concat(pathPrefix("mesh", mesh::route), applicationRoutes);
  * }</pre>
  *
- * <p>The route checks {@code Host} and {@code Origin}, and requires the {@link #token} for all data
- * and changes. Limits on connections, headers and slow clients are up to the server.
+ * <p>The route is read-only. It checks {@code Host}, and requires the {@link #token} for all data.
+ * Limits on connections, headers and slow clients are up to the server.
  */
 public final class MeshRoute implements AutoCloseable {
   private static final ContentType PROMETHEUS_TEXT =
@@ -77,7 +77,7 @@ public final class MeshRoute implements AutoCloseable {
     this.ping = new SharedRequest<>(mesh.admin()::ping, System::nanoTime);
     this.metrics = MeshMetrics.onDemand(mesh);
     this.events = new EventStreams(mesh, settings);
-    this.api = new ApiRoutes(new ApiHandlers(mesh), events, settings).route();
+    this.api = new ApiRoutes(new ApiHandlers(mesh), events).route();
     metrics.bindTo(registry);
     // Open event streams would otherwise delay the graceful termination of the server.
     this.shutdownTask =
@@ -122,14 +122,14 @@ public final class MeshRoute implements AutoCloseable {
     return guarded(() -> guard.authenticated(() -> withResponseTimeout(inner)));
   }
 
-  /** Applies what all paths share: security headers, error responses and origin checks. */
+  /** Applies what all paths share: security headers, error responses and the host check. */
   Route guarded(Supplier<Route> inner) {
     return respondWithHeaders(
         RequestGuard.RESPONSE_HEADERS,
         () ->
             handleExceptions(
                 HttpProblem.EXCEPTIONS,
-                () -> handleRejections(HttpProblem.REJECTIONS, () -> guard.sameOrigin(inner))));
+                () -> handleRejections(HttpProblem.REJECTIONS, () -> guard.ownHost(inner))));
   }
 
   private Route withResponseTimeout(Supplier<Route> inner) {
@@ -138,9 +138,7 @@ public final class MeshRoute implements AutoCloseable {
   }
 
   private HttpResponse timedOut() {
-    String detail =
-        "mesh: no reply within %s s, but a change may still complete; check the state, or raise"
-            + " mesh.http.response-timeout";
+    String detail = "mesh: no reply within %s s; try again, or raise mesh.http.response-timeout";
     return new HttpProblem(
             StatusCodes.GATEWAY_TIMEOUT, detail.formatted(settings.responseTimeout().toSeconds()))
         .response()

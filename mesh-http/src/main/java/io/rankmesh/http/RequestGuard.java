@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  *
  * <p>A malicious web page can make an operator's browser send requests to addresses that only the
  * operator can reach. {@code Host} exposes a page that has pointed its own name at this server (DNS
- * rebinding), and {@code Origin} exposes a cross-origin request.
+ * rebinding).
  */
 final class RequestGuard {
   /** Browsers must not cache a response, frame the page, or load anything from other servers. */
@@ -59,9 +59,9 @@ final class RequestGuard {
     this.hosts = hosts;
   }
 
-  /** Refuses requests for another host, and requests from a page of another origin. */
-  Route sameOrigin(Supplier<Route> inner) {
-    return extractUri(uri -> isOwn(uri.getHost()) ? checkOrigin(uri, inner) : misdirected(uri));
+  /** Refuses requests for another host. */
+  Route ownHost(Supplier<Route> inner) {
+    return extractUri(uri -> isOwn(uri.getHost()) ? inner.get() : misdirected(uri));
   }
 
   private boolean isOwn(Host host) {
@@ -83,31 +83,6 @@ final class RequestGuard {
     String detail = "host %s: not a name of this server; add it to mesh.http.hosts";
     return new HttpProblem(StatusCodes.MISDIRECTED_REQUEST, detail.formatted(uri.getHost()))
         .route();
-  }
-
-  private static Route checkOrigin(Uri uri, Supplier<Route> inner) {
-    return optionalHeaderValueByName(
-        "Origin",
-        origin ->
-            origin
-                .filter(given -> !isSameOrigin(given, uri))
-                .map(RequestGuard::forbidden)
-                .orElseGet(inner));
-  }
-
-  /** Accepts both schemes, because a proxy may terminate TLS. */
-  private static boolean isSameOrigin(String origin, Uri uri) {
-    int port = uri.asScala().authority().port(); // 0 for the default port
-    String authority = uri.getHost() + (port == 0 ? "" : ":" + port);
-    return origin.equalsIgnoreCase("http://" + authority)
-        || origin.equalsIgnoreCase("https://" + authority);
-  }
-
-  private static Route forbidden(String origin) {
-    String detail =
-        "origin %s: cross-origin requests are not allowed; send the request from a program, or"
-            + " from a page of this server";
-    return new HttpProblem(StatusCodes.FORBIDDEN, detail.formatted(origin)).route();
   }
 
   /**

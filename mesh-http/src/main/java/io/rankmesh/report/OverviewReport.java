@@ -130,10 +130,6 @@ public final class OverviewReport {
         system.drainingHosts().stream()
             .map(node -> "DRAINING  " + Words.address(node))
             .collect(Collectors.joining("\n")));
-    List<String> versions = VersionsReport.lines(system);
-    if (!versions.isEmpty()) {
-      blocks.add("VERSION  " + String.join("\nVERSION  ", versions));
-    }
     return new Report(Words.blocks(blocks), json(order));
   }
 
@@ -189,10 +185,7 @@ public final class OverviewReport {
     return now;
   }
 
-  /**
-   * Returns the number of hosts, whether there are worlds, and during an upgrade the number of
-   * versions.
-   */
+  /** Returns the number of hosts, whether there are worlds, and what is missing. */
   public String summary() {
     String none = finished.isEmpty() ? "there are no worlds; " : "all worlds have finished; ";
     String worlds = system.worlds().isEmpty() ? none : "";
@@ -200,15 +193,8 @@ public final class OverviewReport {
     String idleHosts = idle == 0 ? "" : ", " + idle + " idle";
     int draining = system.drainingHosts().size();
     String drainingHosts = draining == 0 ? "" : ", " + draining + " draining";
-    int versions = VersionsReport.lines(system).size();
-    String mixed = versions > 0 ? ", " + versions + " versions" : "";
     String missing = notes().stream().map("; "::concat).collect(Collectors.joining());
-    return worlds
-        + Words.count(hosts().size(), "host")
-        + idleHosts
-        + drainingHosts
-        + mixed
-        + missing;
+    return worlds + Words.count(hosts().size(), "host") + idleHosts + drainingHosts + missing;
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.rankmesh.report;
 
 import io.rankmesh.actor.Status;
-import io.rankmesh.admin.ActorChildren;
 import io.rankmesh.admin.ActorInfo;
 import io.rankmesh.admin.HostProcs;
 import io.rankmesh.admin.HostProcs.HostProc;
@@ -103,7 +102,8 @@ public final class ProcReport {
    *
    * @param usage of the worlds for which it is known
    */
-  public static Report list(Inspection inspection, Map<WorldId, UsageReport> usage) {
+  public static Report list(
+      Inspection inspection, Map<WorldId, UsageReport> usage, boolean listsActors) {
     Map<ProcId, RankUsage> byProc = new HashMap<>();
     for (WorldSnapshot world : inspection.system().worlds()) {
       WorldId name = world.world();
@@ -111,12 +111,7 @@ public final class ProcReport {
       its.byRank().forEach((rank, values) -> byProc.put(name.proc(rank), values));
     }
     return new ProcReport(inspection)
-        .list(proc -> byProc.getOrDefault(proc.info().proc(), RankUsage.UNKNOWN));
-  }
-
-  /** Returns a report of worlds with their hosts, procs and actors, as a tree. */
-  public static Report tree(Inspection inspection) {
-    return new ProcReport(inspection).tree();
+        .list(proc -> byProc.getOrDefault(proc.info().proc(), RankUsage.UNKNOWN), listsActors);
   }
 
   /**
@@ -139,7 +134,7 @@ public final class ProcReport {
     return procs;
   }
 
-  private Report list(Function<Proc, RankUsage> usage) {
+  private Report list(Function<Proc, RankUsage> usage, boolean listsActors) {
     List<WorldSnapshot> worlds = inspection.system().worlds();
     List<Proc> procs = worlds.stream().flatMap(world -> procs(world).stream()).toList();
     List<PendingRanks> pending =
@@ -171,13 +166,24 @@ public final class ProcReport {
         unresponsiveHosts.stream()
             .map(host -> host.host() + " at " + host.node() + ": " + inspection.timeoutText())
             .collect(Collectors.joining("\n"));
+    String actors =
+        listsActors ? table(procs.stream().flatMap(proc -> actors(proc).stream()).toList()) : "";
     return new Report(
-        Words.blocks(List.of(procs.isEmpty() && pending.isEmpty() ? none : rows, unresponsive)),
+        Words.blocks(
+            List.of(procs.isEmpty() && pending.isEmpty() ? none : rows, actors, unresponsive)),
         new Json()
             .with(
                 "procs",
                 procs.stream()
-                    .map(proc -> proc.json().with("usage", usage.apply(proc).json()))
+                    .map(
+                        proc ->
+                            proc.json()
+                                .with("usage", usage.apply(proc).json())
+                                .with(
+                                    "actors",
+                                    listsActors
+                                        ? actors(proc).stream().map(ProcReport::json).toList()
+                                        : Optional.empty()))
                     .toList())
             .with("pending", pending.stream().map(WorldReport::json).toList())
             .with("unresponsiveHosts", unresponsiveHosts.stream().map(WorldReport::json).toList()));
@@ -195,117 +201,36 @@ public final class ProcReport {
     return ranks.activity().contains("\n") && stderr > 0 ? line.substring(0, stderr) : line;
   }
 
-  private Report tree() {
-    List<String> idleHosts = inspection.system().idleHosts();
-    List<String> blocks = new ArrayList<>();
-    List<Json> worlds = new ArrayList<>();
-    for (WorldSnapshot world : inspection.system().worlds()) {
-      List<Proc> procs = procs(world);
-      blocks.add(tree(world, procs).text());
-      blocks.add(WorldReport.problems(world));
-      worlds.add(
-          new Json()
-              .with("name", world.world())
-              .with("status", world.status().toString())
-              .with("shape", world.shape().toString())
-              .with("hosts", world.hosts().stream().map(this::json).toList())
-              .with("procs", procs.stream().map(ProcReport::withActors).toList())
-              .with("pending", world.pending().stream().map(WorldReport::json).toList())
-              .with("problems", ProblemsReport.json(world)));
-    }
-    if (worlds.isEmpty()) {
-      blocks.add("there are no worlds");
-    }
-    if (!idleHosts.isEmpty()) {
-      Tree idle = new Tree("idle hosts");
-      idleHosts.forEach(node -> idle.add(new Tree(node)));
-      blocks.add(idle.text());
-    }
-    List<String> versions = VersionsReport.lines(inspection.system());
-    if (!versions.isEmpty()) {
-      Tree nodes = new Tree("versions");
-      versions.forEach(version -> nodes.add(new Tree(version)));
-      blocks.add(nodes.text());
-    }
-    return new Report(
-        Words.blocks(blocks),
-        new Json()
-            .with("worlds", worlds)
-            .with("idleHosts", idleHosts)
-            .with("nodes", VersionsReport.json(inspection.system())));
-  }
-
-  private Json json(HostInfo host) {
-    Optional<HostProcs> reply = Optional.ofNullable(inspection.hosts().get(host.node()));
-    return new Json()
-        .with("host", host.host())
-        .with("node", host.node())
-        .with("replied", reply.isPresent())
-        .with("pid", reply.map(HostProcs::pid));
-  }
-
-  private static Json withActors(Proc proc) {
-    return proc.json().with("actors", actors(proc).stream().map(ProcReport::json).toList());
-  }
-
   private static Json json(ActorInfo actor) {
-    return ActorReport.State.of(actor)
-        .addTo(new Json().with("actor", actor.actor()))
-        .with("childCount", actor.children().map(ActorChildren::count).orElse(0))
-        .with("children", actor.children().map(ActorChildren::names).orElse(List.of()));
+    return new Json()
+        .with("actor", actor.actor())
+        .with("type", actor.actorType())
+        .with("status", Words.constant(actor.status()))
+        .with("cause", cause(actor))
+        .with("activity", actor.activity())
+        .with("children", actor.children());
   }
 
-  private static boolean isRunning(ActorInfo actor) {
-    return !(actor.status() instanceof Status.Stopped || actor.status() instanceof Status.Failed);
+  private static Optional<String> cause(ActorInfo actor) {
+    return actor.status() instanceof Status.Failed failed
+        ? Optional.of(failed.reason())
+        : Optional.empty();
+  }
+
+  private static String table(List<ActorInfo> actors) {
+    Table table = new Table("ACTOR", "TYPE", "STATUS");
+    for (ActorInfo actor : actors) {
+      table.row(
+          actor.actor(),
+          actor.actorType(),
+          Words.constant(actor.status())
+              + cause(actor).map(": "::concat).orElse("")
+              + actor.activity().map(", "::concat).orElse(""));
+    }
+    return actors.isEmpty() ? "" : table.text();
   }
 
   private static List<ActorInfo> actors(Proc proc) {
     return proc.agent().map(ProcSnapshot::actors).orElse(List.of());
-  }
-
-  private Tree tree(WorldSnapshot world, List<Proc> procs) {
-    Tree tree =
-        new Tree("world " + world.world() + " is " + world.status() + ", shape " + world.shape());
-    for (HostInfo host : world.hosts()) {
-      HostProcs reply = inspection.hosts().get(host.node());
-      String state = reply == null ? ": " + inspection.timeoutText() : ", pid " + reply.pid();
-      tree.add(branch(host.host() + "  " + host.node() + state, procs, Optional.of(host)));
-    }
-    if (procs.stream().anyMatch(proc -> proc.host().isEmpty())) {
-      tree.add(branch("procs of unknown hosts", procs, Optional.empty()));
-    }
-    if (!world.pending().isEmpty()) {
-      Tree pending = new Tree("not joined");
-      for (PendingRanks ranks : world.pending()) {
-        pending.add(new Tree(WorldReport.text(ranks) + ": " + firstLine(ranks)));
-      }
-      tree.add(pending);
-    }
-    return tree;
-  }
-
-  private Tree branch(String label, List<Proc> procs, Optional<HostInfo> host) {
-    Tree branch = new Tree(label);
-    procs.stream().filter(proc -> proc.host().equals(host)).forEach(proc -> branch.add(tree(proc)));
-    return branch;
-  }
-
-  private Tree tree(Proc proc) {
-    String up = proc.uptime().map(time -> ", up " + Words.time(time)).orElse("");
-    String status = proc.status(inspection.timeoutText());
-    Tree tree = new Tree(proc.info().proc() + "  pid " + proc.info().pid() + up + ", " + status);
-    actors(proc).forEach(actor -> tree.add(tree(actor)));
-    long shown = actors(proc).stream().filter(ProcReport::isRunning).count();
-    long hidden = proc.agent().map(ProcSnapshot::liveActors).orElse(0) - shown;
-    return hidden > 0 ? tree.add(new Tree("and " + hidden + " more running actors")) : tree;
-  }
-
-  private static Tree tree(ActorInfo actor) {
-    String state = ActorReport.State.of(actor).text();
-    Tree tree = new Tree("%s  %s  %s".formatted(actor.actor(), actor.actorType(), state));
-    List<String> shown = actor.children().map(ActorChildren::names).orElse(List.of());
-    shown.forEach(child -> tree.add(new Tree(child)));
-    int hidden = actor.children().map(ActorChildren::count).orElse(0) - shown.size();
-    return hidden > 0 ? tree.add(new Tree("and " + hidden + " more")) : tree;
   }
 }

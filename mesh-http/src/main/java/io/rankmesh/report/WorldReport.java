@@ -26,15 +26,6 @@ public final class WorldReport {
     return new Report(text(world), json(world));
   }
 
-  /** Returns a report of all worlds in full. */
-  public static Report snapshot(SystemSnapshot snapshot) {
-    String text =
-        snapshot.worlds().isEmpty()
-            ? "no world matches"
-            : Words.blocks(snapshot.worlds().stream().map(WorldReport::text).toList());
-    return new Report(text, json(snapshot, new Json()));
-  }
-
   /** Returns a report with one row for each world. */
   public static Report list(SystemSnapshot snapshot) {
     Table table = new Table("WORLD", "STATUS", "SHAPE", "HOSTS", "PROCS", "LABELS");

@@ -14,6 +14,8 @@ import io.rankmesh.report.WorldReport;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import java.io.File;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,16 +50,11 @@ class ApiTest extends HttpTest {
     Waiting.until("output", () -> get(path(world, "/ranks/0/log")).body().contains("hello"));
     Waiting.until("usage", () -> json(get(path(world, "/usage"))).at("/measures/cpu/0").isNumber());
     JsonNode api = json(get("/api/v1/openapi.json"));
-    List<String> changes = new ArrayList<>();
     api.get("paths")
         .properties()
         .forEach(
             path -> {
               String real = path.getKey().replace("{world}", "described").replace("{rank}", "0");
-              if (path.getValue().has("post")) {
-                changes.add(path.getKey());
-                return;
-              }
               JsonNode content = content(path.getValue().get("get"), "200");
               if (content.has("application/json")) {
                 HttpResponse<String> response = get(real);
@@ -68,16 +65,7 @@ class ApiTest extends HttpTest {
               }
             });
 
-    String restart = "/api/v1/worlds/{world}/ranks/{rank}/restart";
-    String stop = "/api/v1/worlds/{world}/stop";
-    assertThat(changes)
-        .containsExactlyInAnyOrder(
-            restart,
-            "/api/v1/worlds/{world}/ranks/{rank}/move",
-            "/api/v1/hosts/{node}/drain",
-            stop);
-    assertSucceeds(api, restart, post(path(world, "/ranks/0/restart"), ""));
-    assertSucceeds(api, stop, post(path(world, "/stop"), "{\"timeoutSeconds\": 120}"));
+    Waiting.get(world.stop());
     for (String path : List.of("", "/overview", "/ranks")) {
       JsonNode operation = api.get("paths").get("/api/v1/worlds/{world}" + path).get("get");
       assertValid(api, content(operation, "200"), get(path(world, path)));
@@ -117,11 +105,6 @@ class ApiTest extends HttpTest {
         .containsExactly("no data");
   }
 
-  private static void assertSucceeds(JsonNode api, String route, HttpResponse<String> response) {
-    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-    assertValid(api, content(api.at("/paths").get(route).get("post"), "200"), response);
-  }
-
   @Test
   @DisplayName("US-35: serves the usage and the timeline of a world, also after it has finished")
   void servesUsageAndTimeline() {
@@ -150,19 +133,6 @@ class ApiTest extends HttpTest {
           assertThat(timeline.at("/series/memory/total")).anyMatch(total -> total.asLong() > 0);
           assertThat(json(get(path(world, "/usage"))).at("/measures/memory")).hasSize(2);
         });
-  }
-
-  @Test
-  @DisplayName("HT-12: moves a rank and drains a host")
-  void movesARankAndDrainsAHost() {
-    World world = mesh.world("host=1,slot=2");
-    assertThat(post("/api/v1/hosts/nowhere:1/drain", "").body()).contains("nowhere:1");
-
-    HttpResponse<String> moved = post(path(world, "/ranks/0/move"), "");
-
-    assertThat(moved.statusCode()).as(moved.body()).isEqualTo(200);
-    JsonNode hosts = json(get(path(world, ""))).get("hosts");
-    assertThat(hosts.findValuesAsText("ranks")).containsExactlyInAnyOrder("0", "1");
   }
 
   private static String path(World world, String rest) {
@@ -218,9 +188,8 @@ class ApiTest extends HttpTest {
     assertProblem(
         400, path(world, "/ranks?limt=3"), "parameter limt: unknown; this path accepts [state");
     assertProblem(404, "/api/v2", "path: does not exist; api/v1/openapi.json lists the paths");
-    assertThat(post(path(world, "/stop"), "{\"command\": \"rm\"}").body())
-        .contains("field command: unknown; this path accepts [timeoutSeconds]");
-    assertThat(post("/api/v1/worlds", "{}").headers().firstValue("Allow")).contains("GET");
+    HttpRequest post = request(path(world, "")).POST(BodyPublishers.noBody()).build();
+    assertThat(send(post).headers().firstValue("Allow")).contains("GET");
   }
 
   private void assertProblem(int status, String path, String detail) {

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
@@ -57,15 +56,6 @@ abstract class HttpTest {
 
   HttpResponse<String> send(HttpRequest request) {
     return Waiting.get(client.sendAsync(request, BodyHandlers.ofString()));
-  }
-
-  /** Sends a valid request to change something. */
-  HttpResponse<String> post(String path, String body) {
-    return send(
-        request(path)
-            .POST(BodyPublishers.ofString(body))
-            .header("Content-Type", "application/json")
-            .build());
   }
 
   static JsonNode json(HttpResponse<String> response) {

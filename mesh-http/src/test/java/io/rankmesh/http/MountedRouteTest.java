@@ -13,7 +13,6 @@ import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpRequest.Builder;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -85,22 +84,13 @@ class MountedRouteTest {
   }
 
   @Test
-  @DisplayName("HT-15: a mounted route checks the token, the origin and the content type")
+  @DisplayName("HT-15: a mounted route checks the token")
   void isSecureByDefault() {
-    URI stop = app.url("/mesh/api/v1/worlds/none/stop");
     HttpResponse<String> refused = send(anonymous(app.url("/mesh/api/v1/worlds")));
 
     assertThat(refused.statusCode()).isEqualTo(401);
     assertThat(refused.headers().firstValue("Content-Security-Policy")).isPresent();
     assertThat(send(anonymous(app.url("/mesh/metrics"))).statusCode()).isEqualTo(401);
-    assertThat(send(authorized(stop).POST(BodyPublishers.noBody())).statusCode()).isEqualTo(415);
-    assertThat(send(authorized(stop).header("Origin", "http://evil.example")).statusCode())
-        .isEqualTo(403);
-    Builder large =
-        authorized(stop)
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(" ".repeat(65 * 1024)));
-    assertThat(send(large).statusCode()).isEqualTo(413);
   }
 
   @Test

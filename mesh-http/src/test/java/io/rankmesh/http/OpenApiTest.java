@@ -109,21 +109,13 @@ class OpenApiTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-2: the file describes exactly the parameters and fields that the routes accept")
+  @DisplayName("HT-2: the file describes exactly the parameters that the routes accept")
   void describesExactlyTheParametersOfTheRoutes() {
     JsonNode api = json(get("/api/v1/openapi.json"));
     for (var path : api.get("paths").properties()) {
       JsonNode operation = path.getValue().elements().next();
       String url = concrete(path.getKey());
-      if (path.getValue().has("post")) {
-        List<String> fields = new ArrayList<>();
-        operation
-            .get("requestBody")
-            .findPath("properties")
-            .fieldNames()
-            .forEachRemaining(fields::add);
-        assertThat(post(url, "{\"other\": 1}").body()).as(url).contains("accepts " + fields);
-      } else if (url.startsWith("/api/")) {
+      if (url.startsWith("/api/")) {
         assertThat(get(url + "?other=1").body())
             .as(url)
             .contains("accepts " + queryParameters(api, operation));

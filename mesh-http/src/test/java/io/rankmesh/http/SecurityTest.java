@@ -15,7 +15,6 @@ import akka.util.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.Mesh;
-import io.rankmesh.World;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -83,32 +82,6 @@ class SecurityTest extends HttpTest {
     assertThat(status("GET /alive HTTP/1.1", "Host: localhost", "Host: evil")).isEqualTo("400");
   }
 
-  @Test
-  @DisplayName("HT-7: a change needs the type, the token and no foreign origin")
-  void aChangeNeedsTypeTokenAndOrigin() throws IOException {
-    World world = mesh.world("slot=1");
-    String post = "POST /api/v1/worlds/" + world.id() + "/stop HTTP/1.1";
-    String host = "Host: localhost:1";
-    String type = "Content-Type: application/json";
-    String token = authorization();
-
-    assertThat(status(post, host, type)).isEqualTo("401");
-    assertThat(status(post, host, type, "Authorization: Bearer wrong")).isEqualTo("401");
-    assertThat(status(post, host, type, token + "x")).isEqualTo("401");
-    assertThat(status(post, host, token)).isEqualTo("415");
-    assertThat(status(post, host, token, "Content-Type: text/plain")).isEqualTo("415");
-    assertThat(status(post, host, type, token, "Origin: http://evil.example")).isEqualTo("403");
-    assertThat(status(post, host, type, token, "Origin: null")).isEqualTo("403");
-    assertThat(status(post, host, type, token, "Origin: http://localhost:2")).isEqualTo("403");
-    assertThat(json(get("/api/v1/worlds/" + world.id())).get("status").asText()).isEqualTo("LIVE");
-
-    assertThat(status(post, host, type, token, "Origin: http://localhost:1")).isEqualTo("200");
-    Waiting.untilAsserted(
-        () ->
-            assertThat(json(get("/api/v1/worlds/" + world.id())).path("status").asText())
-                .isEqualTo("STOPPED"));
-  }
-
   @ParameterizedTest
   @DisplayName("HT-6: a path has one spelling, and only files of the page are served")
   @ValueSource(
@@ -144,7 +117,7 @@ class SecurityTest extends HttpTest {
   }
 
   @Test
-  @DisplayName("HT-9: large headers and bodies are refused")
+  @DisplayName("HT-9: large headers are refused")
   void refusesLargeRequests() throws IOException {
     assertThat(status("GET /alive HTTP/1.1", "Host: localhost", "X: " + "x".repeat(8_000)))
         .isEqualTo("200");
@@ -158,8 +131,6 @@ class SecurityTest extends HttpTest {
     } catch (IOException reset) {
       // The server closes the connection before it has read everything.
     }
-    String body = "{\"timeoutSeconds\": " + " ".repeat(65 * 1024) + "5}";
-    assertThat(post("/api/v1/worlds/none/stop", body).statusCode()).isEqualTo(413);
   }
 
   @Test
@@ -262,8 +233,7 @@ class SecurityTest extends HttpTest {
     String host = "Host: localhost";
     List<String> open = new ArrayList<>();
     for (var route : json(get("/api/v1/openapi.json")).get("paths").properties()) {
-      String method = route.getValue().has("post") ? "POST " : "GET ";
-      String request = method + route.getKey().replaceAll("\\{\\w+}", "0") + " HTTP/1.1";
+      String request = "GET " + route.getKey().replaceAll("\\{\\w+}", "0") + " HTTP/1.1";
       if (route.getValue().findValue("security") != null) {
         open.add(route.getKey());
         assertThat(raw(request, host, "Connection: close"))

@@ -107,17 +107,4 @@ class OverviewReportTest {
     assertThat(new OverviewReport(Scenes.snapshot(), Map.of(), NOW).report().text())
         .isEqualTo("there are no worlds; 0 hosts");
   }
-
-  @Test
-  @DisplayName("SY-7: during an upgrade, the overview has the nodes of each version")
-  void showsAnUpgrade() {
-    OverviewReport overview = new OverviewReport(Scenes.upgrade(), Map.of(), Instant.EPOCH);
-
-    assertThat(overview.summary()).isEqualTo("there are no worlds; 0 hosts, 2 versions");
-    assertThat(overview.report().text())
-        .endsWith(
-            """
-            VERSION  0.1.0  control plane: 10.0.0.1:25520; hosts: 10.0.0.2:25521
-            VERSION  0.2.0  hosts: 10.0.0.3:25521""");
-  }
 }

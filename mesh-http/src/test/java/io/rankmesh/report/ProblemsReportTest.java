@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcExit.Outcome;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.RankFailure;
-import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldProblems;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldStatus;
@@ -21,7 +19,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -42,17 +39,6 @@ class ProblemsReportTest {
               then 7 more ranks within 800 ms:
                 7 × exited with code 1: java.io.IOException: Broken pipe (train[0-4, 6-7])
               3 of 3 restarts used in 5m 0s; the world will be evicted at 12:00:30 unless it recovers""");
-  }
-
-  @Test
-  @DisplayName("FA-4: in a tree, the failures of a world follow its heading")
-  void showsFailuresBelowTheTree() {
-    SystemSnapshot system = Scenes.snapshot(world(new WorldStatus.Unhealthy(NOON)));
-
-    assertThat(
-            ProcReport.tree(new Inspection(system, Map.of(), Map.of(), Inspections.TIMEOUT)).text())
-        .startsWith("world train is UNHEALTHY")
-        .contains("FIRST FAILURE");
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.Usage;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldUsage;
@@ -27,7 +26,7 @@ class ProcReportTest {
     UsageReport usage =
         new UsageReport(new WorldUsage(Scenes.TRAIN, Instant.EPOCH, samples, List.of()));
 
-    assertThat(ProcReport.list(Inspections.FULL, Map.of(Scenes.TRAIN, usage)).text())
+    assertThat(ProcReport.list(Inspections.FULL, Map.of(Scenes.TRAIN, usage), false).text())
         .isEqualTo(
             """
             PROC      HOST           PID  UPTIME   CPU    MEMORY  ACTORS       STATUS
@@ -40,7 +39,7 @@ class ProcReportTest {
   @Test
   @DisplayName("SA-22: a proc that did not reply is listed with the data of the control plane")
   void showsAProcWithoutReply() {
-    assertThat(ProcReport.list(Inspections.SILENT, Map.of()).text())
+    assertThat(ProcReport.list(Inspections.SILENT, Map.of(), false).text())
         .isEqualTo(
             """
             PROC      HOST           PID  UPTIME  CPU  MEMORY  ACTORS  STATUS
@@ -54,7 +53,7 @@ class ProcReportTest {
   @Test
   @DisplayName("PA-16: procs as JSON have every key, in one line")
   void showsProcsToPrograms() {
-    assertThat(ProcReport.list(Inspections.FULL, Map.of()).jsonLine())
+    assertThat(ProcReport.list(Inspections.FULL, Map.of(), false).jsonLine())
         .startsWith(
             "{'procs':[{'proc':'train[0]','world':'train','rank':0,'host':'hosttrain[0]',"
                 .concat("'node':'" + Scenes.NODE + "','pid':4711,'state':'READY',")
@@ -65,7 +64,7 @@ class ProcReportTest {
             "'pending':[{'first':'train[2]','last':'train[2]','count':1,"
                 .concat("'activity':'waiting for a host'}],'unresponsiveHosts':[]}")
                 .replace('\'', '"'));
-    assertThat(ProcReport.list(Inspections.SILENT, Map.of()).jsonLine())
+    assertThat(ProcReport.list(Inspections.SILENT, Map.of(), false).jsonLine())
         .contains("\"state\":null,\"health\":\"EXITED\",\"cause\":\"exited with code 3\"")
         .endsWith(
             "\"unresponsiveHosts\":[{\"host\":\"hosttrain[0]\",\"node\":\""
@@ -94,105 +93,37 @@ class ProcReportTest {
     assertThat(
             ProcReport.list(
                     new Inspection(Scenes.snapshot(), Map.of(), Map.of(), Inspections.TIMEOUT),
-                    Map.of())
+                    Map.of(),
+                    false)
                 .text())
         .isEqualTo("there are no worlds");
     assertThat(
             ProcReport.list(
                     new Inspection(
                         Scenes.snapshot(Scenes.AWAITING), Map.of(), Map.of(), Inspections.TIMEOUT),
-                    Map.of())
+                    Map.of(),
+                    false)
                 .text())
         .isEqualTo("there are no procs");
   }
 
   @Test
-  @DisplayName("PA-16, PA-18: a tree shows hosts, procs and actors, with failures and activities")
-  void showsAWorldAsATree() {
-    assertThat(ProcReport.tree(Inspections.FULL).text())
-        .isEqualTo(
-            """
-            world train is UNHEALTHY, shape host=1,slot=3
-            ├── hosttrain[0]  akka://mesh@10.0.0.1:25521, pid 4000
-            │   ├── train[0]  pid 4711, up 2m 3s, READY
-            │   │   ├── train[0].bad[0]  learner  FAILED: IllegalStateException: boom
-            │   │   │     in step 7
-            │   │   ├── train[0].busy[0]  learner  RUNNING, handling Learn for 12 s, at Net.fit
-            │   │   ├── train[0].fine[0]  learner  RUNNING
-            │   │   │   ├── loader
-            │   │   │   ├── writer
-            │   │   │   └── and 3 more
-            │   │   ├── train[0].past[0]  learner  STOPPED
-            │   │   └── and 1 more running actors
-            │   └── train[1]  pid 12, FAILED: exited with code 3
-            └── not joined
-                └── train[2]: waiting for a host""");
-  }
+  @DisplayName("PA-16, PA-18: ps lists actors on request, with their failures and activities")
+  void listsActors() {
+    Report report = ProcReport.list(Inspections.FULL, Map.of(), true);
 
-  @Test
-  @DisplayName("SA-22: a host that did not reply is shown with the procs on its node")
-  void showsASilentHost() {
-    assertThat(ProcReport.tree(Inspections.SILENT).text())
-        .isEqualTo(
+    assertThat(report.text())
+        .endsWith(
             """
-            world train is UNHEALTHY, shape host=1,slot=3
-            ├── hosttrain[0]  akka://mesh@10.0.0.1:25521: no reply within 2 s
-            │   ├── train[0]  pid 4711, ALIVE, no reply within 2 s
-            │   └── train[1]  pid 12, EXITED: exited with code 3
-            └── not joined
-                └── train[2]: waiting for a host""");
-  }
-
-  @Test
-  @DisplayName("PA-16: a tree as JSON has the same keys for a proc as ps, and its actors")
-  void showsATreeToPrograms() {
-    assertThat(ProcReport.tree(Inspections.FULL).jsonLine())
-        .startsWith(
-            "{'worlds':[{'name':'train','status':'UNHEALTHY','shape':'host=1,slot=3',"
-                .concat("'hosts':[{'host':'hosttrain[0]','node':'" + Scenes.NODE + "',")
-                .concat("'replied':true,'pid':4000}],'procs':[{'proc':'train[0]',")
-                .replace('\'', '"'))
+            ACTOR             TYPE     STATUS
+            train[0].bad[0]   learner  FAILED: IllegalStateException: boom   in step 7
+            train[0].busy[0]  learner  RUNNING, handling Learn for 12 s, at Net.fit
+            train[0].fine[0]  learner  RUNNING
+            train[0].past[0]  learner  STOPPED""");
+    assertThat(report.jsonLine().replace('"', '\''))
         .contains(
-            "'failedActors':1,'actors':[{'actor':'train[0].bad[0]','type':'learner',"
-                .concat("'status':'FAILED','cause':'IllegalStateException: boom\\n  in step 7',")
-                .concat("'activity':null,'asOf':'2026-11-21T17:00:07Z',")
-                .concat("'childCount':0,'children':[]},")
-                .replace('\'', '"'))
-        .contains("\"childCount\":5,\"children\":[\"loader\",\"writer\"]");
-  }
-
-  @Test
-  void reportsThatThereAreNoWorldsAsATree() {
-    Inspection nothing = new Inspection(Scenes.snapshot(), Map.of(), Map.of(), Inspections.TIMEOUT);
-
-    assertThat(ProcReport.tree(nothing).text()).isEqualTo("there are no worlds");
-  }
-
-  @Test
-  void showsTheHostsThatNoWorldUses() {
-    SystemSnapshot idle = new SystemSnapshot(List.of(), List.of("akka://mesh@h:1"), "run-1", 1);
-    Inspection nothing = new Inspection(idle, Map.of(), Map.of(), Inspections.TIMEOUT);
-
-    assertThat(ProcReport.tree(nothing).text())
-        .isEqualTo("there are no worlds\n\nidle hosts\n└── akka://mesh@h:1");
-    assertThat(ProcReport.tree(nothing).jsonLine())
-        .isEqualTo("{\"worlds\":[],\"idleHosts\":[\"akka://mesh@h:1\"],\"nodes\":[]}");
-  }
-
-  @Test
-  @DisplayName("SY-7: the tree ends with the versions of the nodes")
-  void showsTheVersions() {
-    Inspection upgrade = new Inspection(Scenes.upgrade(), Map.of(), Map.of(), Inspections.TIMEOUT);
-
-    assertThat(ProcReport.tree(upgrade).text())
-        .endsWith(
-            """
-            versions
-            ├── 0.1.0  control plane: 10.0.0.1:25520; hosts: 10.0.0.2:25521
-            └── 0.2.0  hosts: 10.0.0.3:25521""");
-    assertThat(ProcReport.tree(upgrade).jsonLine())
-        .endsWith(
-            "{'node':'akka://mesh@10.0.0.3:25521','controlPlane':false,'version':'0.2.0'}]}"
-                .replace('\'', '"'));
+            "'actors':[{'actor':'train[0].bad[0]','type':'learner','status':'FAILED',"
+                + "'cause':'IllegalStateException: boom\\n  in step 7','activity':null,",
+            "'children':{'count':5,'names':['loader','writer']}");
   }
 }

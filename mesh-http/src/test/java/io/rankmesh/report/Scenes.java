@@ -1,6 +1,5 @@
 package io.rankmesh.report;
 
-import io.rankmesh.admin.NodeVersion;
 import io.rankmesh.admin.ProcExit;
 import io.rankmesh.admin.ProcHealth;
 import io.rankmesh.admin.SystemSnapshot;
@@ -59,21 +58,6 @@ final class Scenes {
 
   static SystemSnapshot snapshot(WorldSnapshot... worlds) {
     return new SystemSnapshot(List.of(worlds), List.of(), "run-1", 1);
-  }
-
-  /** A control plane node and a host of version 0.1.0, and a host of version 0.2.0. */
-  static SystemSnapshot upgrade() {
-    return new SystemSnapshot(
-        List.of(),
-        List.of(),
-        List.of(),
-        "run-1",
-        1,
-        Optional.of(
-            List.of(
-                new NodeVersion("akka://mesh@10.0.0.1:25520", true, "0.1.0"),
-                new NodeVersion("akka://mesh@10.0.0.2:25521", false, "0.1.0"),
-                new NodeVersion("akka://mesh@10.0.0.3:25521", false, "0.2.0"))));
   }
 
   private static ProcInfo proc(int rank, long pid, ProcHealth health, Labels labels) {

@@ -77,21 +77,8 @@ class WorldReportTest {
   }
 
   @Test
-  @DisplayName(
-      "SA-8: a snapshot shows each world in full, and identifies the run of the control plane")
-  void showsASnapshot() {
-    Report report = WorldReport.snapshot(Scenes.snapshot(Scenes.AWAITING, Scenes.UNHEALTHY));
-
-    assertThat(report.text())
-        .startsWith("world a is AWAITING_CREATION\nshape unknown\n\nworld train is UNHEALTHY");
-    assertThat(report.jsonLine())
-        .startsWith("{\"execution\":\"run-1\",\"worlds\":[{\"name\":\"a\",");
-  }
-
-  @Test
   void reportsAnEmptyResult() {
     assertThat(WorldReport.list(Scenes.snapshot()).text()).isEqualTo("there are no worlds");
     assertThat(WorldReport.list(Scenes.snapshot()).jsonLine()).isEqualTo("{\"worlds\":[]}");
-    assertThat(WorldReport.snapshot(Scenes.snapshot()).text()).isEqualTo("no world matches");
   }
 }

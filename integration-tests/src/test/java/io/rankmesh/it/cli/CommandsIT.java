@@ -75,20 +75,14 @@ class CommandsIT {
   }
 
   @Test
-  @DisplayName("SA-8: a JSON snapshot is one line on stdout and contains the matching worlds")
-  void showsTheMatchingWorlds() {
+  @DisplayName("SA-8: a world as JSON is one line on stdout")
+  void showsAWorldAsJson() {
     mesh.run("world", "create", "red", "--shape", "slot=1", "--label", "colour=red").succeeds();
     mesh.run("world", "create", "blue", "--shape=slot=1", "--label=colour=blue", "--no-wait");
 
-    Ran red = mesh.run("snapshot", "--json", "--label", "colour=red", "--proc-label", "gpu=h1");
-    assertThat(red.succeeds().stderr()).isEmpty();
-    assertThat(red.json().get("worlds")).hasSize(1);
-    assertThat(red.json().at("/worlds/0/name").asText()).isEqualTo("red");
-    assertThat(red.json().at("/worlds/0/procs/0/labels/gpu").asText()).isEqualTo("h1");
-    Ran other = mesh.run("snapshot", "--json", "--world", "red", "--proc-label", "gpu=a100");
-    assertThat(other.json().at("/worlds/0/procs")).isEmpty();
-
     Ran shown = mesh.run("world", "show", "red", "--json");
+    assertThat(shown.succeeds().stderr()).isEmpty();
+    assertThat(shown.json().at("/procs/0/labels/gpu").asText()).isEqualTo("h1");
     assertThat(shown.json().at("/procs/0/health").asText()).isEqualTo("ALIVE");
 
     mesh.run("world", "stop", "red", "blue").succeeds();
@@ -178,47 +172,16 @@ class CommandsIT {
   }
 
   @Test
-  @DisplayName("PA-3, PA-5, PA-16, PA-18: an actor is started, shown and stopped, rank by rank")
-  void handlesAnActorOnEveryRank() {
+  @DisplayName("PA-16, PA-18: ps lists the actors of every rank")
+  void listsActors() {
     createTrain();
-    Ran started =
-        mesh.run("actor", "spawn", "train", "words", "word-counter", "--params", COUNTER_PARAMS);
-    assertThat(started.exitCode()).isZero();
-    assertThat(started.stderr()).containsExactly("starting words on all ranks of train");
-    assertThat(started.stdout())
-        .containsExactly(
-            "PROC      ACTOR                 STATUS",
-            "train[0]  words (word-counter)  RUNNING",
-            "train[1]  words (word-counter)  RUNNING");
+    mesh.spawn("train", "words", "word-counter", COUNTER_PARAMS);
 
-    Ran tree = mesh.run("tree", "train");
-    assertThat(tree.exitCode()).isZero();
-    assertThat(tree.stdout().get(0)).isEqualTo("world train is LIVE, shape slot=2");
-    assertThat(tree.stdout().get(1))
-        .matches("└── hosttrain\\[0]  akka://mesh@127\\.0\\.0\\.1:\\d+, pid " + mesh.host().pid());
-    assertThat(tree.stdout())
-        .anyMatch(line -> line.matches("    ├── train\\[0]  pid \\d+, up .*, READY"))
-        .contains("    │   └── train[0].words[0]  word-counter  RUNNING")
-        .contains("        └── train[1].words[0]  word-counter  RUNNING");
-
-    Ran stopped = mesh.run("actor", "stop", "train[slot=1]", "words");
-    assertThat(stopped.exitCode()).isZero();
-    assertThat(stopped.stdout())
-        .containsExactly("PROC      ACTOR  STATUS", "train[1]  words  STOPPED");
-
-    Ran status = mesh.run("actor", "status", "train", "words", "--json");
-    assertThat(status.exitCode()).isZero();
-    assertThat(status.json().at("/ranks/0/status").asText()).isEqualTo("RUNNING");
-    assertThat(status.json().at("/ranks/1/status").asText()).isEqualTo("STOPPED");
-
-    Ran again = mesh.run("actor", "stop", "train", "words");
-    assertThat(again.exitCode()).isEqualTo(1);
-    assertThat(again.stdout()).contains("train[0]  words  STOPPED");
-    assertThat(again.stderr())
-        .containsExactly(
-            "stopping words on all ranks of train",
-            "mesh actor stop: world train: can't stop words:",
-            "  train[1].words: was not running");
+    assertThat(mesh.run("ps", "train", "--actors").succeeds().stdout())
+        .endsWith(
+            "ACTOR              TYPE          STATUS",
+            "train[0].words[0]  word-counter  RUNNING",
+            "train[1].words[0]  word-counter  RUNNING");
     mesh.run("world", "stop", "train").succeeds();
   }
 
@@ -251,26 +214,6 @@ class CommandsIT {
 
     mesh.run("ps", "plane")
         .fails("mesh ps: world plane: there is no such world; existing worlds: train");
-    mesh.run("world", "stop", "train").succeeds();
-  }
-
-  @Test
-  @DisplayName(
-      "AM-2, PA-4: the error for an unknown type lists the known types, for each selected rank")
-  void listsTheKnownTypes() {
-    createTrain();
-    Ran failed = mesh.run("actor", "spawn", "train", "x", "wordcounter", "--rank", "1");
-
-    assertThat(failed.exitCode()).isEqualTo(1);
-    assertThat(failed.stdout()).isEmpty();
-    assertThat(failed.stderr())
-        .contains(
-            "mesh actor spawn: world train: cannot spawn x:",
-            "  train[1].x: no actor type is named wordcounter; the registered types are [word-counter]");
-
-    Ran absent = mesh.run("actor", "status", "train", "x");
-    assertThat(absent.exitCode()).isEqualTo(1);
-    assertThat(absent.stderr()).hasSize(3);
     mesh.run("world", "stop", "train").succeeds();
   }
 

@@ -107,11 +107,16 @@ class RunIT {
 
         String type = GreetingProgram.class.getName() + "#greeter";
         String params = "{\"word\": \"Hi\", \"time\": \"PT1S\"}";
-        Waiting.until(
-            "an actor of the sent code",
-            () ->
-                mesh.run("actor", "spawn", "hello", "greeter", type, "--params", params).exitCode()
-                    == 0);
+        try (Client client = Client.of(mesh.seed())) {
+          Waiting.until(
+              "an actor of the sent code",
+              () ->
+                  Waiting.get(
+                      client
+                          .actor("hello", "greeter")
+                          .spawn(type, params)
+                          .handle((actors, failure) -> failure == null)));
+        }
       }
     }
   }

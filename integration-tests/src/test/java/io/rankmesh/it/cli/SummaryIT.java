@@ -98,8 +98,8 @@ class SummaryIT {
           .succeeds();
 
       mesh.run("world", "create", "other", "--shape=slot=1").succeeds();
-      mesh.run("actor", "status", "counter")
-          .fails("mesh actor status: there are several worlds; name one of them: job, other");
+      mesh.run("stacks")
+          .fails("mesh stacks: there are several worlds; name one of them: job, other");
     }
   }
 }

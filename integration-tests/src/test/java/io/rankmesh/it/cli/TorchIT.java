@@ -46,8 +46,7 @@ class TorchIT {
       }
       try (Program training = train(mesh, python, killed, 4)) {
         training.stdout().awaitLine("epoch 3: ");
-        long writer =
-            mesh.run("snapshot", "--json").json().requiredAt("/worlds/0/procs/0/pid").asLong();
+        long writer = mesh.run("ps", "--json").json().requiredAt("/procs/0/pid").asLong();
         assertThat(writer).isPositive();
         Signal.STOP.sendTo(writer); // it may not have opened the pipe yet
         Files.delete(part);

@@ -16,7 +16,7 @@ class GracePeriodIT {
   void aJvmProcHandlesSignalsAndFinishesItsHook() {
     try (RunningMesh mesh = RunningMesh.withTestTypes()) {
       mesh.run("world", "create", "w", "--shape=slot=1", "--procs=jvm", "--grace=10m").succeeds();
-      mesh.run("actor", "spawn", "w", "a", "handles-signals").succeeds();
+      mesh.spawn("w", "a", "handles-signals", "{}");
       mesh.run("rank", "signal", "w", "USR1").succeeds();
       mesh.run("rank", "signal", "w", "USR2").succeeds();
       mesh.host().stdout().awaitLine("w[0] | warned");

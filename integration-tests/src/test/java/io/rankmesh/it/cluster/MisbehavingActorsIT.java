@@ -94,7 +94,7 @@ class MisbehavingActorsIT {
       assertFails("fills_memory", "java.lang.OutOfMemoryError: Java heap space");
     }
 
-    assertTreeShows(
+    assertPsShows(
         "w[1].throws_on_third[0]  throws_on_third  FAILED:"
             + " java.lang.IllegalStateException: three is too many");
     assertShows(List.of("UNHEALTHY"), "world", "show", "w");
@@ -127,7 +127,7 @@ class MisbehavingActorsIT {
       spawn(type, Misbehaving.named(type)).at(1).cast(new Go());
       assertAllAnswer();
     }
-    assertTreeShows("w[1].blocks_in_children[0]");
+    assertPsShows("w[1].blocks_in_children[0]");
     assertAllAnswer();
   }
 
@@ -168,7 +168,7 @@ class MisbehavingActorsIT {
     }
 
     assertAllAnswer();
-    assertTreeShows(
+    assertPsShows(
         "w[1].spins[0]  spins  RUNNING, handling Go for",
         "w[1].blocks0[0]  blocks  RUNNING, handling Go for",
         "w[1].blocks3[0]  blocks  RUNNING, handling Go for");
@@ -210,13 +210,19 @@ class MisbehavingActorsIT {
     return Waiting.get("answers", actors.ask(Pong.class, Ping::new).within(Waiting.LIMIT).gather());
   }
 
-  private static void assertTreeShows(String... texts) {
-    assertShows(List.of(texts), "tree", "w");
+  private static void assertPsShows(String... texts) {
+    assertShows(List.of(texts), "ps", "w", "--actors");
   }
 
-  /** Repeats the command until its result contains all texts. */
+  /**
+   * Repeats the command until its result contains all texts, whatever the widths of its columns.
+   */
   private static void assertShows(List<String> texts, String... command) {
     Waiting.untilAsserted(
-        () -> assertThat(String.join("\n", mesh.run(command).succeeds().stdout())).contains(texts));
+        () ->
+            assertThat(
+                    String.join("\n", mesh.run(command).succeeds().stdout())
+                        .replaceAll(" {2,}", "  "))
+                .contains(texts));
   }
 }

@@ -90,7 +90,7 @@ class NodeIT {
     try (RunningMesh mesh = RunningMesh.withTestTypes()) {
       mesh.run("world", "create", "w", "--shape=slot=2", "--procs-per-host=2", "--procs=jvm")
           .succeeds();
-      mesh.run("actor", "spawn", "w", "a", "saves").succeeds();
+      mesh.spawn("w", "a", "saves", "{}");
 
       if (signal == Signal.INT) {
         mesh.host().pressCtrlC();

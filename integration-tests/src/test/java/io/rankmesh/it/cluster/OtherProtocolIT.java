@@ -50,7 +50,7 @@ class OtherProtocolIT {
   @DisplayName("SY-7: the mesh refuses a node with another protocol, and goes on without a change")
   @ValueSource(strings = {"host", "system"})
   void refusesNodes(String kind) {
-    List<String> before = mesh.run("tree").succeeds().stdout();
+    List<String> before = mesh.nodes();
     List<String> log = mesh.host().stderr().lines();
     try (Program node = OTHER.start(kind, "--port=0", "--seed", mesh.seed())) {
       assertThat(node.awaitExit()).isEqualTo(1);
@@ -60,7 +60,7 @@ class OtherProtocolIT {
           .filteredOn(line -> !line.contains(": waiting for "))
           .containsExactly(kind + " at " + address + ": " + refusal(mesh.seed()) + "; restart it");
     }
-    assertThat(mesh.run("tree").succeeds().stdout()).isEqualTo(before);
+    assertThat(mesh.nodes()).isEqualTo(before);
     assertThat(mesh.host().stderr().lines()).isEqualTo(log);
   }
 

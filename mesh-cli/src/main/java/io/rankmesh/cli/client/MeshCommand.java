@@ -116,7 +116,7 @@ public abstract class MeshCommand implements Callable<Integer> {
     return spec.commandLine().getOut();
   }
 
-  public final Labels labels(String option, List<Labels> given) {
+  protected final Labels labels(String option, List<Labels> given) {
     return Arguments.labels(spec.commandLine(), option, given);
   }
 

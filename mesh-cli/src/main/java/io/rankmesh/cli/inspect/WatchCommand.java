@@ -14,14 +14,15 @@ import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.report.EventReport;
 import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code mesh watch}. */
@@ -32,7 +33,14 @@ import picocli.CommandLine.Option;
       "Runs until the mesh stops or you press Ctrl-C."
     })
 public final class WatchCommand extends MeshCommand {
-  @Mixin private SnapshotCommand.Worlds worlds;
+  @Option(names = "--world", paramLabel = "NAME", description = "Show only this world. Repeatable.")
+  private List<WorldId> worlds = List.of();
+
+  @Option(
+      names = "--label",
+      paramLabel = "KEY=VALUE",
+      description = "Show only worlds with this label. Repeatable.")
+  private List<Labels> labels = List.of();
 
   @Option(names = "--for", paramLabel = "TIME", description = "Exit after this time, such as 10s.")
   private Optional<Duration> time = Optional.empty();
@@ -45,7 +53,7 @@ public final class WatchCommand extends MeshCommand {
   }
 
   private SnapshotFilter filter() {
-    return worlds.filter(this, Labels.none());
+    return new SnapshotFilter(worlds, labels("--label", labels), Labels.none());
   }
 
   @Override

@@ -1,14 +1,10 @@
 package io.rankmesh.cli.options;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.Measure;
 import io.rankmesh.report.Measures;
-import io.rankmesh.topology.ActorId;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;
@@ -198,32 +194,6 @@ public final class Arguments {
     }
   }
 
-  /** The name of an actor. */
-  public static final class ActorName implements ITypeConverter<String> {
-    @Override
-    public String convert(String text) {
-      require(ActorId.isActorName(text), "look like [A-Za-z_][A-Za-z0-9_-]*", text);
-      return text;
-    }
-  }
-
-  /** A JSON document. Only the syntax is checked here. */
-  public static final class Json implements ITypeConverter<String> {
-    private static final ObjectMapper MAPPER =
-        new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-
-    @Override
-    public String convert(String text) throws JsonProcessingException {
-      String example = "be JSON, such as {\"text\": \"hello\"}";
-      try {
-        require(!MAPPER.readTree(text).isMissingNode(), example, "empty");
-      } catch (JsonProcessingException e) {
-        require(false, example, text + ": " + e.getOriginalMessage());
-      }
-      return text;
-    }
-  }
-
   /** An integer in a range. */
   private abstract static class Range implements ITypeConverter<Integer> {
     private final int first;
@@ -247,13 +217,6 @@ public final class Arguments {
   public static final class Port extends Range {
     Port() {
       super(0, MAX_PORT);
-    }
-  }
-
-  /** A rank. */
-  public static final class RankNumber extends Range {
-    RankNumber() {
-      super(0, Integer.MAX_VALUE);
     }
   }
 

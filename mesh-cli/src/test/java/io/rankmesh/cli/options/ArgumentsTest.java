@@ -95,18 +95,6 @@ class ArgumentsTest {
         "must look like 127.0.0.1:25520 or akka://mesh@127.0.0.1:25520, was \\Q" + address + "\\E");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"{}", "null", "[1, 2]", "{\"a\": {\"b\": \"c\"}}"})
-  void readsOneJsonDocument(String text) throws Exception {
-    assertThat(new Arguments.Json().convert(text)).isEqualTo(text);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", " ", "{", "a", "{} {}", "{'a': 1}"})
-  void refusesAnythingElseThanOneJsonDocument(String text) {
-    assertRefused(new Arguments.Json(), text, "(?s)must be JSON, such as \\{.*");
-  }
-
   private static void assertRefused(ITypeConverter<?> converter, String text, String message) {
     assertThatThrownBy(() -> converter.convert(text))
         .isInstanceOf(TypeConversionException.class)
