@@ -10,7 +10,9 @@ import io.rankmesh.WorldSpec;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,20 @@ class MapOfProcessesTest {
     assertThat(results)
         .map(TaskResult::orThrow)
         .isEqualTo(items(2000).stream().filter(item -> item != POISON).toList());
+    get(world.stop());
+  }
+
+  @Test
+  void largeCapturedValuesAndResultsNeedNoSettings(TestMesh mesh) {
+    World world = mesh.world(WorldSpec.named("large").shape("slot=2").jvm());
+    byte[] data = new byte[32 << 20];
+    new Random(1).nextBytes(data);
+
+    List<byte[]> returned = get(Compute.on(world).run(rank -> data)).values();
+    List<TaskResult<byte[]>> mapped = get(Compute.on(world).map(items(2), item -> data));
+
+    assertThat(returned).hasSize(2).allMatch(result -> Arrays.equals(result, data));
+    assertThat(mapped).hasSize(2).allMatch(result -> Arrays.equals(result.orThrow(), data));
     get(world.stop());
   }
 

@@ -40,7 +40,13 @@ class ReplyBatchTest {
     IntStream.range(0, 4).forEach(i -> batch.addReply(i, codec.encode(replies.get(i))));
     batch.addFailure(4, new Failure(FailureKind.ACTOR_TERMINATED, "has terminated"));
 
-    assertThat(batch.messages().stream().map(message -> message.ranks().boxed().toList()))
+    assertThat(
+            batch.messages().stream()
+                .map(
+                    message ->
+                        IntStream.concat(message.replied(), message.failures().ranks())
+                            .boxed()
+                            .toList()))
         .containsExactly(List.of(1, 3, 4), List.of(0), List.of(2));
   }
 

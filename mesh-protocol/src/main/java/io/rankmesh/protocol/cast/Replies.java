@@ -23,11 +23,6 @@ public record Replies(List<Piece> pieces, ValueOverlay<Failure> failures)
     return pieces.stream().flatMapToInt(Piece::ranks);
   }
 
-  /** Returns the ranks that have replied or failed. */
-  public IntStream ranks() {
-    return IntStream.concat(replied(), failures.ranks());
-  }
-
   /** Returns the number of bytes of the serialized replies. */
   public long sizeBytes() {
     return pieces.stream().mapToLong(piece -> piece.value().size()).sum();
