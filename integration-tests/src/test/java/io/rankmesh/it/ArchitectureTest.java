@@ -93,7 +93,7 @@ class ArchitectureTest {
           "compute",
           packages("compute"),
           "http",
-          packages("http..", "metrics..", "report..", "internal.feed.."),
+          packages("http..", "metrics..", "internal.view..", "internal.feed.."),
           "cli",
           packages("cli.."),
           "examples",
@@ -185,7 +185,7 @@ class ArchitectureTest {
             "io.rankmesh.http..",
             "io.rankmesh.metrics..",
             "io.rankmesh.internal.feed..",
-            "io.rankmesh.report..")
+            "io.rankmesh.internal.view..")
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("io.rankmesh.internal..", "io.rankmesh.protocol..")
@@ -195,17 +195,18 @@ class ArchitectureTest {
                             "io.rankmesh.protocol.settings",
                             "io.rankmesh.protocol.time",
                             "io.rankmesh.internal.feed",
+                            "io.rankmesh.internal.view",
                             "io.rankmesh.internal.os",
                             "io.rankmesh.internal.shell"))))
         .check(MAIN);
   }
 
   @Test
-  void keepsHttpOutOfReportsAndMetrics() {
+  void keepsHttpOutOfViewsAndMetrics() {
     noClasses()
         .that()
         .resideInAnyPackage(
-            "io.rankmesh.report..", "io.rankmesh.metrics..", "io.rankmesh.internal.feed..")
+            "io.rankmesh.internal.view..", "io.rankmesh.metrics..", "io.rankmesh.internal.feed..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.rankmesh.http..", "akka.http..")

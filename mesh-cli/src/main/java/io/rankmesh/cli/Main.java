@@ -19,7 +19,7 @@ import io.rankmesh.cli.top.TopCommand;
 import io.rankmesh.cli.world.RankCommand;
 import io.rankmesh.cli.world.WorldCommand;
 import io.rankmesh.internal.shell.NativeText;
-import io.rankmesh.report.Words;
+import io.rankmesh.internal.view.Words;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

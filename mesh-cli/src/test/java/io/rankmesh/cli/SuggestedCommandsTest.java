@@ -12,7 +12,7 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.cli.options.Arguments;
-import io.rankmesh.report.SuggestedCommands;
+import io.rankmesh.internal.view.SuggestedCommands;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.RankSet;

@@ -3,33 +3,35 @@ package io.rankmesh.http;
 import io.rankmesh.EventSubscription;
 import io.rankmesh.Mesh;
 import io.rankmesh.MeshException;
+import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.internal.feed.SharedRequest;
-import io.rankmesh.report.HostsReport;
-import io.rankmesh.report.KnownWorld;
-import io.rankmesh.report.LinksReport;
-import io.rankmesh.report.OverviewReader;
-import io.rankmesh.report.OverviewReport;
-import io.rankmesh.report.RankReport;
-import io.rankmesh.report.Report;
-import io.rankmesh.report.StacksReport;
-import io.rankmesh.report.TimelineReport;
-import io.rankmesh.report.UsageReport;
-import io.rankmesh.report.WorldReport;
+import io.rankmesh.internal.feed.ReplyCache;
+import io.rankmesh.internal.view.HostsView;
+import io.rankmesh.internal.view.KnownWorld;
+import io.rankmesh.internal.view.LinksView;
+import io.rankmesh.internal.view.Overview;
+import io.rankmesh.internal.view.OverviewReader;
+import io.rankmesh.internal.view.RankView;
+import io.rankmesh.internal.view.StacksView;
+import io.rankmesh.internal.view.TimelineView;
+import io.rankmesh.internal.view.UsageByRank;
+import io.rankmesh.internal.view.WorldDetails;
+import io.rankmesh.internal.view.WorldOverview;
+import io.rankmesh.internal.view.WorldView;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * The operations of the HTTP API. They validate their arguments, call the mesh without blocking,
- * and return the same reports as the commands. Errors are {@link HttpProblem}s.
+ * and return the same views as the commands. Errors are {@link HttpProblem}s.
  */
 final class ApiHandlers {
   private static final int DEFAULT_LIMIT = 100;
@@ -37,80 +39,83 @@ final class ApiHandlers {
   private static final int MAX_LINES = 5_000;
 
   private final Mesh mesh;
-  private final SharedRequest<MeshLinks> links;
-  private final SharedRequest<Report> overview;
+  private final ReplyCache<MeshLinks> links;
+  private final ReplyCache<Overview> overview;
 
   ApiHandlers(Mesh mesh) {
     this.mesh = mesh;
-    this.links = new SharedRequest<>(mesh.admin()::links, System::nanoTime);
+    this.links = new ReplyCache<>(mesh.admin()::links, System::nanoTime);
     OverviewReader reader = new OverviewReader(mesh, SnapshotFilter.all());
     this.overview =
-        new SharedRequest<>(
-            () -> reader.read().thenApply(OverviewReport::report), System::nanoTime);
+        new ReplyCache<>(
+            () -> reader.read().thenApply(state -> Overview.of(state, Measure.CPU)),
+            System::nanoTime);
   }
 
-  CompletableFuture<Report> overview() {
+  CompletableFuture<Overview> overview() {
     return overview.get();
   }
 
-  CompletableFuture<Report> worlds() {
-    return mesh.snapshot(SnapshotFilter.all()).thenApply(WorldReport::list);
+  CompletableFuture<WorldView.All> worlds() {
+    return mesh.snapshot(SnapshotFilter.all()).thenApply(WorldView.All::of);
   }
 
-  CompletableFuture<Report> hosts() {
-    return mesh.snapshot(SnapshotFilter.all()).thenApply(HostsReport::of);
+  CompletableFuture<HostsView> hosts() {
+    return mesh.snapshot(SnapshotFilter.all()).thenApply(HostsView::of);
   }
 
-  CompletableFuture<Report> links() {
-    return links.get().thenApply(LinksReport::of);
+  CompletableFuture<LinksView> links() {
+    return links.get().thenApply(LinksView::of);
   }
 
-  CompletableFuture<Report> world(String world, Parameters query) {
-    return findOrFinished(world, query).thenApply(KnownWorld::report);
+  CompletableFuture<WorldDetails> world(String world, Parameters query) {
+    return findOrFinished(world, query).thenApply(KnownWorld::details);
   }
 
-  CompletableFuture<Report> overview(String world, Parameters query) {
+  CompletableFuture<WorldOverview> overview(String world, Parameters query) {
     return findOrFinished(world, query).thenCompose(found -> found.overview(mesh));
   }
 
-  CompletableFuture<Report> ranks(String world, Parameters query) {
+  CompletableFuture<RankView.Page> ranks(String world, Parameters query) {
     SliceName name = slice(world, query);
     int after = query.integer("after", 0, Integer.MAX_VALUE).orElse(-1);
     int limit = query.integer("limit", 1, MAX_RANKS).orElse(DEFAULT_LIMIT);
-    return withUsage(
-        world,
-        query,
-        (found, usage) -> {
-          IntPredicate slice = selection(name, found.state());
-          return RankReport.list(
-              found.state(),
-              usage,
-              rank -> rank > after && slice.test(rank),
-              query.text("state"),
-              limit);
-        });
-  }
-
-  CompletableFuture<Report> rank(String world, String rank, Parameters query) {
-    ProcId proc = proc(world, rank);
-    return withUsage(
-        world,
-        query,
-        (found, usage) ->
-            RankReport.of(found.state(), usage, proc.rank().value())
-                .orElseThrow(
-                    () ->
-                        HttpProblem.notFound(
-                            proc + ": does not exist; the shape is " + found.state().shape())));
-  }
-
-  private CompletableFuture<Report> withUsage(
-      String world, Parameters query, BiFunction<KnownWorld, UsageReport, Report> report) {
+    Optional<String> health = query.text("state");
     return findOrFinished(world, query)
-        .thenCompose(found -> found.usage(mesh).thenApply(usage -> report.apply(found, usage)));
+        .thenCompose(
+            found -> {
+              IntPredicate slice = selection(name, found.state());
+              return page(
+                  found,
+                  one ->
+                      one.rank() > after
+                          && slice.test(one.rank())
+                          && health.map(one.health()::equals).orElse(true),
+                  limit);
+            });
   }
 
-  CompletableFuture<Report> usage(String world, Parameters query) {
+  CompletableFuture<RankView.WithUsage> rank(String world, String rank, Parameters query) {
+    ProcId proc = proc(world, rank);
+    return findOrFinished(world, query).thenCompose(found -> rank(found, proc));
+  }
+
+  private CompletableFuture<RankView.WithUsage> rank(KnownWorld world, ProcId proc) {
+    String missing = proc + ": does not exist; the shape is " + world.state().shape();
+    return page(world, one -> one.proc().equals(proc), 1)
+        .thenApply(
+            page ->
+                page.ranks().stream().findFirst().orElseThrow(() -> HttpProblem.notFound(missing)));
+  }
+
+  private CompletableFuture<RankView.Page> page(
+      KnownWorld world, Predicate<RankView> isWanted, int limit) {
+    return world
+        .usage(mesh)
+        .thenApply(usage -> RankView.Page.of(world.state(), usage, isWanted, limit));
+  }
+
+  CompletableFuture<UsageByRank> usage(String world, Parameters query) {
     SliceName name = slice(world, query);
     return findOrFinished(world, query)
         .thenApply(KnownWorld::state)
@@ -120,16 +125,16 @@ final class ApiHandlers {
               int size = found.shape().isKnown() ? found.shape().size() : 0;
               return mesh.admin()
                   .usage(name.world(), query.text("id"))
-                  .thenApply(usage -> new UsageReport(usage).ranks(size, slice));
+                  .thenApply(usage -> UsageByRank.of(usage, size, slice));
             });
   }
 
-  CompletableFuture<Report> timeline(String world, Parameters query) {
+  CompletableFuture<TimelineView> timeline(String world, Parameters query) {
     SliceName name = slice(world, query);
     return findOrFinished(world, query)
         .thenAccept(found -> selection(name, found.state()))
         .thenCompose(valid -> mesh.admin().timeline(name, query.text("id")))
-        .thenApply(TimelineReport::of);
+        .thenApply(TimelineView::of);
   }
 
   /** Throws IllegalArgumentException if the world does not have these ranks. */
@@ -137,7 +142,7 @@ final class ApiHandlers {
     return name.isAll() ? rank -> true : name.of(world.shape())::contains;
   }
 
-  CompletableFuture<Report> log(String world, String rank, Parameters query) {
+  CompletableFuture<RankLog.Lines> log(String world, String rank, Parameters query) {
     int lines = query.integer("lines", 1, MAX_LINES).orElse(DEFAULT_LIMIT);
     ProcId proc = proc(world, rank);
     if (query.text("id").isEmpty()) {
@@ -151,28 +156,26 @@ final class ApiHandlers {
   }
 
   /** Hosts keep output for a limited time, and only for the newest world of a name. */
-  private CompletableFuture<Report> log(
+  private CompletableFuture<RankLog.Lines> log(
       KnownWorld world, Optional<String> newestId, ProcId proc, int lines) {
-    Report kept = RankLog.ofExited(proc, world.lastLines(proc), lines);
+    RankLog.Lines kept = RankLog.ofExited(proc, world.lastLines(proc), lines);
     return world.id().equals(newestId)
         ? log(proc, lines).exceptionally(gone -> kept)
         : CompletableFuture.completedFuture(kept);
   }
 
-  private CompletableFuture<Report> log(ProcId proc, int lines) {
+  private CompletableFuture<RankLog.Lines> log(ProcId proc, int lines) {
     RankLog log = new RankLog(lines);
     return mesh.admin()
         .output(slice(proc), lines, false, log)
         .thenCompose(EventSubscription::whenTerminated)
-        .thenApply(done -> log.report())
+        .thenApply(done -> log.lines())
         .exceptionally(ApiHandlers::notFoundIfRefused);
   }
 
-  CompletableFuture<Report> stacks(String world, Parameters query) {
+  CompletableFuture<StacksView> stacks(String world, Parameters query) {
     SliceName slice = slice(world, query);
-    return find(world)
-        .thenCompose(found -> mesh.admin().stacks(slice))
-        .thenApply(stacks -> StacksReport.of(stacks, true));
+    return find(world).thenCompose(found -> mesh.admin().stacks(slice)).thenApply(StacksView::of);
   }
 
   private CompletableFuture<WorldSnapshot> find(String world) {
@@ -214,7 +217,7 @@ final class ApiHandlers {
     return new SliceName(new WorldId(world), query.text("slice").orElse(""));
   }
 
-  private static Report notFoundIfRefused(Throwable failure) {
+  private static RankLog.Lines notFoundIfRefused(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     throw cause instanceof MeshException
         ? HttpProblem.notFound(cause.getMessage())

@@ -13,7 +13,7 @@ import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.server.Route;
-import io.rankmesh.report.Report;
+import io.rankmesh.internal.view.JsonWriter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -63,15 +63,16 @@ final class ApiRoutes {
 
   /** Serves GET requests that may have these query parameters. */
   private static Route read(
-      Function<Parameters, CompletableFuture<Report>> handler, String... parameters) {
-    return get(() -> Parameters.query(List.of(parameters), query -> json(handler.apply(query))));
+      Function<Parameters, CompletableFuture<? extends Record>> handler, String... parameters) {
+    return get(
+        () ->
+            Parameters.query(
+                List.of(parameters), query -> onSuccess(handler.apply(query), ApiRoutes::json)));
   }
 
-  /** Responds with the JSON document of a report. */
-  static Route json(CompletableFuture<Report> report) {
-    return onSuccess(
-        report,
-        done ->
-            complete(HttpEntities.create(ContentTypes.APPLICATION_JSON, done.jsonLine() + "\n")));
+  /** Responds with a record as JSON. */
+  static Route json(Record view) {
+    return complete(
+        HttpEntities.create(ContentTypes.APPLICATION_JSON, JsonWriter.line(view) + "\n"));
   }
 }

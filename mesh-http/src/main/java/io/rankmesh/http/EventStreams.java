@@ -22,10 +22,10 @@ import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.http.EventBuffer.Entry;
 import io.rankmesh.internal.feed.EventFeed;
-import io.rankmesh.internal.feed.SharedRequest;
+import io.rankmesh.internal.feed.ReplyCache;
+import io.rankmesh.internal.view.EventView;
+import io.rankmesh.internal.view.JsonWriter;
 import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.report.EventReport;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -52,7 +52,7 @@ final class EventStreams implements AutoCloseable {
   private final HttpSettings settings;
   private final EventBuffer buffer;
   private final EventFeed feed;
-  private final SharedRequest<State> state = new SharedRequest<>(this::request, System::nanoTime);
+  private final ReplyCache<State> state = new ReplyCache<>(this::request, System::nanoTime);
   private final Semaphore permits;
   private final SharedKillSwitch closing = KillSwitches.shared("mesh-events");
 
@@ -165,7 +165,7 @@ final class EventStreams implements AutoCloseable {
   }
 
   private static String json(WorldEvent event) {
-    return EventReport.of(event, WallClock.now().atZone(ZoneOffset.UTC)).jsonLine();
+    return JsonWriter.line(EventView.of(event, WallClock.now()));
   }
 
   /** Completes all streams. */

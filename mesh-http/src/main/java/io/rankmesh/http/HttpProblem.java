@@ -15,8 +15,7 @@ import akka.http.javadsl.server.RejectionHandler;
 import akka.http.javadsl.server.Route;
 import akka.http.scaladsl.model.IllegalRequestException;
 import io.rankmesh.MeshException;
-import io.rankmesh.report.Json;
-import io.rankmesh.report.Report;
+import io.rankmesh.internal.view.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.slf4j.Logger;
@@ -49,6 +48,8 @@ final class HttpProblem extends RuntimeException {
           .handleNotFound(NO_SUCH_PATH.route())
           .build()
           .withFallback(RejectionHandler.defaultHandler());
+
+  private record Document(String type, String title, int status, String detail) {}
 
   private final StatusCode status;
 
@@ -97,12 +98,7 @@ final class HttpProblem extends RuntimeException {
   }
 
   String json() {
-    Json json =
-        new Json()
-            .with("type", "about:blank")
-            .with("title", status.reason())
-            .with("status", status.intValue())
-            .with("detail", getMessage());
-    return new Report(getMessage(), json).jsonLine();
+    return JsonWriter.line(
+        new Document("about:blank", status.reason(), status.intValue(), getMessage()));
   }
 }

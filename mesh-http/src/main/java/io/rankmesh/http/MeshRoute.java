@@ -29,10 +29,8 @@ import akka.http.javadsl.server.Route;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rankmesh.Mesh;
-import io.rankmesh.internal.feed.SharedRequest;
+import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.metrics.MeshMetrics;
-import io.rankmesh.report.Json;
-import io.rankmesh.report.Report;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -63,18 +61,20 @@ public final class MeshRoute implements AutoCloseable {
   private final HttpSettings settings;
   private final TokenFile tokenFile;
   private final RequestGuard guard;
-  private final SharedRequest<Done> ping;
+  private final ReplyCache<Done> ping;
   private final MeshMetrics metrics;
   private final EventStreams events;
   private final Route api;
   private final Cancellable shutdownTask;
+
+  private record Check(String status) {}
 
   MeshRoute(Mesh mesh, HttpSettings settings) {
     ActorSystem<?> system = mesh.system();
     this.settings = settings;
     this.tokenFile = TokenFile.open(settings.tokenFile());
     this.guard = new RequestGuard(tokenFile.token(), settings.hosts());
-    this.ping = new SharedRequest<>(mesh.admin()::ping, System::nanoTime);
+    this.ping = new ReplyCache<>(mesh.admin()::ping, System::nanoTime);
     this.metrics = MeshMetrics.onDemand(mesh);
     this.events = new EventStreams(mesh, settings);
     this.api = new ApiRoutes(new ApiHandlers(mesh), events).route();
@@ -103,7 +103,7 @@ public final class MeshRoute implements AutoCloseable {
         pathPrefix(segment("api").slash("v1"), () -> authenticated(() -> api)),
         path("metrics", () -> authenticated(() -> get(this::scrape))),
         path("ready", () -> guarded(() -> get(this::readiness))),
-        path("alive", () -> guarded(() -> get(() -> status("alive")))),
+        path("alive", () -> guarded(() -> get(() -> ApiRoutes.json(new Check("alive"))))),
         pathEndOrSingleSlash(() -> guarded(this::index)),
         path(name -> page.containsKey(name) ? guarded(() -> file(name)) : reject()));
   }
@@ -172,13 +172,8 @@ public final class MeshRoute implements AutoCloseable {
             .completeOnTimeout(false, settings.readyTimeout().toMillis(), TimeUnit.MILLISECONDS),
         isReady ->
             isReady
-                ? status("ready")
+                ? ApiRoutes.json(new Check("ready"))
                 : new HttpProblem(StatusCodes.SERVICE_UNAVAILABLE, detail).route());
-  }
-
-  private static Route status(String status) {
-    Report report = new Report(status, new Json().with("status", status));
-    return ApiRoutes.json(CompletableFuture.completedFuture(report));
   }
 
   private CompletableFuture<Done> release() {

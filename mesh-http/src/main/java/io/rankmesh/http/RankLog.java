@@ -4,8 +4,7 @@ import io.rankmesh.MeshException;
 import io.rankmesh.admin.LineDecoder;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.RankOutput.Stream;
-import io.rankmesh.report.Json;
-import io.rankmesh.report.Report;
+import io.rankmesh.internal.view.LogLine;
 import io.rankmesh.topology.ProcId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,10 +17,13 @@ import java.util.function.Consumer;
 /** Collects the last lines of one rank. */
 final class RankLog implements Consumer<RankOutput> {
   private final int maxLines;
-  private final Deque<Object> lines = new ArrayDeque<>();
+  private final Deque<LogLine> lines = new ArrayDeque<>();
   private final Map<Stream, LineDecoder> decoders = new EnumMap<>(Stream.class);
   private boolean hasExited;
   private Optional<RankOutput.Lost> lost = Optional.empty();
+
+  /** The last lines, and whether the rank has exited. */
+  record Lines(List<LogLine> lines, boolean exited) {}
 
   RankLog(int maxLines) {
     this.maxLines = maxLines;
@@ -54,28 +56,28 @@ final class RankLog implements Consumer<RankOutput> {
   }
 
   private void add(ProcId proc, Stream stream, String line) {
-    lines.addLast(Report.ofLine(proc, stream, line).json());
+    lines.addLast(LogLine.of(proc, stream, line));
     if (lines.size() > maxLines) {
       lines.removeFirst();
     }
   }
 
   /** Returns the log of an exited rank, made from the saved tail of its standard error. */
-  static Report ofExited(ProcId proc, List<String> stderr, int maxLines) {
+  static Lines ofExited(ProcId proc, List<String> stderr, int maxLines) {
     RankLog log = new RankLog(maxLines);
     stderr.forEach(line -> log.add(proc, Stream.STDERR, line));
     log.hasExited = true;
-    return log.report();
+    return log.lines();
   }
 
   /**
    * @throws MeshException if all output is lost
    */
-  Report report() {
+  Lines lines() {
     decoders.values().forEach(LineDecoder::end);
     if (lines.isEmpty() && lost.isPresent()) {
       throw new MeshException("proc " + lost.get().proc() + ": " + lost.get().why());
     }
-    return new Report("", new Json().with("lines", List.copyOf(lines)).with("exited", hasExited));
+    return new Lines(List.copyOf(lines), hasExited);
   }
 }

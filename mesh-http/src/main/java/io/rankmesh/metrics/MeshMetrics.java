@@ -11,7 +11,7 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.internal.feed.EventFeed;
-import io.rankmesh.internal.feed.SharedRequest;
+import io.rankmesh.internal.feed.ReplyCache;
 import io.rankmesh.metrics.Metric.Series;
 import io.rankmesh.protocol.settings.Settings;
 import io.rankmesh.protocol.time.WallClock;
@@ -41,10 +41,10 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
   private final Duration timeout;
   private final RankCounters rankCounters = new RankCounters();
   private final EventFeed events;
-  private final SharedRequest<SystemSnapshot> snapshot;
-  private final SharedRequest<MeshLinks> links;
-  private final SharedRequest<List<WorldUsage>> usage;
-  private final SharedRequest<Done> refresh = new SharedRequest<>(this::read, System::nanoTime);
+  private final ReplyCache<SystemSnapshot> snapshot;
+  private final ReplyCache<MeshLinks> links;
+  private final ReplyCache<List<WorldUsage>> usage;
+  private final ReplyCache<Done> refresh = new ReplyCache<>(this::read, System::nanoTime);
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile long refreshedAtNanos = System.nanoTime();
 
@@ -58,9 +58,9 @@ public final class MeshMetrics implements MeterBinder, AutoCloseable {
     ActorSystem<?> system = mesh.system();
     timeout = Settings.at(system.settings().config(), "mesh.metrics").positiveDuration("timeout");
     events = new EventFeed(mesh, rankCounters::onEvent);
-    snapshot = new SharedRequest<>(this::requestSnapshot, System::nanoTime);
-    links = new SharedRequest<>(mesh.admin()::links, System::nanoTime);
-    usage = new SharedRequest<>(() -> mesh.admin().usage(SnapshotFilter.all()), System::nanoTime);
+    snapshot = new ReplyCache<>(this::requestSnapshot, System::nanoTime);
+    links = new ReplyCache<>(mesh.admin()::links, System::nanoTime);
+    usage = new ReplyCache<>(() -> mesh.admin().usage(SnapshotFilter.all()), System::nanoTime);
     system.getWhenTerminated().thenRun(this::close);
   }
 

@@ -6,9 +6,9 @@ import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldSnapshot.PendingRanks;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.internal.view.RankState;
+import io.rankmesh.internal.view.Words;
 import io.rankmesh.metrics.Metric.Series;
-import io.rankmesh.report.RankReport;
-import io.rankmesh.report.Words;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +57,7 @@ final class SnapshotGauges {
       add(ranks(name, hasFailedActor ? "ACTOR_FAILED" : Words.constant(proc.health())), 1);
     }
     for (PendingRanks pending : world.pending()) {
-      add(ranks(name, RankReport.PENDING), pending.count());
+      add(ranks(name, RankState.PENDING.name()), pending.count());
     }
     samples.merge(
         Metric.WORLD_UNHEALTHY.with("world", name),

@@ -4,9 +4,9 @@ import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SystemSnapshot;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.admin.WorldUsage;
+import io.rankmesh.internal.view.Aggregate;
+import io.rankmesh.internal.view.UsageView;
 import io.rankmesh.metrics.Metric.Series;
-import io.rankmesh.report.Aggregate;
-import io.rankmesh.report.UsageReport;
 import io.rankmesh.topology.WorldId;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +60,7 @@ final class UsageGauges {
       if (!byName.containsKey(world.world())) {
         continue;
       }
-      WorldUsage usage = UsageReport.current(byName.get(world.world()), world);
+      WorldUsage usage = UsageView.running(byName.get(world.world()), world);
       if (!usage.ranks().isEmpty()) {
         samples.putIfAbsent(Metric.WORLD_WAIT.with("world", tag), 0.0); // without collectives
         add(samples, tag, Aggregate.of(usage));

@@ -10,7 +10,8 @@ import io.rankmesh.Mesh;
 import io.rankmesh.World;
 import io.rankmesh.WorldSpec;
 import io.rankmesh.admin.SnapshotFilter;
-import io.rankmesh.report.WorldReport;
+import io.rankmesh.internal.view.JsonWriter;
+import io.rankmesh.internal.view.WorldDetails;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.TestMesh;
 import java.io.File;
@@ -36,9 +37,9 @@ class ApiTest extends HttpTest {
 
     assertThat(get("/api/v1/worlds/" + name).body().strip())
         .isEqualTo(
-            WorldReport.of(
-                    Waiting.get(api.snapshot(SnapshotFilter.world(world.id()))).worlds().get(0))
-                .jsonLine());
+            JsonWriter.line(
+                WorldDetails.of(
+                    Waiting.get(api.snapshot(SnapshotFilter.world(world.id()))).worlds().get(0))));
     assertThat(json(get("/api/v1/worlds")).findValuesAsText("name")).contains(name);
   }
 

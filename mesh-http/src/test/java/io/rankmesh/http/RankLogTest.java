@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rankmesh.admin.RankOutput;
+import io.rankmesh.internal.view.JsonWriter;
 import io.rankmesh.topology.ProcId;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -16,9 +17,9 @@ class RankLogTest {
     RankLog log = new RankLog(10);
 
     log.accept(new RankOutput.Lost(proc, "its host is gone"));
-    assertThatThrownBy(log::report).hasMessage("proc train[1]: its host is gone");
+    assertThatThrownBy(log::lines).hasMessage("proc train[1]: its host is gone");
 
     log.accept(new RankOutput.Bytes(proc, 2, RankOutput.Stream.STDOUT, 0, new byte[] {'x'}));
-    assertThat(log.report().jsonLine()).contains("\"text\":\"x\"");
+    assertThat(JsonWriter.line(log.lines())).contains("\"text\":\"x\"");
   }
 }

@@ -14,7 +14,8 @@ import io.rankmesh.compute.AsyncCommunicator;
 import io.rankmesh.compute.Compute;
 import io.rankmesh.compute.Op;
 import io.rankmesh.compute.RankContext;
-import io.rankmesh.report.StacksReport;
+import io.rankmesh.internal.view.StacksView;
+import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.testing.Waiting;
 import io.rankmesh.testkit.MeshTest;
 import io.rankmesh.testkit.TestMesh;
@@ -84,7 +85,7 @@ class HangingJobIT {
   /** Returns the report with T for each time. */
   private static String report(String name) {
     SliceName all = SliceName.all(world(name).id());
-    String text = StacksReport.of(get(mesh.mesh().admin().stacks(all)), false).text();
+    String text = TextRenderer.stacks(StacksView.of(get(mesh.mesh().admin().stacks(all))), false);
     return text.replaceAll("(\\d+ s to )?\\d+ s\\b", "T").replaceAll("\\.job[\\w-]*", ".job");
   }
 

@@ -64,7 +64,12 @@ class MovingRanksIT {
       mesh.host().send(Signal.KILL);
       Waiting.until(
           "the loss of the host",
-          () -> mesh.run("world", "show", "train", "--json").json().get("hosts").isEmpty());
+          () ->
+              !mesh.run("world", "show", "train", "--json")
+                  .json()
+                  .get("hosts")
+                  .findValuesAsText("lost")
+                  .contains("false"));
 
       try (Program restart = mesh.start("rank", "restart", "train[0]")) {
         restart.stderr().awaitLine("train[0]: waiting for a host");

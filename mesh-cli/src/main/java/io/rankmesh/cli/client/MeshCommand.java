@@ -9,8 +9,10 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.NodeOptions;
-import io.rankmesh.report.KnownWorld;
-import io.rankmesh.report.Report;
+import io.rankmesh.internal.view.JsonWriter;
+import io.rankmesh.internal.view.KnownWorld;
+import io.rankmesh.internal.view.StopView;
+import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import java.io.PrintWriter;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
@@ -89,15 +92,25 @@ public abstract class MeshCommand implements Callable<Integer> {
   protected abstract int run(Connection connection);
 
   /**
-   * Prints a result to stdout, and its problems to stderr.
+   * Prints a result to stdout, as JSON or as text.
    *
-   * @return the exit code: 1 if the result has problems
+   * @return the exit code
    */
-  protected final int print(Report report) {
-    out().println(json ? report.jsonLine() : report.text());
+  protected final <V extends Record> int print(V view, Function<V, String> text) {
+    out().println(json ? JsonWriter.line(view) : text.apply(view));
     out().flush();
-    report.problems().forEach(problem -> log(spec.qualifiedName() + ": " + problem));
-    return report.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    return ExitCode.OK;
+  }
+
+  /**
+   * Prints the result of a stop to stdout, and its errors to stderr.
+   *
+   * @return the exit code: 1 if there are errors
+   */
+  protected final int print(StopView stop) {
+    print(stop, TextRenderer::stop);
+    stop.errors().forEach(error -> log(spec.qualifiedName() + ": " + error));
+    return stop.errors().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
   /** Returns whether the user has requested JSON. */

@@ -6,7 +6,9 @@ import io.rankmesh.admin.LineDecoder;
 import io.rankmesh.admin.RankOutput;
 import io.rankmesh.admin.RankOutput.Stream;
 import io.rankmesh.cli.output.StandardStream;
-import io.rankmesh.report.Report;
+import io.rankmesh.internal.view.JsonWriter;
+import io.rankmesh.internal.view.LogLine;
+import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.ProcId;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -57,8 +59,8 @@ final class DecodedOutput implements Consumer<RankOutput>, AutoCloseable {
   }
 
   private void print(ProcId proc, long start, Stream stream, String line) {
-    Report report = Report.ofLine(proc, stream, line);
-    byte[] bytes = ((isJson ? report.jsonLine() : report.text()) + "\n").getBytes(UTF_8);
+    String text = isJson ? JsonWriter.line(LogLine.of(proc, stream, line)) : Words.printable(line);
+    byte[] bytes = (text + "\n").getBytes(UTF_8);
     printer.accept(new RankOutput.Bytes(proc, start, isJson ? Stream.STDOUT : stream, 0, bytes));
   }
 

@@ -5,7 +5,8 @@ import io.rankmesh.admin.MeshLinks;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
-import io.rankmesh.report.LinksReport;
+import io.rankmesh.internal.view.LinksView;
+import io.rankmesh.internal.view.TextRenderer;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -49,6 +50,6 @@ public final class LinksCommand extends MeshCommand {
             "node " + node + ": there is no such node; existing nodes: " + existing);
       }
     }
-    return print(LinksReport.of(nodes.isEmpty() ? links : links.of(nodes)));
+    return print(LinksView.of(nodes.isEmpty() ? links : links.of(nodes)), TextRenderer::links);
   }
 }

@@ -4,13 +4,14 @@ import io.rankmesh.Mesh;
 import io.rankmesh.admin.Inspection;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldUsage;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.options.Arguments;
-import io.rankmesh.report.ProcReport;
-import io.rankmesh.report.UsageReader;
-import io.rankmesh.report.UsageReport;
+import io.rankmesh.internal.view.OverviewReader;
+import io.rankmesh.internal.view.ProcsView;
+import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -54,10 +55,12 @@ public final class PsCommand extends MeshCommand {
       where.ifPresent(missing -> find(mesh, List.of(missing.world())));
     }
     SnapshotFilter filter = new SnapshotFilter(worlds, Labels.none(), Labels.none());
-    Optional<Map<WorldId, UsageReport>> usage = Await.value(new UsageReader(mesh, filter).await());
+    Optional<Map<WorldId, WorldUsage>> usage =
+        Await.value(new OverviewReader(mesh, filter).readUsage());
     if (usage.isEmpty()) {
-      log(UsageReader.UNKNOWN);
+      log("usage is unknown: " + OverviewReader.NO_REPLY);
     }
-    return print(ProcReport.list(inspection, usage.orElse(Map.of()), listsActors));
+    return print(
+        ProcsView.of(inspection, usage.orElse(Map.of()), listsActors), TextRenderer::procs);
   }
 }

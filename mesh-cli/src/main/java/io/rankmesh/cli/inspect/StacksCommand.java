@@ -5,7 +5,8 @@ import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.options.Arguments;
-import io.rankmesh.report.StacksReport;
+import io.rankmesh.internal.view.StacksView;
+import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.topology.SliceName;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -30,6 +31,8 @@ public final class StacksCommand extends MeshCommand {
   protected int run(Connection connection) {
     Mesh mesh = connection.attach();
     SliceName ranks = where.orElseGet(() -> SliceName.all(onlyWorld(mesh, false)));
-    return print(StacksReport.of(Await.value(mesh.admin().stacks(ranks)), full));
+    return print(
+        StacksView.of(Await.value(mesh.admin().stacks(ranks))),
+        stacks -> TextRenderer.stacks(stacks, full));
   }
 }

@@ -10,9 +10,10 @@ import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.OutputWatch;
+import io.rankmesh.internal.view.EventView;
+import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.protocol.time.AwakeClock;
 import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.report.EventReport;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
@@ -89,7 +90,9 @@ public final class WatchCommand extends MeshCommand {
   }
 
   private void onEvent(WorldEvent event) {
-    print(EventReport.of(event, WallClock.now().atZone(ZoneId.systemDefault())));
+    print(
+        EventView.of(event, WallClock.now()),
+        view -> TextRenderer.event(view, ZoneId.systemDefault()));
     if (out().checkError()) {
       done.complete(Done.getInstance());
     }

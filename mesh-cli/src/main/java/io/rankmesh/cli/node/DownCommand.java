@@ -2,7 +2,6 @@ package io.rankmesh.cli.node;
 
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
-import io.rankmesh.report.Report;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -28,10 +27,8 @@ public final class DownCommand extends MeshCommand {
   @Override
   protected int run(Connection connection) {
     List<String> others = connection.down(nodes);
-    String text = "downed " + String.join(", ", nodes);
-    if (!others.isEmpty()) {
-      text += "\nstill unreachable: " + String.join(", ", others);
-    }
-    return print(new Report(text, new Result(nodes, others)));
+    String remaining = others.isEmpty() ? "" : "\nstill unreachable: " + String.join(", ", others);
+    return print(
+        new Result(nodes, others), result -> "downed " + String.join(", ", nodes) + remaining);
   }
 }

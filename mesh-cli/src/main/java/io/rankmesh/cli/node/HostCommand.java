@@ -14,7 +14,7 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.NodeOptions;
-import io.rankmesh.report.WorldReport;
+import io.rankmesh.internal.view.Words;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import java.util.List;
@@ -96,6 +96,8 @@ public final class HostCommand extends NodeCommand {
             + " interrupts the command, not the drain."
       })
   static final class Drain extends MeshCommand {
+    private record Result(String drained) {}
+
     @Parameters(paramLabel = "NODE", description = "Address of the host, such as 10.0.0.1:25520.")
     private String node;
 
@@ -135,7 +137,9 @@ public final class HostCommand extends NodeCommand {
           SnapshotFilter.all(),
           this::log,
           () -> mode.force ? mesh.admin().forceDrain(node) : mesh.admin().drain(node));
-      return print(WorldReport.drained(node));
+      return print(
+          new Result(node),
+          result -> "host on " + Words.printable(node) + " is drained and has shut down");
     }
   }
 }

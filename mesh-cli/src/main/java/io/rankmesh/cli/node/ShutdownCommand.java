@@ -6,7 +6,7 @@ import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.StopProgress;
-import io.rankmesh.report.WorldStopReport;
+import io.rankmesh.internal.view.StopView;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
@@ -19,6 +19,6 @@ public final class ShutdownCommand extends MeshCommand {
     log("stopping every world, every host and the control plane");
     CompletableFuture<ShutdownReport> stopped = mesh.admin().shutdown();
     StopProgress.report(mesh, world -> true, stopped, this::log);
-    return print(WorldStopReport.ofMesh(Await.value(stopped)));
+    return print(StopView.of(Await.value(stopped), true));
   }
 }

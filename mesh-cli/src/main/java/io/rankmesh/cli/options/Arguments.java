@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.rankmesh.NodeConfig;
 import io.rankmesh.admin.Measure;
-import io.rankmesh.report.Measures;
+import io.rankmesh.internal.view.Measures;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.ProcId;

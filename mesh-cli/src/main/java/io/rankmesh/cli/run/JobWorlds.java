@@ -9,7 +9,8 @@ import io.rankmesh.admin.Signal;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.report.StacksReport;
+import io.rankmesh.internal.view.StacksView;
+import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.SliceName;
 import io.rankmesh.topology.WorldId;
@@ -97,7 +98,8 @@ record JobWorlds(String id, Duration gracePeriod) {
         world ->
             mesh.admin()
                 .stacks(SliceName.all(world))
-                .thenAccept(stacks -> texts.accept(StacksReport.of(stacks, false).text())));
+                .thenAccept(
+                    stacks -> texts.accept(TextRenderer.stacks(StacksView.of(stacks), false))));
   }
 
   /** Passes on each distinct warning once, for the first rank that causes it. */

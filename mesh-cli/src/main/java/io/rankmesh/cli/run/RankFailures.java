@@ -10,8 +10,9 @@ import io.rankmesh.admin.ProcTermination;
 import io.rankmesh.admin.RankFailure;
 import io.rankmesh.admin.WorldEvent;
 import io.rankmesh.admin.WorldProblems;
+import io.rankmesh.internal.view.ProblemsView;
+import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.report.ProblemsReport;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.RankSet;
@@ -258,7 +259,7 @@ final class RankFailures {
                   failures.size(),
                   all,
                   failures.size() == 1 ? "has" : "have",
-                  ProblemsReport.text(problems, spec.shape())));
+                  TextRenderer.problems(ProblemsView.of(problems, spec.shape()))));
     }
     exitCode.complete(problems.first().flatMap(RankFailure::exitCode).orElse(FAILED));
   }

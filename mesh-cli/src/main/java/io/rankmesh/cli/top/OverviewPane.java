@@ -1,11 +1,11 @@
 package io.rankmesh.cli.top;
 
 import io.rankmesh.admin.Measure;
-import io.rankmesh.admin.WorldSnapshot;
-import io.rankmesh.admin.WorldSnapshot.HostInfo;
-import io.rankmesh.report.OverviewReport;
-import io.rankmesh.report.OverviewReport.WorldLines;
-import io.rankmesh.report.UsageReport;
+import io.rankmesh.internal.view.HostView;
+import io.rankmesh.internal.view.Overview;
+import io.rankmesh.internal.view.OverviewText;
+import io.rankmesh.internal.view.UsageView;
+import io.rankmesh.internal.view.WorldOverview;
 import io.rankmesh.topology.ProcId;
 import io.rankmesh.topology.WorldId;
 import java.util.ArrayList;
@@ -26,17 +26,23 @@ final class OverviewPane {
   private static final String INDENT = "    ";
 
   private final AttributedStyle alarm;
-  private OverviewReport overview;
+  private Overview overview;
   private List<WorldLines> worlds = List.of();
   private Optional<WorldId> selected = Optional.empty();
   private Optional<Integer> rank = Optional.empty();
   private Measure order = Measure.CPU;
   private boolean hasSelected; // until then, the world that most needs attention is selected
 
+  private record WorldLines(WorldOverview world, List<String> lines) {
+    WorldId name() {
+      return world.world().name();
+    }
+  }
+
   /**
    * @param hasColours whether worlds that need attention are red; their status says so, too
    */
-  OverviewPane(OverviewReport overview, boolean hasColours) {
+  OverviewPane(Overview overview, boolean hasColours) {
     this.alarm =
         hasColours ? AttributedStyle.BOLD.foreground(AttributedStyle.RED) : AttributedStyle.BOLD;
     show(overview);
@@ -48,24 +54,27 @@ final class OverviewPane {
   }
 
   /** Shows a new state. The selected world and rank remain, if they exist. */
-  void show(OverviewReport next) {
+  void show(Overview next) {
     overview = next;
-    worlds = next.worlds();
+    worlds =
+        next.worlds().stream()
+            .map(world -> new WorldLines(world, OverviewText.lines(world, next.at())))
+            .toList();
     if (!hasSelected || world().isEmpty()) {
-      selected = worlds.stream().findFirst().map(first -> first.world().world());
+      selected = worlds.stream().findFirst().map(WorldLines::name);
       rank = Optional.empty();
     }
   }
 
-  OverviewReport overview() {
+  Overview overview() {
     return overview;
   }
 
   /** Returns the selected world; empty if there are no worlds. */
-  Optional<WorldSnapshot> world() {
+  Optional<WorldOverview> world() {
     return worlds.stream()
         .map(WorldLines::world)
-        .filter(world -> selected.equals(Optional.of(world.world())))
+        .filter(world -> selected.equals(Optional.of(world.world().name())))
         .findFirst();
   }
 
@@ -77,9 +86,9 @@ final class OverviewPane {
   /** Returns the node of the selected rank. */
   Optional<String> node() {
     return world().stream()
-        .flatMap(world -> world.hosts().stream())
-        .filter(host -> rank.filter(host.ranks()::contains).isPresent())
-        .map(HostInfo::node)
+        .flatMap(world -> world.world().hosts().stream())
+        .filter(host -> !host.lost() && rank.filter(host.ranks()::contains).isPresent())
+        .map(HostView::node)
         .findFirst();
   }
 
@@ -87,7 +96,7 @@ final class OverviewPane {
   void moveWorld(int by) {
     int next = Math.max(0, Math.min(worlds.size() - 1, selectedIndex() + by));
     if (!worlds.isEmpty()) {
-      selected = Optional.of(worlds.get(next).world().world());
+      selected = Optional.of(worlds.get(next).name());
       hasSelected = true;
       rank = Optional.empty();
     }
@@ -95,7 +104,7 @@ final class OverviewPane {
 
   /** Selects another rank, those that need attention first; before the first, the whole world. */
   void moveRank(int by) {
-    List<Integer> ranks = world().map(overview::ranks).orElse(List.of());
+    List<Integer> ranks = world().map(WorldOverview::ranksByUrgency).orElse(List.of());
     int next = rank.map(ranks::indexOf).orElse(-1) + by;
     hasSelected = true;
     rank =
@@ -107,7 +116,7 @@ final class OverviewPane {
   /** Selects a rank by number. Returns false if the world does not have it. */
   boolean selectRank(int number) {
     boolean exists =
-        world().map(WorldSnapshot::shape).filter(s -> s.isKnown() && number < s.size()).isPresent();
+        world().flatMap(it -> it.world().size()).filter(size -> number < size).isPresent();
     if (exists) {
       rank = Optional.of(number);
       hasSelected = true;
@@ -123,7 +132,7 @@ final class OverviewPane {
   /** Sorts the top ranks by the next column. */
   void sortByNext() {
     List<Measure> columns =
-        world().map(overview::usage).map(UsageReport::measures).orElse(List.of());
+        world().map(WorldOverview::usage).map(UsageView::measures).orElse(List.of());
     if (!columns.isEmpty()) {
       order = columns.get((columns.indexOf(order) + 1) % columns.size());
     }
@@ -131,7 +140,7 @@ final class OverviewPane {
 
   private int selectedIndex() {
     return IntStream.range(0, worlds.size())
-        .filter(i -> selected.equals(Optional.of(worlds.get(i).world().world())))
+        .filter(i -> selected.equals(Optional.of(worlds.get(i).name())))
         .findFirst()
         .orElse(0);
   }
@@ -141,14 +150,14 @@ final class OverviewPane {
     return world()
         .map(
             world ->
-                rank.map(number -> OverviewReport.describe(world, number))
-                    .orElse(world.world() + ", shape " + world.shape()))
+                rank.map(number -> OverviewText.rank(world, number))
+                    .orElse(world.world().name() + ", shape " + world.world().shape()))
         .orElse("");
   }
 
   /** Returns at most this number of lines. */
   List<AttributedString> lines(int rows) {
-    List<String> finished = overview.finished(worlds.isEmpty() ? rows : rows / 4);
+    List<String> finished = OverviewText.finished(overview, worlds.isEmpty() ? rows : rows / 4);
     int gap = worlds.isEmpty() || finished.isEmpty() ? 0 : 1;
     List<AttributedString> lines = existing(rows - finished.size() - gap);
     lines.addAll(Collections.nCopies(gap, AttributedString.EMPTY));
@@ -176,8 +185,8 @@ final class OverviewPane {
     return lines;
   }
 
-  private void addTopRanks(List<AttributedString> lines, WorldSnapshot world, int rows) {
-    List<String> table = overview.usage(world).table(order, rows - lines.size() - 1);
+  private void addTopRanks(List<AttributedString> lines, WorldOverview world, int rows) {
+    List<String> table = OverviewText.topRanks(world, order, rows - lines.size() - 1);
     if (!table.isEmpty()) {
       lines.add(AttributedString.EMPTY);
       lines.add(new AttributedString("  " + table.get(0), AttributedStyle.BOLD));
@@ -203,8 +212,8 @@ final class OverviewPane {
   }
 
   private void add(List<AttributedString> lines, WorldLines world, int details) {
-    boolean isSelected = selected.equals(Optional.of(world.world().world()));
-    AttributedStyle style = world.isHealthy() ? AttributedStyle.DEFAULT : alarm;
+    boolean isSelected = selected.equals(Optional.of(world.name()));
+    AttributedStyle style = world.world().healthy() ? AttributedStyle.DEFAULT : alarm;
     lines.add(new AttributedString((isSelected ? "> " : "  ") + world.lines().get(0), style));
     List<String> all = world.lines().subList(1, world.lines().size());
     boolean isTruncated = details < all.size();

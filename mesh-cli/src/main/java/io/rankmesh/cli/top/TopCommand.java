@@ -6,7 +6,10 @@ import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
-import io.rankmesh.report.OverviewReader;
+import io.rankmesh.internal.view.MeshState;
+import io.rankmesh.internal.view.Overview;
+import io.rankmesh.internal.view.OverviewReader;
+import io.rankmesh.internal.view.OverviewText;
 import io.rankmesh.topology.WorldId;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -49,6 +52,7 @@ public final class TopCommand extends MeshCommand {
         return ExitCode.OK;
       }
     }
-    return print(Await.value(new OverviewReader(mesh, worlds).readAll()).report(order));
+    MeshState state = Await.value(new OverviewReader(mesh, worlds).readOnce());
+    return print(Overview.of(state, order), overview -> OverviewText.of(overview, order));
   }
 }

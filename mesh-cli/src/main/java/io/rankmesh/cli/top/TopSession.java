@@ -9,9 +9,10 @@ import io.rankmesh.admin.Measure;
 import io.rankmesh.admin.SnapshotFilter;
 import io.rankmesh.cli.client.Await;
 import io.rankmesh.cli.client.Connection;
+import io.rankmesh.internal.view.MeshState;
+import io.rankmesh.internal.view.Overview;
+import io.rankmesh.internal.view.OverviewReader;
 import io.rankmesh.protocol.time.WallClock;
-import io.rankmesh.report.OverviewReader;
-import io.rankmesh.report.OverviewReport;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -57,9 +58,9 @@ final class TopSession {
    * screen.
    */
   void run(Mesh mesh, Measure order) {
-    OverviewReport first =
-        new OverviewReport(Await.value(mesh.snapshot(worlds)), Map.of(), WallClock.now());
-    OverviewPane pane = new OverviewPane(first, OverviewPane.hasColours());
+    MeshState first =
+        new MeshState(Await.value(mesh.snapshot(worlds)), Map.of(), Map.of(), WallClock.now());
+    OverviewPane pane = new OverviewPane(Overview.of(first, order), OverviewPane.hasColours());
     pane.sortBy(order);
     TopView view = new TopView(pane, ZoneId.systemDefault(), this::execute);
     PrintStream stdout = System.out;
@@ -114,7 +115,8 @@ final class TopSession {
       while (!isClosedWithin(PAUSE_MS)) {
         changes.drainPermits();
         Object next = Await.value(CompletableFuture.anyOf(reader.read(), terminated));
-        if (next instanceof OverviewReport overview) {
+        if (next instanceof MeshState state) {
+          Overview overview = Overview.of(state, Measure.CPU);
           screen.post(() -> view.show(overview));
         } else {
           return;

@@ -1,7 +1,8 @@
 package io.rankmesh.cli.top;
 
 import io.rankmesh.admin.MeshCommands;
-import io.rankmesh.report.OverviewReport;
+import io.rankmesh.internal.view.Overview;
+import io.rankmesh.internal.view.OverviewText;
 import io.rankmesh.topology.ProcId;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -90,7 +91,7 @@ final class TopView implements FullScreen.View {
     this.runner = runner;
   }
 
-  void show(OverviewReport overview) {
+  void show(Overview overview) {
     pane.show(overview);
     noReply = Optional.empty();
   }
@@ -198,7 +199,7 @@ final class TopView implements FullScreen.View {
 
   /** Returns the command for the selected world or rank; empty if it needs a rank. */
   private Optional<List<String>> command(Action action) {
-    Optional<String> world = pane.world().map(it -> it.world().name());
+    Optional<String> world = pane.world().map(it -> it.world().name().name());
     Optional<String> rank = pane.rank().map(ProcId::toString);
     return switch (action) {
       case SHOW -> world.map(name -> List.of("world", "show", name));
@@ -268,7 +269,7 @@ final class TopView implements FullScreen.View {
             reason ->
                 new AttributedString(
                     "NO REPLY since " + time + ": " + reason, AttributedStyle.INVERSE))
-        .orElseGet(() -> new AttributedString(time + "  " + pane.overview().summary()));
+        .orElseGet(() -> new AttributedString(time + "  " + OverviewText.summary(pane.overview())));
   }
 
   private static List<AttributedString> lines(Output shown, int rows, int columns) {

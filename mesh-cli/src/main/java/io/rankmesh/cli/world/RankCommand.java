@@ -10,7 +10,8 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.PendingRanks;
 import io.rankmesh.cli.client.RestartProgress;
 import io.rankmesh.cli.options.Arguments;
-import io.rankmesh.report.WorldReport;
+import io.rankmesh.internal.view.RankView;
+import io.rankmesh.internal.view.TextRenderer;
 import io.rankmesh.topology.SliceName;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ import picocli.CommandLine.Parameters;
 public final class RankCommand {
   /** Base class: selects the ranks, and prints their progress and their new procs. */
   abstract static class RankSubcommand extends MeshCommand {
+    private record Result(List<RankView> procs) {}
+
     @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
     private SliceName where;
 
@@ -34,17 +37,18 @@ public final class RankCommand {
     protected final int run(Connection connection) {
       Mesh mesh = connection.attach();
       SnapshotFilter world = SnapshotFilter.world(where.world());
+      List<ProcInfo> procs =
+          RestartProgress.await(
+              mesh,
+              world,
+              this::log,
+              () -> {
+                CompletableFuture<List<ProcInfo>> restarted = restart(mesh, where);
+                PendingRanks.report(mesh, world, restarted, this::log);
+                return restarted;
+              });
       return print(
-          WorldReport.restarted(
-              RestartProgress.await(
-                  mesh,
-                  world,
-                  this::log,
-                  () -> {
-                    CompletableFuture<List<ProcInfo>> restarted = restart(mesh, where);
-                    PendingRanks.report(mesh, world, restarted, this::log);
-                    return restarted;
-                  })));
+          new Result(RankView.of(procs)), result -> TextRenderer.restarted(result.procs()));
     }
 
     abstract CompletableFuture<List<ProcInfo>> restart(Mesh mesh, SliceName ranks);
@@ -98,6 +102,8 @@ public final class RankCommand {
             + " STOP and CONT apply only to programs."
       })
   static final class SendSignal extends MeshCommand {
+    private record Result(SliceName ranks, Signal signal) {}
+
     @Parameters(paramLabel = "WORLD", description = Arguments.RANKS)
     private SliceName where;
 
@@ -107,7 +113,7 @@ public final class RankCommand {
     @Override
     protected int run(Connection connection) {
       Await.value(connection.attach().admin().signal(where, signal));
-      return print(WorldReport.signalled(where, signal));
+      return print(new Result(where, signal), result -> "sent SIG" + signal + " to " + where);
     }
   }
 }

@@ -8,8 +8,10 @@ import io.rankmesh.cli.client.Connection;
 import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.client.StopProgress;
 import io.rankmesh.cli.options.Arguments;
-import io.rankmesh.report.WorldReport;
-import io.rankmesh.report.WorldStopReport;
+import io.rankmesh.internal.view.StopView;
+import io.rankmesh.internal.view.TextRenderer;
+import io.rankmesh.internal.view.WorldView;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.WorldId;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +39,8 @@ public final class WorldCommand {
     @Override
     protected int run(Connection connection) {
       return print(
-          WorldReport.list(Await.value(connection.attach().snapshot(SnapshotFilter.all()))));
+          WorldView.All.of(Await.value(connection.attach().snapshot(SnapshotFilter.all()))),
+          TextRenderer::worlds);
     }
   }
 
@@ -64,7 +67,9 @@ public final class WorldCommand {
     protected int run(Connection connection) {
       Mesh mesh = connection.attach();
       WorldId world = name.orElseGet(() -> onlyWorld(mesh, true));
-      return print(Await.value(findOrFinished(mesh, world, id).reportWithHistory(mesh)));
+      return print(
+          Await.value(findOrFinished(mesh, world, id).history(mesh)),
+          history -> TextRenderer.history(history, WallClock.now()));
     }
   }
 
@@ -98,7 +103,7 @@ public final class WorldCommand {
               .map(period -> mesh.stop(worlds, period))
               .orElseGet(() -> mesh.stop(worlds.toArray(WorldId[]::new)));
       StopProgress.report(mesh, worlds::contains, stopped, this::log);
-      return print(WorldStopReport.ofWorlds(Await.value(stopped)));
+      return print(StopView.of(Await.value(stopped), false));
     }
   }
 }

@@ -15,7 +15,9 @@ import io.rankmesh.cli.client.MeshCommand;
 import io.rankmesh.cli.options.Arguments;
 import io.rankmesh.cli.options.ProgramOptions;
 import io.rankmesh.cli.options.RecoveryOptions;
-import io.rankmesh.report.WorldReport;
+import io.rankmesh.internal.view.TextRenderer;
+import io.rankmesh.internal.view.WorldDetails;
+import io.rankmesh.protocol.time.WallClock;
 import io.rankmesh.topology.Labels;
 import io.rankmesh.topology.Shape;
 import io.rankmesh.topology.WorldId;
@@ -163,7 +165,9 @@ public final class WorldCreateCommand extends MeshCommand {
     } else {
       create(mesh, spec);
     }
-    return print(WorldReport.of(find(mesh, List.of(world)).get(0)));
+    return print(
+        WorldDetails.of(find(mesh, List.of(world)).get(0)),
+        details -> TextRenderer.world(details, WallClock.now()));
   }
 
   private WorldSpec spec(Config client) {

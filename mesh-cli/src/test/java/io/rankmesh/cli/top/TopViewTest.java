@@ -14,8 +14,8 @@ import io.rankmesh.admin.WorldSnapshot.HostInfo;
 import io.rankmesh.admin.WorldSnapshot.ProcInfo;
 import io.rankmesh.admin.WorldStatus;
 import io.rankmesh.admin.WorldUsage;
-import io.rankmesh.report.OverviewReport;
-import io.rankmesh.report.UsageReport;
+import io.rankmesh.internal.view.MeshState;
+import io.rankmesh.internal.view.Overview;
 import io.rankmesh.rootcause.RootCauses;
 import io.rankmesh.topology.HostId;
 import io.rankmesh.topology.Incarnation;
@@ -53,13 +53,15 @@ class TopViewTest {
           ZoneOffset.UTC,
           (its, command) -> commands.add(command));
 
-  private static OverviewReport overview(String... worlds) {
+  private static Overview overview(String... worlds) {
     return overview(Map.of(), worlds);
   }
 
-  private static OverviewReport overview(Map<WorldId, UsageReport> usage, String... worlds) {
+  private static Overview overview(Map<WorldId, WorldUsage> usage, String... worlds) {
     List<WorldSnapshot> all = Stream.of(worlds).sorted().map(TopViewTest::world).toList();
-    return new OverviewReport(new SystemSnapshot(all, List.of(), "run", 1), Map.of(), usage, NOW);
+    return Overview.of(
+        new MeshState(new SystemSnapshot(all, List.of(), "run", 1), Map.of(), usage, NOW),
+        Measure.CPU);
   }
 
   private static WorldSnapshot world(String name) {
@@ -154,7 +156,7 @@ class TopViewTest {
       Map<Measure, Double> values = Map.of(Measure.CPU, rank / 4.0, Measure.MEMORY, 900.0 - rank);
       samples.add(new Usage(RankSet.range(rank, rank + 1), false, values));
     }
-    UsageReport usage = new UsageReport(new WorldUsage(train, NOW, samples, List.of()));
+    WorldUsage usage = new WorldUsage(train, NOW, samples, List.of());
     view.show(overview(Map.of(train, usage), "plane", "train"));
 
     assertThat(lines(15, 80))

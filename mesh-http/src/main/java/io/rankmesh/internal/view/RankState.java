@@ -1,0 +1,81 @@
+package io.rankmesh.internal.view;
+
+import io.rankmesh.admin.ProcHealth;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.ProcInfo;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The state of a rank as one word and one symbol, so that many ranks fit on a screen. */
+public enum RankState {
+  /** Its process has failed, or its host is gone. */
+  LOST("lost", "×"),
+  /** Its process is unresponsive. */
+  UNREACHABLE("unreachable", "?"),
+  /** It is alive, but one of its actors has failed. */
+  ACTOR_FAILED("with failed actors", "!"),
+  /** It has not joined, or was stopped on request. */
+  PENDING("starting", "▲"),
+  ALIVE("alive", "■"),
+  /** It ran until its world was stopped. */
+  STOPPED("stopped", "□"),
+  /** Its program has exited with code 0. */
+  COMPLETED("completed", "✓");
+
+  private final String word;
+  private final String symbol;
+
+  RankState(String word, String symbol) {
+    this.word = word;
+    this.symbol = symbol;
+  }
+
+  /** Returns the state of a rank that has joined. */
+  static RankState of(ProcInfo proc) {
+    RankState state = of(proc.health());
+    return (state == ALIVE || state == STOPPED) && proc.failure().isPresent()
+        ? ACTOR_FAILED
+        : state;
+  }
+
+  static RankState of(ProcHealth health) {
+    if (health instanceof ProcHealth.Alive) {
+      return ALIVE;
+    }
+    if (health instanceof ProcHealth.Stopped) {
+      return STOPPED;
+    }
+    if (health instanceof ProcHealth.Completed) {
+      return COMPLETED;
+    }
+    if (health.isStoppedOnRequest()) {
+      return PENDING;
+    }
+    return health instanceof ProcHealth.Exited
+            || health instanceof ProcHealth.Expired expired && expired.isPermanent()
+        ? LOST
+        : UNREACHABLE;
+  }
+
+  boolean isHealthy() {
+    return this == ALIVE || this == STOPPED || this == COMPLETED;
+  }
+
+  boolean hasEnded() {
+    return this == LOST || this == STOPPED || this == COMPLETED;
+  }
+
+  String word() {
+    return word;
+  }
+
+  String symbol() {
+    return symbol;
+  }
+
+  /** Returns the state of each rank that has joined. */
+  static Map<Integer, RankState> byRank(WorldSnapshot world) {
+    return world.procs().stream()
+        .collect(Collectors.toMap(proc -> proc.proc().rank().value(), RankState::of));
+  }
+}

@@ -1,0 +1,18 @@
+package io.rankmesh.internal.view;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.WorldSnapshot;
+import java.util.List;
+import java.util.Optional;
+
+/** A world with each rank that has joined. */
+public record WorldDetails(@JsonUnwrapped WorldView world, List<RankView> procs) {
+  public static WorldDetails of(WorldSnapshot world) {
+    return of(world, Optional.empty());
+  }
+
+  static WorldDetails of(WorldSnapshot world, Optional<FinishedWorld> finished) {
+    return new WorldDetails(WorldView.of(world, finished), RankView.of(world.procs()));
+  }
+}

@@ -1,0 +1,115 @@
+package io.rankmesh.internal.view;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.Measure;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldStacks;
+import io.rankmesh.admin.WorldUsage;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A world in the {@link Overview}, with what needs attention.
+ *
+ * @param headline the status and any warning, such as {@code LIVE but has outliers}
+ * @param commands see {@link SuggestedCommands}
+ * @param procs the ranks that have joined, which would make the document too large
+ */
+public record WorldOverview(
+    @JsonUnwrapped WorldView world,
+    String headline,
+    Map<String, String> commands,
+    @JsonUnwrapped UsageView usage,
+    Optional<StacksView.Slowest> slowest,
+    @JsonIgnore Severity severity,
+    @JsonIgnore List<RankView> procs) {
+
+  static final int TOP_RANKS = 5;
+  private static final int MAX_OUTLIERS = 5;
+
+  static WorldOverview of(
+      WorldSnapshot world,
+      WorldUsage samples,
+      Optional<WorldStacks> stacks,
+      SuggestedCommands commands,
+      Measure order,
+      Instant now) {
+    WorldUsage usage = UsageView.running(samples, world);
+    List<Outlier> outliers =
+        Outlier.merge(
+                usage.outliers(), stacks.map(known -> outliers(known, world)).orElse(List.of()))
+            .stream()
+            .limit(MAX_OUTLIERS)
+            .toList();
+    Optional<StacksView.Slowest> slowest = stacks.flatMap(StacksView.Slowest::of);
+    Severity severity = Severity.of(world, !outliers.isEmpty() || slowest.isPresent(), now);
+    return new WorldOverview(
+        WorldView.of(world),
+        (world.status() + " " + severity.warning(world.status())).strip(),
+        commands.of(world),
+        UsageView.of(usage, order, TOP_RANKS, outliers),
+        slowest,
+        severity,
+        RankView.of(world.procs()));
+  }
+
+  static WorldOverview of(FinishedWorld world, WorldUsage usage, SuggestedCommands commands) {
+    return new WorldOverview(
+        WorldView.of(world.last(), Optional.of(world)),
+        world.outcome().name(),
+        commands.of(world),
+        UsageView.of(
+            usage, Measure.CPU, TOP_RANKS, Outlier.of(usage).stream().limit(MAX_OUTLIERS).toList()),
+        Optional.empty(),
+        world.hasFailed() ? Severity.FAILED : Severity.HEALTHY,
+        RankView.of(world.last().procs()));
+  }
+
+  /**
+   * Returns what may hold up others. Ranks that have exited are listed as failures instead, and
+   * ranks that have not joined as pending.
+   */
+  private static List<Outlier> outliers(WorldStacks stacks, WorldSnapshot world) {
+    Map<Integer, RankState> states = RankState.byRank(world);
+    Set<String> pending =
+        world.pending().stream().map(PendingRanks::activity).collect(Collectors.toSet());
+    return Outlier.of(stacks).stream()
+        .filter(
+            outlier ->
+                !outlier.ranks().stream().mapToObj(states::get).allMatch(RankState.LOST::equals))
+        .filter(outlier -> !pending.contains(outlier.text()))
+        .toList();
+  }
+
+  /** Returns whether nothing needs attention. */
+  @JsonProperty
+  public boolean healthy() {
+    return severity.isHealthy();
+  }
+
+  /**
+   * Returns all ranks, those that need attention first: probable causes of failures, ranks that may
+   * hold up others, and ranks that are not alive.
+   */
+  public List<Integer> ranksByUrgency() {
+    Set<Integer> ranks = new LinkedHashSet<>();
+    world.problems().causes().forEach(failure -> ranks.add(failure.rank()));
+    usage.outliers().forEach(outlier -> outlier.ranks().stream().forEach(ranks::add));
+    slowest.ifPresent(slow -> ranks.add(slow.rank()));
+    procs.stream()
+        .filter(proc -> !proc.state().isHealthy())
+        .forEach(proc -> ranks.add(proc.rank()));
+    IntStream.range(0, world.size().orElse(0)).forEach(ranks::add);
+    return List.copyOf(ranks);
+  }
+}

@@ -1,0 +1,131 @@
+package io.rankmesh.internal.view;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.rankmesh.admin.FinishedWorld;
+import io.rankmesh.admin.SystemSnapshot;
+import io.rankmesh.admin.WorldSnapshot;
+import io.rankmesh.admin.WorldSnapshot.PendingRanks;
+import io.rankmesh.admin.WorldStatus;
+import io.rankmesh.topology.Labels;
+import io.rankmesh.topology.ProcId;
+import io.rankmesh.topology.RankSet;
+import io.rankmesh.topology.Shape;
+import io.rankmesh.topology.WorldId;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A world that exists or has finished, without a row for each rank.
+ *
+ * @param status of a finished world, its outcome
+ * @param since when the world became UNHEALTHY
+ * @param ranks the number of ranks in each state
+ * @param lastStatus the status while the world existed
+ */
+public record WorldView(
+    WorldId name,
+    String status,
+    Optional<Instant> since,
+    Shape shape,
+    Optional<Integer> size,
+    Labels labels,
+    Map<RankState, Integer> ranks,
+    List<HostView> hosts,
+    List<Pending> pending,
+    ProblemsView problems,
+    @JsonUnwrapped Optional<Ending> ending,
+    @JsonIgnore WorldStatus lastStatus) {
+
+  /** The worlds that exist. */
+  public record All(List<WorldView> worlds) {
+    public static All of(SystemSnapshot system) {
+      return new All(system.worlds().stream().map(WorldView::of).toList());
+    }
+  }
+
+  /** Consecutive ranks that have not joined. */
+  public record Pending(ProcId first, ProcId last, int count, String activity) {
+    static Pending of(PendingRanks ranks) {
+      return new Pending(ranks.first(), ranks.last(), ranks.count(), ranks.activity());
+    }
+  }
+
+  /**
+   * How a world has finished.
+   *
+   * @param otherCauses the causes that are not among the problems of the world
+   */
+  public record Ending(
+      String id,
+      FinishedWorld.Outcome outcome,
+      List<String> causes,
+      Instant createdAt,
+      Instant finishedAt,
+      List<Exit> exits,
+      @JsonIgnore List<String> otherCauses) {
+
+    static Ending of(FinishedWorld world) {
+      WorldSnapshot last = world.last();
+      List<String> problems = last.status().isUp() ? List.of() : last.problems().lines();
+      boolean isRankFailure =
+          !problems.isEmpty() && world.outcome() == FinishedWorld.Outcome.FAILED;
+      return new Ending(
+          world.id(),
+          world.outcome(),
+          world.causes(),
+          world.createdAt(),
+          world.finishedAt(),
+          world.exits().stream().map(exit -> new Exit(exit.ranks(), exit.text())).toList(),
+          world.causes().stream()
+              .filter(cause -> !isRankFailure && !problems.contains(cause))
+              .toList());
+    }
+  }
+
+  /** Ranks that have ended in the same way. */
+  public record Exit(RankSet ranks, String text) {}
+
+  static WorldView of(WorldSnapshot world) {
+    return of(world, Optional.empty());
+  }
+
+  static WorldView of(WorldSnapshot world, Optional<FinishedWorld> finished) {
+    return new WorldView(
+        world.world(),
+        finished.map(one -> one.outcome().name()).orElse(world.status().toString()),
+        world.status() instanceof WorldStatus.Unhealthy unhealthy
+            ? Optional.of(unhealthy.since())
+            : Optional.empty(),
+        world.shape(),
+        Optional.of(world.shape()).filter(Shape::isKnown).map(Shape::size),
+        world.labels(),
+        counts(world, finished),
+        HostView.of(world),
+        world.pending().stream().map(Pending::of).toList(),
+        ProblemsView.of(world),
+        finished.map(Ending::of),
+        world.status());
+  }
+
+  private static Map<RankState, Integer> counts(
+      WorldSnapshot world, Optional<FinishedWorld> finished) {
+    Map<RankState, Integer> counts = new EnumMap<>(RankState.class);
+    world.procs().forEach(proc -> counts.merge(RankState.of(proc), 1, Integer::sum));
+    world.pending().forEach(ranks -> counts.merge(RankState.PENDING, ranks.count(), Integer::sum));
+    if (world.procs().isEmpty()) { // the summary of a finished world has only their exits
+      for (FinishedWorld.Exit exit : finished.map(FinishedWorld::exits).orElse(List.of())) {
+        counts.merge(RankState.of(exit.health()), exit.ranks().size(), Integer::sum);
+      }
+    }
+    return counts;
+  }
+
+  /** Returns the number of ranks that have neither failed nor a failed actor, and have joined. */
+  int healthyRanks() {
+    return ranks.keySet().stream().filter(RankState::isHealthy).mapToInt(ranks::get).sum();
+  }
+}
