@@ -81,6 +81,21 @@ class OverlappingChangesTest {
   }
 
   @Test
+  @DisplayName("a joint world does not move to the only host that a completed rank could use")
+  void aJointMoveLeavesRoomForCompletedRanks() {
+    scene.poolHosts(P, Q);
+    twoPrograms(new Recovery.Respawn(1, Duration.ofMinutes(1), true));
+    scene.portIsFound(29_500);
+    join(0, 1);
+    scene.exits(TRAIN.proc(1), 0);
+    scene.removed(Q);
+    scene.poolHosts(R);
+
+    assertThat(Scene.refusal(scene.drain(P))).contains("no other host has room for train[0]");
+    assertThat(Scene.refusal(scene.move(TRAIN, 0))).contains("no other host has room for train[0]");
+  }
+
+  @Test
   @DisplayName("SA-26: a move fails if the new host is lost before the rank has joined")
   void aMoveFailsWithItsNewHost() {
     twoRanksOnTwoHosts();

@@ -3,6 +3,7 @@ package io.rankmesh.internal.controlplane.core.reconcile;
 import io.rankmesh.internal.controlplane.core.state.HostPool;
 import io.rankmesh.internal.controlplane.core.state.MeshState;
 import io.rankmesh.internal.controlplane.core.state.ProcSlot;
+import io.rankmesh.internal.controlplane.core.state.RankState.Completed;
 import io.rankmesh.internal.controlplane.core.state.WorldHosts.Target;
 import io.rankmesh.internal.controlplane.core.state.WorldState;
 import io.rankmesh.protocol.host.HostNode;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -65,13 +67,23 @@ final class Placement {
     return placement.plan;
   }
 
-  /** Returns targets other than their current hosts, among the permitted ones. */
+  /**
+   * Returns targets other than their current hosts, among the permitted ones. A joint restart
+   * includes the completed ranks, so the plan leaves room for those whose hosts are gone.
+   */
   static Map<Integer, Target> ofMove(
       MeshState state,
       WorldState world,
       Collection<ProcSlot> slots,
       Predicate<HostNode> isPermitted) {
     Placement placement = new Placement(state, world);
+    if (world.restartsJointly() && !slots.isEmpty()) {
+      Set<ProcSlot> moving = Set.copyOf(slots);
+      world.ranks().in(Completed.class).stream()
+          .filter(slot -> !moving.contains(slot) && world.hosts().of(slot).isEmpty())
+          .forEach(slot -> placement.place(slot.rank()));
+      placement.plan.clear();
+    }
     for (ProcSlot slot : slots) {
       Optional<HostNode> current = world.hosts().of(slot);
       placement.placeAnywhere(
